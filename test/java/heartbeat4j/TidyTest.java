@@ -109,7 +109,7 @@ class TidyTest {
             migrate.keepalived  core.* diagnostics config.* migrate.*
             migrate             core.* diagnostics config.* director.model director.config \
                                 migrate.*
-            monitoring          core.* config.model control control.status director log
+            monitoring          core.* config.model control control.status director log history
             runtime             core.* config.model control.* engine host.* log
             vip                 core.* config.model control.* engine host.* runtime
             fencing             core.* config.model control.* host.* log runtime

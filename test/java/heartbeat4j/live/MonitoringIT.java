@@ -96,6 +96,12 @@ class MonitoringIT {
                 String query = "ALERTS{alertstate='firing'," + alert + "}";
                 lab.await(query, () -> !prometheus.query(query).isEmpty());
             }
+            for (String query :
+                    List.of(
+                            "heartbeat_takeovers_total{reason='node_failure'} == 1",
+                            "heartbeat_takeover_duration_seconds_sum{phase='detect'} > 0")) {
+                lab.await(query, () -> !prometheus.query(query).isEmpty());
+            }
             assertEquals(200, code(cluster.secondary, LOCAL + "/health"));
             assertEquals("HTTP/1.1 503", firstAnswerAfterResume(cluster.primary));
         }

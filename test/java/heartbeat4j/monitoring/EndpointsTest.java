@@ -13,6 +13,10 @@ import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.control.status.StatusJson;
 import heartbeat4j.core.Moment;
 import heartbeat4j.director.DirectorView;
+import heartbeat4j.history.EventKind;
+import heartbeat4j.history.Failover;
+import heartbeat4j.history.HistoryEvent;
+import heartbeat4j.history.TimedEvent;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,13 +36,15 @@ class EndpointsTest {
 
     private final FakeDaemon daemon = new FakeDaemon();
     private final DurationHistogram delays = new DurationHistogram(0.001, 1);
-    private final Endpoints endpoints = new Endpoints(daemon, delays);
+    private final TakeoverStatistics takeovers = new TakeoverStatistics();
+    private final Endpoints endpoints = new Endpoints(daemon, delays, takeovers);
 
     private static final class FakeDaemon implements StatusSource {
         final List<CompletableFuture<NodeState>> requests = new ArrayList<>();
         Moment now = new Moment(0);
         StatusDocument document = StatusFixture.healthy();
         List<DirectorView.Service> services = List.of();
+        List<Failover> failovers = List.of();
         boolean silent;
         boolean stalled;
 
@@ -66,6 +72,11 @@ class EndpointsTest {
         public CompletableFuture<List<DirectorView.Service>> virtualServices() {
             return CompletableFuture.completedFuture(services);
         }
+
+        @Override
+        public List<Failover> failovers() {
+            return failovers;
+        }
     }
 
     private int status(String path) throws InterruptedException {
@@ -73,7 +84,11 @@ class EndpointsTest {
     }
 
     private String metrics() throws IOException, InterruptedException {
-        Response response = endpoints.get("/metrics");
+        return body("/metrics");
+    }
+
+    private String body(String path) throws IOException, InterruptedException {
+        Response response = endpoints.get(path);
         try (InputStream body = response.body(false)) {
             byte[] bytes = body.readAllBytes();
             assertEquals(bytes.length, response.length(false));
@@ -186,6 +201,9 @@ class EndpointsTest {
             assertEquals(503, status("/health"));
         }
 
+        assertEquals(503, status("/"));
+        assertTrue(body("/").contains("<title>UNKNOWN"));
+        assertFalse(body("/").contains("192.0.2.10"));
         assertHasLine(metrics(), "heartbeat_up 0.0");
         assertFalse(metrics().contains("heartbeat_group_owner"));
         assertEquals(2, daemon.requests.size());
@@ -221,6 +239,8 @@ class EndpointsTest {
                         .toString();
         assertTrue(view.contains("GROUP_FAILED"), view);
         assertFalse(view.contains("hunter"), view);
+        assertFalse(body("/").contains("hunter"));
+        assertTrue(body("/").contains("Next: fix the cause, then run ha clear a&#34;b"));
         assertHasLine(metrics, "heartbeat_check_up{check=\"Db\",group=\"\"} 1.0");
         assertHasLine(metrics, "heartbeat_group_disabled{group=\"a\\\"b\\\\-2\"} 0.0");
     }
@@ -255,5 +275,78 @@ class EndpointsTest {
                         .count());
         assertFalse(metrics.contains("hunter"));
         assertTrue(endpoints.get("/metrics").length(true) < 150_000);
+        assertTrue(body("/").contains("10000 of 10000 real servers healthy"));
+        assertTrue(body("/").contains("9980 more"));
+        assertTrue(body("/").length() < 20_000);
+    }
+
+    @Test
+    void pageOf500GroupsListsTheFailedOneAndStaysSmall() throws IOException, InterruptedException {
+        JsonObject json = json(daemon.document);
+        JsonArray groups = json.getAsJsonArray("groups");
+        String first = groups.get(0).toString();
+        for (int i = groups.size(); i < 500; i++) {
+            String group = first.replace("192.0.2.10", "10.0.%d.%d".formatted(i / 250, i % 250));
+            groups.add(
+                    JsonParser.parseString(i == 499 ? group.replace("running", "failed") : group));
+        }
+        daemon.document = document(json.toString());
+
+        String page = body("/");
+
+        assertTrue(page.contains("<th scope=row>10.0.1.249<"), page);
+        assertTrue(page.contains("400 more"), page);
+        assertTrue(page.length() < 40_000, page);
+    }
+
+    private static Failover failover(String group, Failover.Result result) {
+        HistoryEvent acquired = HistoryEvent.of(EventKind.GROUP_ACQUIRED).withGroup(group);
+        HistoryEvent start =
+                HistoryEvent.of(EventKind.RESOURCE_START)
+                        .withGroup(group)
+                        .withResource(group)
+                        .withOutcome("exit 1")
+                        .withDetail("hunter");
+        List<TimedEvent> steps = new ArrayList<>(List.of(new TimedEvent("primary", 0, acquired)));
+        IntStream.range(0, 100).forEach(i -> steps.add(new TimedEvent("primary", i, start)));
+        steps.add(new TimedEvent("primary", 1500, HistoryEvent.of(EventKind.GROUP_RUNNING)));
+        return new Failover(group, "<i>", "primary", "node_failure", result, steps);
+    }
+
+    @Test
+    void timelinesAreBoundedRedactedAndEscaped() throws IOException, InterruptedException {
+        daemon.failovers =
+                IntStream.range(0, 100)
+                        .mapToObj(
+                                i ->
+                                        failover(
+                                                i == 99
+                                                        ? "IPaddr::192.0.2.9::hunter"
+                                                        : "<b>::hunter",
+                                                Failover.Result.FAILED))
+                        .toList();
+
+        String page = body("/");
+
+        assertTrue(page.contains("start of &#60;b&#62; failed (exit 1)"), page);
+        assertTrue(page.contains("+1.500 s") && page.contains("95 more"), page);
+        assertFalse(page.contains("hunter") || page.contains("<b>") || page.contains("<i>"), page);
+        assertTrue(page.length() < 40_000, page);
+    }
+
+    @Test
+    void takeoversAreCountedAndTimed() throws IOException, InterruptedException {
+        for (String reason : List.of("node_failure", "already_running")) {
+            takeovers.recorded(HistoryEvent.of(EventKind.GROUP_ACQUIRED).withReason(reason));
+        }
+        takeovers.recorded(HistoryEvent.of(EventKind.GROUP_RELEASED).withReason("standby"));
+        takeovers.completed(failover("Db", Failover.Result.OK));
+        takeovers.completed(failover("Db", Failover.Result.FAILED));
+
+        assertHasLine(metrics(), "heartbeat_takeovers_total{reason=\"node_failure\"} 1.0");
+        assertHasLine(metrics(), "heartbeat_releases_total{reason=\"node_failure\"} 0.0");
+        assertHasLine(metrics(), "heartbeat_releases_total{reason=\"standby\"} 1.0");
+        assertHasLine(metrics(), "heartbeat_takeover_duration_seconds_sum{phase=\"start\"} 1.5");
+        assertFalse(metrics().contains("already_running"));
     }
 }

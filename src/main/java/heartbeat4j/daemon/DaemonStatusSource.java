@@ -3,6 +3,7 @@ package heartbeat4j.daemon;
 import heartbeat4j.core.Moment;
 import heartbeat4j.director.DirectorView;
 import heartbeat4j.engine.Engine;
+import heartbeat4j.history.Failover;
 import heartbeat4j.monitoring.StatusSource;
 import heartbeat4j.runtime.DaemonContext;
 
@@ -63,5 +64,10 @@ final class DaemonStatusSource implements StatusSource {
     @Override
     public CompletableFuture<List<DirectorView.Service>> virtualServices() {
         return components.director().services();
+    }
+
+    @Override
+    public List<Failover> failovers() {
+        return components.history().history().recentFailovers();
     }
 }

@@ -4,6 +4,7 @@ import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice;
 import heartbeat4j.monitoring.MonitoringServer;
+import heartbeat4j.monitoring.TakeoverStatistics;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.io.IOException;
@@ -30,7 +31,10 @@ final class MetricsService implements AutoCloseable {
 
     private Optional<ListenAddress> address = Optional.empty();
     private Optional<MonitoringServer> server = Optional.empty();
-    private boolean loaded;
+
+    /** Present once the classes are loaded; keeps counting when the listener moves or stops. */
+    private Optional<TakeoverStatistics> takeovers = Optional.empty();
+
     private boolean closed;
     private volatile Optional<StatusDocument.Helper> view = Optional.empty();
 
@@ -80,14 +84,16 @@ final class MetricsService implements AutoCloseable {
 
     private void open(ListenAddress at) {
         try {
-            if (!loaded) {
+            if (takeovers.isEmpty()) {
                 ClassPreloader.loadMonitoring();
-                loaded = true;
+                takeovers = Optional.of(new TakeoverStatistics());
+                components.history().history().addListener(takeovers.get());
             }
             MonitoringServer opened =
                     new MonitoringServer(
                             new InetSocketAddress(at.address(), at.port()),
-                            DaemonStatusSource.of(context, components));
+                            DaemonStatusSource.of(context, components),
+                            takeovers.get());
             server = Optional.of(opened);
             context.loop().observeTimerDelay(opened::timerRan);
             context.raiseOtherThreads();

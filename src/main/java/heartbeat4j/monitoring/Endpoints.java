@@ -9,6 +9,7 @@ import heartbeat4j.director.DirectorView;
 import heartbeat4j.monitoring.PublicStatus.ResourceGroup;
 import heartbeat4j.monitoring.PublicStatus.VirtualService;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,27 +22,34 @@ final class Endpoints {
     /** Rendered metrics are reused for this long, as long as the event loop answers. */
     static final Duration METRICS_AGE_MAX = Duration.ofSeconds(1);
 
+    /** The same for the status page, and for the state of the load balancer. */
+    static final Duration PAGE_AGE_MAX = Duration.ofMillis(200);
+
     private static final String OWNER = "/owner/";
     private static final Response STALLED =
             Response.text(SC_SERVICE_UNAVAILABLE, "the event loop does not answer");
 
     private final StatusSource source;
     private final DurationHistogram loopDelay;
+    private final TakeoverStatistics takeovers;
+    private final GroupChangeTimes changeTimes = new GroupChangeTimes();
     private final SharedSnapshot<StatusSource.NodeState, PublicStatus> status;
     private final SharedSnapshot<List<DirectorView.Service>, List<VirtualService>> services;
 
     private Optional<Rendered> rendered = Optional.empty();
+    private Optional<Rendered> page = Optional.empty();
 
     private record Rendered(Moment at, boolean up, Response response) {}
 
-    Endpoints(StatusSource source, DurationHistogram loopDelay) {
+    Endpoints(StatusSource source, DurationHistogram loopDelay, TakeoverStatistics takeovers) {
         this.source = source;
         this.loopDelay = loopDelay;
+        this.takeovers = takeovers;
         status = new SharedSnapshot<>(source::now, STATUS_AGE_MAX, source::node, PublicStatus::of);
         services =
                 new SharedSnapshot<>(
                         source::now,
-                        METRICS_AGE_MAX,
+                        PAGE_AGE_MAX,
                         source::virtualServices,
                         all -> all.stream().map(VirtualService::of).toList());
     }
@@ -53,9 +61,10 @@ final class Endpoints {
             return status.get().map(it -> owner(it, group)).orElse(STALLED);
         }
         return switch (path) {
+            case "/" -> page(status.get());
             case "/health" -> status.get().map(Endpoints::health).orElse(STALLED);
             case "/metrics" -> metrics(status.get());
-            default -> Response.text(SC_NOT_FOUND, "use /metrics, /health or /owner/GROUP");
+            default -> Response.text(SC_NOT_FOUND, "use /, /metrics, /health or /owner/GROUP");
         };
     }
 
@@ -76,12 +85,32 @@ final class Endpoints {
                 : Response.text(SC_SERVICE_UNAVAILABLE, "not the owner; state: " + group.state());
     }
 
+    private boolean reusable(Rendered last, boolean up, Duration ageMax) {
+        return last.up() == up && !source.now().reached(last.at().plus(ageMax));
+    }
+
+    private synchronized Response page(Optional<PublicStatus> current) throws InterruptedException {
+        if (page.isPresent() && reusable(page.get(), current.isPresent(), PAGE_AGE_MAX)) {
+            return page.get().response();
+        }
+        String html =
+                current.isPresent()
+                        ? StatusPage.of(current.get(), services.get(), source.failovers())
+                        : StatusPage.unknown();
+        Response response =
+                Response.large(
+                        current.isPresent() ? SC_OK : SC_SERVICE_UNAVAILABLE,
+                        StatusPage.CONTENT_TYPE,
+                        out -> out.write(html.getBytes(StandardCharsets.UTF_8)));
+        page = Optional.of(new Rendered(source.now(), current.isPresent(), response));
+        return response;
+    }
+
     /** One thread renders at a time, which bounds the heap that rendering needs. */
     private synchronized Response metrics(Optional<PublicStatus> current)
             throws InterruptedException {
         Optional<Rendered> recent =
-                rendered.filter(it -> it.up() == current.isPresent())
-                        .filter(it -> !source.now().reached(it.at().plus(METRICS_AGE_MAX)));
+                rendered.filter(it -> reusable(it, current.isPresent(), METRICS_AGE_MAX));
         if (recent.isPresent()) {
             return recent.get().response();
         }
@@ -93,8 +122,10 @@ final class Endpoints {
                         out -> {
                             Metrics metrics = new Metrics(out);
                             metrics.daemon(current.isPresent(), loopDelay);
+                            metrics.takeovers(takeovers);
                             if (current.isPresent()) {
                                 metrics.cluster(current.get());
+                                metrics.groupChanges(changeTimes.of(current.get()));
                             }
                             metrics.director(balanced);
                         });

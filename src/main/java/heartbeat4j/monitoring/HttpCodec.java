@@ -109,6 +109,9 @@ final class HttpCodec {
         header.addHeader(HttpHeaders.ALLOW, String.join(", ", METHODS));
         header.addHeader(HttpHeaders.CACHE_CONTROL, "no-store");
         header.addHeader("X-Content-Type-Options", "nosniff");
+        if (response.contentType().equals(StatusPage.CONTENT_TYPE)) {
+            header.addHeader("Content-Security-Policy", PageAssets.POLICY);
+        }
         header.addHeader(HttpHeaders.CONNECTION, "close");
         SessionOutputBufferImpl buffer = new SessionOutputBufferImpl(BUFFER_BYTES);
         try {

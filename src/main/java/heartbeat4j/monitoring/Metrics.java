@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
@@ -46,6 +47,23 @@ final class Metrics {
                 "loop_delay_seconds",
                 "How late the timers of the event loop ran.",
                 List.of(loopDelay.snapshot(Labels.EMPTY)));
+    }
+
+    void takeovers(TakeoverStatistics statistics) throws IOException {
+        out.counter("takeovers", "Groups that this node has acquired.", statistics.takeovers());
+        out.counter("releases", "Groups that this node has released.", statistics.releases());
+        out.histogram(
+                "takeover_duration_seconds",
+                "How long the phases of successful takeovers by this node took.",
+                statistics.durations());
+    }
+
+    void groupChanges(Map<String, Long> unixMillis) throws IOException {
+        out.gauge(
+                "group_last_change_timestamp_seconds",
+                "When this daemon saw the owner or state of the group change.",
+                unixMillis.entrySet().stream()
+                        .map(it -> Sample.of(it.getValue() / 1000.0, "group", it.getKey())));
     }
 
     void cluster(PublicStatus status) throws IOException {

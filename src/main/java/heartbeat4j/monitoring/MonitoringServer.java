@@ -11,8 +11,12 @@ public final class MonitoringServer implements AutoCloseable {
     private final HttpListener listener;
 
     /** Starts listening; fails if the address cannot be bound. */
-    public MonitoringServer(InetSocketAddress address, StatusSource source) throws IOException {
-        listener = HttpListener.open(address, source::now, new Endpoints(source, loopDelay)::get);
+    public MonitoringServer(
+            InetSocketAddress address, StatusSource source, TakeoverStatistics takeovers)
+            throws IOException {
+        listener =
+                HttpListener.open(
+                        address, source::now, new Endpoints(source, loopDelay, takeovers)::get);
     }
 
     /** Records how late a timer of the event loop ran; neither blocks nor allocates. */

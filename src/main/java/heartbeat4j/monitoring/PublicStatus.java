@@ -2,6 +2,7 @@ package heartbeat4j.monitoring;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
+import heartbeat4j.control.status.GroupSummary;
 import heartbeat4j.control.status.HealthCheckStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
@@ -20,16 +21,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 
 /**
  * The part of the status that may be served without authentication: public names, states and
  * numbers. It has no free text, because reasons, commands and script output can quote passwords.
- * Responses are built only from these records.
+ * Responses are built only from these records and from redacted history events.
  *
  * @param operational this node has joined the cluster and sends heartbeats
  * @param groups by public name, in haresources order
  * @param quorate absent in a cluster of two nodes
  * @param refused the number of refused packets, by reason
+ * @param unixMillis when the status was read
+ * @param publicName maps the internal name of a present or former group to its public name
  */
 record PublicStatus(
         String self,
@@ -40,7 +44,10 @@ record PublicStatus(
         List<Check> checks,
         List<StatusDocument.Counters> links,
         Map<String, Long> refused,
-        StatusProblems problems) {
+        StatusProblems problems,
+        boolean settled,
+        long unixMillis,
+        UnaryOperator<String> publicName) {
 
     /** A cluster member or ping node; this node has no links. */
     record Node(
@@ -53,7 +60,16 @@ record PublicStatus(
 
     /** A resource group, with its state on this node and the nodes known to run it. */
     record ResourceGroup(
-            String name, String state, List<String> owners, boolean disabled, boolean unmanaged) {}
+            String name,
+            String state,
+            List<String> owners,
+            boolean disabled,
+            boolean unmanaged,
+            ClusterState cluster) {}
+
+    /** A group's state in the cluster and the time since it changed; see {@link GroupSummary}. */
+    record ClusterState(
+            String state, List<String> nodes, boolean started, OptionalLong ageMillis) {}
 
     /**
      * A health check that has a result.
@@ -88,8 +104,8 @@ record PublicStatus(
         StatusDocument document = state.document();
         Map<String, String> names = groupNames(state);
         Map<String, ResourceGroup> groups = new LinkedHashMap<>();
-        for (GroupView group : document.groups()) {
-            String name = names.get(group.name());
+        for (GroupSummary group : GroupSummary.of(document)) {
+            String name = names.get(group.group().name());
             groups.put(name, group(document, group, name));
         }
         return new PublicStatus(
@@ -104,7 +120,10 @@ record PublicStatus(
                 new StatusProblems(
                         StatusProblems.of(document).list().stream()
                                 .map(problem -> redacted(problem, names))
-                                .toList()));
+                                .toList()),
+                document.settled(),
+                System.currentTimeMillis(),
+                group -> name(group, names));
     }
 
     /** A group that a reload has removed is in the status until it has stopped. */
@@ -126,13 +145,19 @@ record PublicStatus(
                 resources.isEmpty() ? List.of(Resource.parse(group.name())) : resources);
     }
 
-    private static ResourceGroup group(StatusDocument document, GroupView group, String name) {
+    private static ResourceGroup group(StatusDocument document, GroupSummary summary, String name) {
+        GroupView group = summary.group();
         return new ResourceGroup(
                 name,
                 group.state(),
                 document.owners(group).stream().map(ConfigText::visible).toList(),
                 document.disabled(group),
-                document.admin().unmanaged().contains(group.name()));
+                document.admin().unmanaged().contains(group.name()),
+                new ClusterState(
+                        summary.state(),
+                        summary.nodes().stream().map(ConfigText::visible).toList(),
+                        summary.started(),
+                        group.ageMillis()));
     }
 
     private static Node node(StatusDocument document, StatusDocument.Node node) {

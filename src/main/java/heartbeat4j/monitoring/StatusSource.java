@@ -4,6 +4,7 @@ import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.director.DirectorView;
+import heartbeat4j.history.Failover;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,4 +27,7 @@ public interface StatusSource {
 
     /** Queues one request on the load balancer's thread; empty without a load balancer. */
     CompletableFuture<List<DirectorView.Service>> virtualServices();
+
+    /** The last takeovers by this node, oldest first; they contain resource arguments. */
+    List<Failover> failovers();
 }

@@ -1,0 +1,30 @@
+package heartbeat4j.monitoring;
+
+import heartbeat4j.monitoring.PublicStatus.ResourceGroup;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/** Converts the ages of groups to timestamps that stay constant between changes. */
+final class GroupChangeTimes {
+    /** The wall clock is read later than the ages, by a varying delay. */
+    private static final long JITTER_MILLIS = SharedSnapshot.ANSWER_MAX.toMillis();
+
+    private Map<String, Long> previous = Map.of();
+
+    /** The Unix time in milliseconds of each group's last change, by public name. */
+    Map<String, Long> of(PublicStatus status) {
+        Map<String, Long> times = new HashMap<>();
+        for (ResourceGroup group : status.groups().values()) {
+            OptionalLong age = group.cluster().ageMillis();
+            if (age.isPresent()) {
+                long time = status.unixMillis() - age.getAsLong();
+                long before = previous.getOrDefault(group.name(), time);
+                times.put(group.name(), Math.abs(time - before) < JITTER_MILLIS ? before : time);
+            }
+        }
+        previous = times;
+        return times;
+    }
+}

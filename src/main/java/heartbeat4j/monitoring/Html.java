@@ -1,0 +1,69 @@
+package heartbeat4j.monitoring;
+
+/** Builds HTML from constant markup and escaped values. */
+final class Html {
+    /** A longer value is truncated, which bounds the size of the page. */
+    static final int VALUE_CHARS_MAX = 200;
+
+    private final StringBuilder out = new StringBuilder();
+
+    /** Appends the markup, with each {@code {}} replaced by the next value as text. */
+    void add(String markup, Object... values) {
+        int from = 0;
+        for (Object value : values) {
+            int at = markup.indexOf("{}", from);
+            out.append(markup, from, at);
+            escape(value.toString());
+            from = at + 2;
+        }
+        out.append(markup, from, markup.length());
+    }
+
+    private void escape(String text) {
+        for (int i = 0; i < Math.min(text.length(), VALUE_CHARS_MAX); i++) {
+            char next = text.charAt(i);
+            if ("&<>\"'".indexOf(next) >= 0) {
+                out.append("&#").append((int) next).append(';');
+            } else {
+                out.append(next);
+            }
+        }
+        if (text.length() > VALUE_CHARS_MAX) {
+            out.append("&hellip;");
+        }
+    }
+
+    /** Appends a state; the style sheet adds a symbol and a colour. */
+    void state(String state) {
+        String kind =
+                switch (state) {
+                    case "active", "running", "up", "in", "ok" -> "ok";
+                    case "dead", "failed", "blocked", "stopped", "down", "out", "critical" ->
+                            "critical";
+                    case "unknown", "disabled" -> "unknown";
+                    default -> "warning";
+                };
+        add("<span class='state {}'>{}</span>", kind, state);
+    }
+
+    /** Says how many items were left out, if any, and which command lists them. */
+    void omitted(int total, int shownMax, String command) {
+        if (total > shownMax) {
+            add("<p class=note>{} more; run <code>{}</code></p>", total - shownMax, command);
+        }
+    }
+
+    /** Opens a table and its body. */
+    void table(String... headings) {
+        add("<table><thead><tr>");
+        for (String heading : headings) {
+            add("<th scope=col>{}", heading);
+        }
+        add("<tbody>");
+    }
+
+    @Override
+    public String toString() {
+        return out.toString();
+    }
+}

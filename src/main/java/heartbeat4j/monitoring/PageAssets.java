@@ -1,0 +1,133 @@
+package heartbeat4j.monitoring;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+
+/**
+ * The style sheet and script of the status page. They are constants, not resources, because an
+ * upgrade replaces the jar under a running daemon.
+ */
+final class PageAssets {
+    /** Without the script, an animation hides the data when the page's refresh is overdue. */
+    static final String STYLE =
+            """
+            :root { color-scheme: light dark; --page: #f3f5f8; --card: #fff; --text: #1b2330;
+              --muted: #566173; --line: #dde2ea; --accent: #2563c9; --good: #17703a;
+              --warn: #8f5600; --bad: #bd2222 }
+            @media (prefers-color-scheme: dark) {
+              :root { --page: #0f131a; --card: #191f29; --text: #e4e9f0; --muted: #9aa6b8;
+                --line: #2d3644; --accent: #6ea8fe; --good: #56d083; --warn: #f0b549;
+                --bad: #ff8580 } }
+            * { box-sizing: border-box }
+            body { max-width: 68rem; margin: 0 auto; padding: 1rem; background: var(--page);
+              color: var(--text); font: .875rem/1.45 system-ui, sans-serif;
+              overflow-wrap: anywhere; font-variant-numeric: tabular-nums }
+            header { margin: 0 0 .75rem; color: var(--muted) }
+            h1 { display: inline; margin-right: .75rem; font-size: 1.15rem; color: var(--text) }
+            h2 { margin: 0 0 .4rem; font-size: 1rem }
+            h3 { margin: .75rem 0 .15rem; font-size: .875rem }
+            p { margin: .15rem 0 }
+            main { display: grid; gap: .75rem; grid-template-columns: repeat(2, minmax(0, 1fr)) }
+            section { grid-column: 1 / -1; padding: .8rem 1rem; background: var(--card);
+              border: 1px solid var(--line); border-radius: .5rem }
+            .ok { --tone: var(--good); --symbol: "\\2713" }
+            .warning { --tone: var(--warn); --symbol: "\\25B2" }
+            .critical { --tone: var(--bad); --symbol: "\\2715" }
+            .unknown { --tone: var(--muted); --symbol: "?" }
+            .state { color: var(--tone); font-weight: 600; white-space: nowrap }
+            .state::before { content: var(--symbol); margin-right: .35em }
+            .verdict { border-left: .4rem solid var(--tone);
+              background: color-mix(in srgb, var(--tone) 9%, var(--card)) }
+            .verdict .state { font-size: 1.5rem }
+            .note, th[scope=col] { color: var(--muted); font-weight: 400 }
+            ul, ol { margin: 0; padding: 0; list-style: none }
+            ul li + li { margin-top: .4rem }
+            table { width: 100%; border-collapse: collapse }
+            th, td { padding: .3rem .6rem .3rem 0; text-align: left; vertical-align: top }
+            th[scope=col] { font-size: .75rem; white-space: nowrap }
+            tbody tr { border-top: 1px solid var(--line) }
+            .time, .node { overflow-wrap: break-word }
+            .time { white-space: nowrap }
+            ol { margin-top: .4rem }
+            ol li { display: grid; grid-template-columns: 5.5rem 1fr 1fr; gap: 0 .75rem;
+              align-items: center; padding: .15rem 0; border-top: 1px solid var(--line) }
+            ol .time { text-align: right; color: var(--muted) }
+            svg { width: calc(100% - .5rem); height: 14px; overflow: visible; fill: var(--accent) }
+            rect { opacity: .35 }
+            @media (min-width: 60rem) { #nodes, #groups { grid-column: auto } }
+            @media (max-width: 36rem) {
+              body { padding: .5rem; font-size: .8125rem }
+              section { padding: .7rem }
+              ol li { grid-template-columns: 4.5rem 1fr }
+              svg { grid-column: 2 } }
+            #stale { position: absolute; visibility: hidden }
+            .stale #stale { position: static; visibility: visible }
+            .stale main { display: none }
+            html:not(.scripted) #stale { animation: show 0s 6s forwards }
+            html:not(.scripted) main { animation: hide 0s 6s forwards }
+            @keyframes show { to { visibility: visible } }
+            @keyframes hide { to { visibility: hidden } }
+            """;
+
+    /** Replaces only the sections that have changed, so that a selection in the others stays. */
+    static final String SCRIPT =
+            """
+            const POLL_MS = 400, STALE_MS = 3000;
+            const root = document.documentElement, main = document.querySelector('main');
+            let updated = Date.now();
+            root.classList.add('scripted');
+            function expire() {
+              root.classList.add('stale');
+              document.title = 'UNKNOWN - heartbeat4j';
+              document.getElementById('since').textContent =
+                'Last update: ' + new Date(updated).toLocaleString();
+            }
+            function checkAge() {
+              if (Date.now() - updated > STALE_MS) expire();
+            }
+            function show(page) {
+              const next = [...page.querySelector('main').children], old = [...main.children];
+              if (next.length !== old.length) main.replaceChildren(...next);
+              else next.forEach((it, i) => it.isEqualNode(old[i]) || old[i].replaceWith(it));
+              document.querySelector('header').replaceWith(page.querySelector('header'));
+              document.title = page.title;
+              root.classList.remove('stale');
+            }
+            async function poll() {
+              const requested = Date.now();
+              try {
+                const answer = await fetch(location.href, {signal: AbortSignal.timeout(STALE_MS)});
+                show(new DOMParser().parseFromString(await answer.text(), 'text/html'));
+                updated = requested;
+                checkAge();
+              } catch {
+                expire();
+              }
+              setTimeout(poll, POLL_MS);
+            }
+            setInterval(checkAge, POLL_MS);
+            document.addEventListener('visibilitychange', checkAge);
+            setTimeout(poll, POLL_MS);
+            """;
+
+    /** The Content-Security-Policy: only this style sheet and script, and no other origin. */
+    static final String POLICY =
+            "default-src 'none'; connect-src 'self'; base-uri 'none'; form-action 'none'; "
+                    + ("frame-ancestors 'none'; style-src " + hash(STYLE))
+                    + ("; script-src " + hash(SCRIPT));
+
+    private PageAssets() {}
+
+    private static String hash(String text) {
+        try {
+            byte[] digest =
+                    MessageDigest.getInstance("SHA-256")
+                            .digest(text.getBytes(StandardCharsets.UTF_8));
+            return "'sha256-" + Base64.getEncoder().encodeToString(digest) + "'";
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package heartbeat4j.monitoring;
+
+import heartbeat4j.control.Version;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.history.Failover;
+import heartbeat4j.monitoring.PublicStatus.Node;
+import heartbeat4j.monitoring.PublicStatus.RealServer;
+import heartbeat4j.monitoring.PublicStatus.ResourceGroup;
+import heartbeat4j.monitoring.PublicStatus.VirtualService;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Renders the status page. Of a list that is too long, the items that need attention are shown. */
+final class StatusPage {
+    static final String CONTENT_TYPE = "text/html; charset=utf-8";
+
+    static final int PROBLEMS_MAX = 20;
+    static final int GROUPS_MAX = 100;
+    static final int SERVICES_MAX = 25;
+
+    /** For each virtual service. */
+    static final int SERVERS_MAX = 20;
+
+    private static final String UNKNOWN =
+            """
+            <section id={} class='verdict unknown' role=alert><p class=state>UNKNOWN</p>
+            <p>{} Run <code>ha status</code> on this node and on its peers.</p>
+            """;
+
+    private final Html html = new Html();
+
+    private StatusPage() {}
+
+    /** The page while the event loop does not answer. */
+    static String unknown() {
+        StatusPage page = new StatusPage();
+        page.begin("UNKNOWN", "");
+        page.html.add(UNKNOWN, "verdict", "The daemon's event loop does not answer.");
+        page.html.add("</section>");
+        return page.end();
+    }
+
+    /** The services are absent while the load balancer's thread is stalled. */
+    static String of(
+            PublicStatus status,
+            Optional<List<VirtualService>> services,
+            List<Failover> failovers) {
+        StatusPage page = new StatusPage();
+        page.begin(
+                status.problems().verdict().name(),
+                "as seen by " + status.self() + " at " + TimeText.date(status.unixMillis()));
+        page.verdict(status);
+        page.problems(status.problems().list());
+        page.nodes(status);
+        page.groups(status.groups().values());
+        page.balancer(services);
+        new FailoverTimelines(page.html, status).add(failovers);
+        return page.end();
+    }
+
+    private void begin(String verdict, String viewpoint) {
+        html.add(
+                """
+                <!doctype html><html lang=en><head><meta charset=utf-8>
+                <meta name=viewport content='width=device-width, initial-scale=1'>
+                <noscript><meta http-equiv=refresh content=3></noscript>
+                <title>{} - heartbeat4j</title>
+                """,
+                verdict);
+        html.add("<style>" + PageAssets.STYLE + "</style></head><body>");
+        html.add(
+                "<header><h1 title='{}'>heartbeat4j</h1> {}</header>",
+                "version " + Version.text(),
+                viewpoint);
+        html.add(UNKNOWN, "stale", "The daemon does not answer.");
+        html.add("<p id=since class=note></p></section><main>");
+    }
+
+    private String end() {
+        html.add("</main><script>" + PageAssets.SCRIPT + "</script></body></html>\n");
+        return html.toString();
+    }
+
+    private void verdict(PublicStatus status) {
+        List<Node> members = status.nodes().stream().filter(it -> !it.ping()).toList();
+        html.add(
+                """
+                <section id=verdict class='verdict {}'><p class=state>{}</p>
+                <p>{} of {} nodes online, {} of {} groups started{}{}</p></section>
+                """,
+                status.problems().verdict().id(),
+                status.problems().verdict().name(),
+                members.stream().filter(it -> it.state().equals("active")).count(),
+                members.size(),
+                status.groups().values().stream().filter(it -> it.cluster().started()).count(),
+                status.groups().size(),
+                status.settled() ? "" : ", in transition",
+                status.operational() ? "" : "; this node is not an active member");
+    }
+
+    private void problems(List<StatusProblem> problems) {
+        if (problems.isEmpty()) {
+            return;
+        }
+        html.add("<section id=problems><h2>Needs attention</h2><ul>");
+        for (StatusProblem problem : problems.stream().limit(PROBLEMS_MAX).toList()) {
+            html.add("<li>");
+            html.state(problem.severity().id());
+            html.add(" {}<p class=note>Next: {}</p>", problem.summary(), problem.nextStep());
+        }
+        html.add("</ul>");
+        html.omitted(problems.size(), PROBLEMS_MAX, "ha status --verbose");
+        html.add("</section>");
+    }
+
+    private void nodes(PublicStatus status) {
+        html.add("<section id=nodes><h2>Nodes</h2>");
+        html.table("Node", "State", "Last seen", "Links");
+        for (Node node : status.nodes()) {
+            html.add("<tr><th scope=row class=node>{}<td>", node.name());
+            html.state(node.state().equals("ping") ? "up" : node.state());
+            if (node.ping() || node.standby()) {
+                html.add(" <span class=time>{}</span>", node.ping() ? "ping node" : "standby");
+            }
+            String seen =
+                    node.silentMillis().isPresent()
+                            ? TimeText.age(node.silentMillis().getAsLong()) + " ago"
+                            : "-";
+            boolean self = node.name().equals(status.self());
+            html.add("<td class=time>{}<td>", self ? "this node" : seen);
+            for (StatusDocument.Link link : node.links()) {
+                html.add("<div>{} ", link.name());
+                html.state(link.state());
+                html.add("</div>");
+            }
+        }
+        html.add("</table></section>");
+    }
+
+    private void groups(Collection<ResourceGroup> groups) {
+        html.add("<section id=groups><h2>Groups</h2>");
+        html.table("Group", "State", "Node", "Age");
+        for (ResourceGroup group :
+                shown(groups, GROUPS_MAX, it -> it.cluster().state().equals("running"))) {
+            PublicStatus.ClusterState cluster = group.cluster();
+            html.add("<tr><th scope=row>{}<td>", group.name());
+            html.state(cluster.state());
+            html.add(
+                    "<td class=node>{}<td class=time>{}",
+                    cluster.nodes().isEmpty() ? "-" : String.join(", ", cluster.nodes()),
+                    cluster.ageMillis().isPresent()
+                            ? TimeText.age(cluster.ageMillis().getAsLong())
+                            : "-");
+        }
+        html.add("</table>");
+        html.omitted(groups.size(), GROUPS_MAX, "ha status --verbose");
+        html.add("</section>");
+    }
+
+    private void balancer(Optional<List<VirtualService>> answer) {
+        List<VirtualService> services = answer.orElse(List.of());
+        if (answer.isPresent() && services.isEmpty()) {
+            return;
+        }
+        html.add("<section id=balancer><h2>Load balancer</h2>");
+        if (answer.isEmpty()) {
+            html.state("unknown");
+            html.add(" The load balancer does not answer.");
+        }
+        shown(services, SERVICES_MAX, it -> it.servers().stream().allMatch(RealServer::up))
+                .forEach(this::pool);
+        html.omitted(services.size(), SERVICES_MAX, "ha director");
+        html.add("</section>");
+    }
+
+    private void pool(VirtualService service) {
+        List<RealServer> servers = service.servers();
+        html.add("<h3>{} ", service.address());
+        html.state(service.up() ? "up" : "down");
+        html.add(
+                " <span class=note>{} of {} real servers healthy</span></h3>",
+                servers.stream().filter(RealServer::up).count(),
+                servers.size());
+        html.table("Real server", "State", "Weight");
+        for (RealServer server : shown(servers, SERVERS_MAX, it -> it.state().equals("in"))) {
+            html.add("<tr><td>{}<td>", server.address());
+            html.state(server.state());
+            html.add("<td>{}", server.weight());
+        }
+        html.add("</table>");
+        html.omitted(servers.size(), SERVERS_MAX, "ha director");
+    }
+
+    private static <T> List<T> shown(Collection<T> all, int max, Predicate<T> healthy) {
+        return all.size() <= max
+                ? List.copyOf(all)
+                : all.stream().sorted(Comparator.comparing(healthy::test)).limit(max).toList();
+    }
+}

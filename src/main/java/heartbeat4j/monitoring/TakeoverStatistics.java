@@ -1,0 +1,93 @@
+package heartbeat4j.monitoring;
+
+import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.history.EventKind;
+import heartbeat4j.history.Failover;
+import heartbeat4j.history.History;
+import heartbeat4j.history.HistoryEvent;
+import heartbeat4j.monitoring.MetricWriter.Sample;
+
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Counts and times this node's takeovers and releases; thread-safe. Every series exists from the
+ * start, because Prometheus sees no increase in the first sample of a series.
+ */
+public final class TakeoverStatistics implements History.Listener {
+    private static final String TOTAL = "total";
+
+    private final Map<String, AtomicLong> takeovers = countersByReason();
+    private final Map<String, AtomicLong> releases = countersByReason();
+    private final Map<String, DurationHistogram> durations =
+            Stream.concat(
+                            Stream.of(Failover.Stage.values()).map(Failover.Stage::code),
+                            Stream.of(TOTAL))
+                    .collect(Collectors.toUnmodifiableMap(it -> it, _ -> histogram()));
+
+    private static DurationHistogram histogram() {
+        return new DurationHistogram(0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300);
+    }
+
+    /** Adopting a group that already runs here is no takeover. */
+    private static Map<String, AtomicLong> countersByReason() {
+        return Stream.of(OwnershipReason.values())
+                .filter(reason -> reason != OwnershipReason.ALREADY_RUNNING)
+                .collect(
+                        Collectors.toUnmodifiableMap(OwnershipReason::code, _ -> new AtomicLong()));
+    }
+
+    @Override
+    public void recorded(HistoryEvent event) {
+        if (event.kind() == EventKind.GROUP_ACQUIRED) {
+            count(takeovers, event.reason());
+        } else if (event.kind() == EventKind.GROUP_RELEASED) {
+            count(releases, event.reason());
+        }
+    }
+
+    private static void count(Map<String, AtomicLong> counters, String reason) {
+        AtomicLong counter = counters.get(reason);
+        if (counter != null) {
+            counter.incrementAndGet();
+        }
+    }
+
+    @Override
+    public void completed(Failover failover) {
+        if (failover.result() == Failover.Result.OK) {
+            failover.stages().forEach((stage, millis) -> time(stage.code(), millis));
+            time(TOTAL, failover.durationMillis());
+        }
+    }
+
+    private void time(String phase, long millis) {
+        durations.get(phase).record(Duration.ofMillis(millis));
+    }
+
+    Stream<Sample> takeovers() {
+        return samples(takeovers);
+    }
+
+    Stream<Sample> releases() {
+        return samples(releases);
+    }
+
+    private static Stream<Sample> samples(Map<String, AtomicLong> counters) {
+        return counters.entrySet().stream()
+                .map(it -> Sample.of(it.getValue().doubleValue(), "reason", it.getKey()));
+    }
+
+    List<HistogramDataPointSnapshot> durations() {
+        return durations.entrySet().stream()
+                .map(it -> it.getValue().snapshot(Labels.of("phase", it.getKey())))
+                .toList();
+    }
+}
