@@ -55,6 +55,12 @@ final class LabBrowser {
     }
 
     private JsonElement post(String path, Map<String, ?> body) {
+        JsonElement value = send(path, body);
+        assertFalse(value.isJsonObject() && value.getAsJsonObject().has("error"), value::toString);
+        return value;
+    }
+
+    private JsonElement send(String path, Map<String, ?> body) {
         String answer =
                 host.run(
                                 "curl",
@@ -66,24 +72,27 @@ final class LabBrowser {
                                 DRIVER + path)
                         .mustSucceed()
                         .text();
-        JsonElement value = JsonParser.parseString(answer).getAsJsonObject().get("value");
-        assertFalse(value.isJsonObject() && value.getAsJsonObject().has("error"), answer);
-        return value;
+        return JsonParser.parseString(answer).getAsJsonObject().get("value");
     }
 
     private JsonElement devTools(String command, Map<String, ?> parameters) {
         return post(session + "/goog/cdp/execute", Map.of("cmd", command, "params", parameters));
     }
 
+    void disableScripts() {
+        devTools("Emulation.setScriptExecutionDisabled", Map.of("value", true));
+    }
+
     void open(String url) {
         post(session + "/url", Map.of("url", url));
     }
 
-    /** The value of a JavaScript expression in the page, as a string. */
+    /** The value of a JavaScript expression in the page, as a string; empty during a reload. */
     String evaluate(String expression) {
         Map<String, ?> script =
                 Map.of("script", "return String(" + expression + ")", "args", List.of());
-        return post(session + "/execute/sync", script).getAsString();
+        JsonElement value = send(session + "/execute/sync", script);
+        return value.isJsonPrimitive() ? value.getAsString() : "";
     }
 
     /** The visible text, with single spaces. */

@@ -88,7 +88,23 @@ class StatusPageIT {
             host.kill();
             awaitUnknown(lab, browser);
             assertEquals("true", browser.evaluate("window.notReloaded"));
+
+            host.startDaemon();
+            await(lab, browser, "Recent failovers");
+            assertWorksWithoutScripts(lab, browser);
         }
+    }
+
+    private static void assertWorksWithoutScripts(Lab lab, LabBrowser browser) {
+        browser.disableScripts();
+        browser.open(URL);
+        await(lab, browser, "started Database in");
+        // Skips the wait for an overdue refresh.
+        String overdue =
+                "(document.getAnimations().forEach(it => it.finish()), document.body.innerText)";
+        lab.await("the data is hidden", () -> unknown(browser.evaluate(overdue)));
+        // Only the refresh can show it again.
+        await(lab, browser, "started Database in");
     }
 
     private static void await(Lab lab, LabBrowser browser, String... texts) {
@@ -98,18 +114,17 @@ class StatusPageIT {
     }
 
     private static void awaitUnknown(Lab lab, LabBrowser browser) {
-        lab.await(
-                "the page shows UNKNOWN and no data",
-                () -> {
-                    String text = browser.text();
-                    return text.contains("UNKNOWN")
-                            && Stream.of(Cluster.FLOATING, "WARNING").noneMatch(text::contains);
-                });
+        lab.await("the page shows UNKNOWN and no data", () -> unknown(browser.text()));
+    }
+
+    private static boolean unknown(String text) {
+        return text.contains("UNKNOWN")
+                && Stream.of(Cluster.FLOATING, "WARNING").noneMatch(text::contains);
     }
 
     private static void screenshots(LabBrowser browser) throws IOException {
         for (String scheme : new String[] {"light", "dark"}) {
-            browser.display(1100, 900, scheme);
+            browser.display(1100, 990, scheme);
             browser.screenshot(Path.of("target/status-page-" + scheme + ".png"));
         }
         browser.display(375, 1300, "light");

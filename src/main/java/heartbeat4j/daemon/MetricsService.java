@@ -86,14 +86,15 @@ final class MetricsService implements AutoCloseable {
         try {
             if (takeovers.isEmpty()) {
                 ClassPreloader.loadMonitoring();
-                takeovers = Optional.of(new TakeoverStatistics());
-                components.history().history().addListener(takeovers.get());
+                TakeoverStatistics created = new TakeoverStatistics();
+                components.history().history().addListener(created);
+                takeovers = Optional.of(created);
             }
             MonitoringServer opened =
                     new MonitoringServer(
                             new InetSocketAddress(at.address(), at.port()),
                             DaemonStatusSource.of(context, components),
-                            takeovers.get());
+                            takeovers.orElseThrow());
             server = Optional.of(opened);
             context.loop().observeTimerDelay(opened::timerRan);
             context.raiseOtherThreads();

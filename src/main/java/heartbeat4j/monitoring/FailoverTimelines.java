@@ -54,15 +54,17 @@ final class FailoverTimelines {
                 failover.from().isEmpty() ? "" : " from " + ConfigText.visible(failover.from()));
         html.state(failover.result().code());
         html.add(
-                "</h3><p class=note>{} &middot; {} &middot; total {}",
-                TimeText.date(failover.startMillis()),
+                "</h3><p class=note>{} &middot; {} &middot; <span class=time>total {}</span>",
+                PageTimes.date(failover.startMillis()),
                 failover.reason().replace('_', ' '),
-                TimeText.seconds(failover.durationMillis()));
+                PageTimes.seconds(failover.durationMillis()));
         failover.stages()
                 .forEach(
                         (stage, millis) ->
                                 html.add(
-                                        " &middot; {} {}", stage.code(), TimeText.seconds(millis)));
+                                        " &middot; <span class=time>{} {}</span>",
+                                        stage.code(),
+                                        PageTimes.seconds(millis)));
         html.add("</p><ol>");
         List<TimedEvent> steps = failover.steps();
         for (int i = 0; i < steps.size(); i++) {
@@ -85,7 +87,7 @@ final class FailoverTimelines {
                 <li><span class=time>+{}</span> <span>{}</span><svg aria-hidden=true>\
                 <rect x='{}%' width='{}%' y='3' height='8'/><circle cx='{}%' cy='7' r='4'/></svg>
                 """,
-                TimeText.seconds(offset),
+                PageTimes.seconds(offset),
                 describe(step, group),
                 begin / 10.0,
                 Math.max(0, end - begin) / 10.0,

@@ -49,6 +49,9 @@ final class PageAssets {
             th[scope=col] { font-size: .75rem; white-space: nowrap }
             tbody tr { border-top: 1px solid var(--line) }
             .time, .node { overflow-wrap: break-word }
+            #balancer table { table-layout: fixed }
+            #balancer th:first-child { width: 50% }
+            h3 .state { margin: 0 .4em }
             .time { white-space: nowrap }
             ol { margin-top: .4rem }
             ol li { display: grid; grid-template-columns: 5.5rem 1fr 1fr; gap: 0 .75rem;
@@ -59,6 +62,7 @@ final class PageAssets {
             @media (min-width: 60rem) { #nodes, #groups { grid-column: auto } }
             @media (max-width: 36rem) {
               body { padding: .5rem; font-size: .8125rem }
+              h1 { display: block }
               section { padding: .7rem }
               ol li { grid-template-columns: 4.5rem 1fr }
               svg { grid-column: 2 } }

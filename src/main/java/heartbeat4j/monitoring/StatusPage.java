@@ -53,7 +53,7 @@ final class StatusPage {
         StatusPage page = new StatusPage();
         page.begin(
                 status.problems().verdict().name(),
-                "as seen by " + status.self() + " at " + TimeText.date(status.unixMillis()));
+                "as seen by " + status.self() + " at " + PageTimes.date(status.unixMillis()));
         page.verdict(status);
         page.problems(status.problems().list());
         page.nodes(status);
@@ -129,7 +129,7 @@ final class StatusPage {
             }
             String seen =
                     node.silentMillis().isPresent()
-                            ? TimeText.age(node.silentMillis().getAsLong()) + " ago"
+                            ? PageTimes.age(node.silentMillis().getAsLong()) + " ago"
                             : "-";
             boolean self = node.name().equals(status.self());
             html.add("<td class=time>{}<td>", self ? "this node" : seen);
@@ -154,7 +154,7 @@ final class StatusPage {
                     "<td class=node>{}<td class=time>{}",
                     cluster.nodes().isEmpty() ? "-" : String.join(", ", cluster.nodes()),
                     cluster.ageMillis().isPresent()
-                            ? TimeText.age(cluster.ageMillis().getAsLong())
+                            ? PageTimes.age(cluster.ageMillis().getAsLong())
                             : "-");
         }
         html.add("</table>");

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Locale;
 
 /** Formats the times on the status page. */
-final class TimeText {
-    private TimeText() {}
+final class PageTimes {
+    private PageTimes() {}
 
     static String date(long unixMillis) {
         return Instant.ofEpochSecond(unixMillis / 1000)
