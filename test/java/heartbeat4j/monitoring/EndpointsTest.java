@@ -9,6 +9,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusEditor;
 import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.control.status.StatusJson;
 import heartbeat4j.core.Moment;
@@ -158,6 +159,20 @@ class EndpointsTest {
         assertEquals(expected, status(OWNER));
         assertEquals(200, status("/health"));
         assertHasLine(metrics(), "heartbeat_quorate " + metric);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"primary, [], 503", "secondary, [], 200", "primary, [web], 200"})
+    void groupThatHasLostAResourceIsNotServed(String node, String unmanaged, int expected)
+            throws InterruptedException {
+        daemon.document =
+                new StatusEditor()
+                        .group("primary", "web")
+                        .set("admin.transitions", "[{group:web,node:" + node + ",state:stopped}]")
+                        .set("admin.unmanaged", unmanaged)
+                        .document();
+
+        assertEquals(expected, status("/owner/web"));
     }
 
     @Test

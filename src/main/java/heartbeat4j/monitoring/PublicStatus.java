@@ -2,6 +2,7 @@ package heartbeat4j.monitoring;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
+import heartbeat4j.control.status.AdminView;
 import heartbeat4j.control.status.GroupSummary;
 import heartbeat4j.control.status.HealthCheckStatus;
 import heartbeat4j.control.status.StatusDocument;
@@ -149,7 +150,7 @@ record PublicStatus(
         GroupView group = summary.group();
         return new ResourceGroup(
                 name,
-                group.state(),
+                localState(document, group),
                 document.owners(group).stream().map(ConfigText::visible).toList(),
                 document.disabled(group),
                 document.admin().unmanaged().contains(group.name()),
@@ -158,6 +159,19 @@ record PublicStatus(
                         summary.nodes().stream().map(ConfigText::visible).toList(),
                         summary.started(),
                         group.ageMillis()));
+    }
+
+    /**
+     * A group that has lost a resource, or whose addresses an isolated node has removed, is
+     * reported to the peers as stopped. Maintenance changes nothing.
+     */
+    private static String localState(StatusDocument document, GroupView group) {
+        var lost = new AdminView.Transition(group.name(), document.self(), "stopped");
+        boolean incomplete =
+                group.state().equals("running")
+                        && document.admin().transitions().contains(lost)
+                        && !document.admin().unmanaged().contains(group.name());
+        return incomplete ? "stopped" : group.state();
     }
 
     private static Node node(StatusDocument document, StatusDocument.Node node) {
