@@ -673,11 +673,11 @@
                       </mapper>
                     </data>
                     <data>
-                      <src>${project.basedir}/src/site/markdown</src>
+                      <src>${project.basedir}/src/site</src>
                       <type>directory</type>
                       <mapper>
                         <type>perm</type>
-                        <prefix>/usr/share/doc/heartbeat4j/src/site/markdown</prefix>
+                        <prefix>/usr/share/doc/heartbeat4j/src/site</prefix>
                         <filemode>644</filemode>
                       </mapper>
                     </data>

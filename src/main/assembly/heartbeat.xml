@@ -116,6 +116,7 @@
         <include>README.md</include>
         <include>LICENSE</include>
         <include>src/site/markdown/*.md</include>
+        <include>src/site/resources/*.png</include>
       </includes>
     </fileSet>
   </fileSets>
