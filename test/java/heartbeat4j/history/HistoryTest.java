@@ -4,9 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.StateChange;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 @Timeout(120)
 class HistoryTest {
@@ -86,17 +93,17 @@ class HistoryTest {
     }
 
     private HistoryReport report(List<Group> groups, long seconds, HistoryCollector.Pages pages) {
-        HistoryCollector collector = new HistoryCollector(this::clock, groups);
+        HistoryCollector collector = new HistoryCollector(this::clock, groups, 1);
         collector.fetch("bob", seconds, pages);
         return collector.report();
     }
 
     private HistoryReport report(History history) {
-        return report(List.of(), 9999, (age, before) -> history.page(age, before, false));
+        return report(List.of(), 9999, (age, before) -> history.page(age, before));
     }
 
     private void awaitWritten(History history) throws InterruptedException {
-        await(() -> HistoryPage.decode(history.page(0, 0, true)).orElseThrow().problem().isEmpty());
+        await(() -> HistoryPage.decode(history.page(0, 0)).orElseThrow().problem().isEmpty());
     }
 
     @Test
@@ -216,7 +223,7 @@ class HistoryTest {
         }
         await(() -> stored.get() == 3000);
 
-        int size = report(List.of(), 900, (s, b) -> history.page(s, b, false)).events().size();
+        int size = report(List.of(), 900, (s, b) -> history.page(s, b)).events().size();
 
         assertTrue(size > 900 && size < 2000, size + " events");
     }
@@ -235,11 +242,14 @@ class HistoryTest {
         awaitWritten(bob);
         AtomicReference<PeerHistoryExchange> alice = new AtomicReference<>();
         AtomicLong packets = new AtomicLong();
-        PeerHistoryExchange server =
-                new PeerHistoryExchange("bob", bob, it -> deliver(packets, alice.get(), "bob", it));
-        alice.set(
-                new PeerHistoryExchange("alice", bob, it -> deliver(packets, server, "alice", it)));
         Group group = Group.parse(new GroupName(SECRET), "bob " + SECRET).orElseThrow();
+        PeerHistoryExchange.PageSource pages = (s, b) -> bob.redactedPage(s, b, List.of(group));
+        PeerHistoryExchange server =
+                new PeerHistoryExchange(
+                        "bob", pages, it -> deliver(packets, alice.get(), "bob", it));
+        alice.set(
+                new PeerHistoryExchange(
+                        "alice", pages, it -> deliver(packets, server, "alice", it)));
 
         HistoryReport report = report(List.of(group), 9999, (s, b) -> fetch(alice.get(), s, b));
 
@@ -251,8 +261,7 @@ class HistoryTest {
         assertEquals(SECRET, first.group());
         assertTrue(first.resource().matches("Old#[0-9a-f]+"), first.resource());
         assertEquals("", first.detail());
-        String sent =
-                HistoryPage.decode(bob.page(1, Long.MAX_VALUE, true)).orElseThrow().toString();
+        String sent = HistoryPage.decode(pages.page(1, Long.MAX_VALUE)).orElseThrow().toString();
         assertFalse(sent.contains("hunter2") || sent.contains("swordfish"));
     }
 
@@ -260,8 +269,8 @@ class HistoryTest {
     private static void deliver(
             AtomicLong count, PeerHistoryExchange to, String from, List<Message.Text> fields) {
         if (count.incrementAndGet() % 5 != 0) {
-            to.received(from, fields);
-            to.received(from, fields);
+            to.received(from, 1, fields);
+            to.received(from, 1, fields);
         }
     }
 
@@ -276,12 +285,117 @@ class HistoryTest {
 
     @Test
     void aSilentPeerAndAMalformedPageAreNamedAsMissing() throws InterruptedException {
-        var exchange = new PeerHistoryExchange("alice", history(directory), _ -> {});
+        var exchange = new PeerHistoryExchange("alice", (_, _) -> "", _ -> {});
 
         assertEquals(Optional.empty(), exchange.fetch("bob", 1, 1, Duration.ofMillis(1)));
         HistoryReport.Source source = report(List.of(), 1, (_, _) -> "AAAA").sources().getFirst();
         assertFalse(source.included());
         assertTrue(source.problem().contains("unknown format"), source.problem());
+    }
+
+    @Test
+    void aReplayedRequestIsNotServed() throws InterruptedException {
+        List<Long> served = new CopyOnWriteArrayList<>();
+        var bob = new PeerHistoryExchange("bob", (seconds, _) -> "" + served.add(seconds), _ -> {});
+        List<List<Message.Text>> requests = new ArrayList<>();
+        var alice = new PeerHistoryExchange("alice", (_, _) -> "", requests::add);
+        for (int seconds = 0; seconds < 3; seconds++) {
+            while (requests.size() == seconds) {
+                assertTrue(alice.fetch("bob", seconds, 0, Duration.ofMillis(1)).isEmpty());
+            }
+        }
+
+        List.of(0, 1, 0, 1, 0).forEach(i -> bob.received("alice", 7, requests.get(i)));
+        bob.received("alice", 6, requests.get(2));
+        bob.received("alice", 8, requests.get(0));
+        bob.received("alice", 8, requests.get(2));
+
+        await(() -> served.size() >= 4);
+        assertEquals(List.of(0L, 1L, 0L, 2L), served);
+    }
+
+    @Test
+    void aTagCannotBeComputedFromAGuessAtOneResource() {
+        Group guess = Group.parse(new GroupName(SECRET), "bob " + SECRET).orElseThrow();
+        Group other = Group.parse(new GroupName("Db::two"), "bob Db::two").orElseThrow();
+        String guessed = ResourceLabels.tagged(List.of(guess)).apply(SECRET);
+        String configured = ResourceLabels.tagged(List.of(guess, other)).apply(SECRET);
+        String removed = ResourceLabels.tagged(List.of(other)).apply(SECRET);
+
+        assertEquals(3, Stream.of(guessed, configured, removed).distinct().count());
+        assertEquals(SECRET, ResourceLabels.resolver(List.of(other, guess)).apply(configured));
+        assertEquals(removed, ResourceLabels.resolver(List.of(other, guess)).apply(removed));
+    }
+
+    @Test
+    void anErrorInRecordingOrInAListenerIsLoggedOnceAndStopsNothing() throws InterruptedException {
+        History history = history(directory);
+        history.addListener(
+                new History.Listener() {
+                    @Override
+                    public void recorded(HistoryEvent event) {
+                        throw new IllegalStateException("listener");
+                    }
+                });
+        history.start();
+        StepRecorder recorder = new StepRecorder(history);
+
+        step(recorder, new StateChange.PeerLeft(null));
+        step(recorder, new StateChange.PeerLeft(NodeName.of("alice")));
+        step(recorder, new StateChange.PeerLeft(NodeName.of("carol")));
+
+        await(() -> stored.get() == 2);
+        assertEquals(1, warnings.size());
+        assertTrue(warnings.getFirst().contains("NullPointerException"), warnings::toString);
+    }
+
+    private static void step(StepRecorder recorder, StateChange... changes) {
+        recorder.stepped(new Moment(0), new Event.TimePassed(), List.of(changes), List.of());
+    }
+
+    @Test
+    void quorumHealthChecksAndMonitorsAreRecorded() throws InterruptedException {
+        History history = history(directory);
+        history.start();
+        GroupName web = new GroupName("web");
+
+        step(
+                new StepRecorder(history),
+                new StateChange.QuorumChanged(false, "1 of 3 votes"),
+                new StateChange.QuorumChanged(true, ""),
+                new StateChange.CheckChanged(new CheckName("disk"), false, "exit\ncode 1"),
+                new StateChange.CheckChanged(new CheckName("disk"), true, ""),
+                new StateChange.MonitorFailed(web, Resource.parse("nginx"), "exit code 3"),
+                new StateChange.GroupHealth(web, false, "nginx failed"));
+
+        await(() -> stored.get() == 6);
+        assertEquals(
+                List.of(
+                        "quorum lost: 1 of 3 votes",
+                        "quorum gained",
+                        "health check disk failed: exit code 1",
+                        "health check disk recovered",
+                        "resource nginx failed (monitor): exit code 3",
+                        "this node is unhealthy for group web: nginx failed"),
+                report(history).events().stream().map(it -> it.event().describe()).toList());
+    }
+
+    @Test
+    void theNodesOfALargeClusterShareTheLimitAndKeepTheirNewestEvents()
+            throws InterruptedException {
+        History history = history(directory);
+        history.start();
+        LongStream.range(0, 500)
+                .forEach(i -> history.record(numbered(i).withUser("x".repeat(999))));
+        await(() -> stored.get() == 500);
+        HistoryCollector collector = new HistoryCollector(this::clock, List.of(), 16);
+
+        collector.fetch("bob", 9999, history::page);
+
+        HistoryReport report = collector.report();
+        assertTrue(report.events().size() < 500);
+        assertEquals(499, report.events().getLast().event().millis());
+        assertTrue(report.sources().getFirst().problem().startsWith("older events are missing"));
     }
 
     @Test

@@ -21,6 +21,7 @@ import heartbeat4j.runtime.DaemonContext;
 
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +60,7 @@ final class HistoryService {
                         context.options().paths().state(),
                         line -> context.log(Notice.Level.WARN, line));
         this.recorder = new StepRecorder(history);
-        this.exchange = new PeerHistoryExchange(self, history, this::send);
+        this.exchange = new PeerHistoryExchange(self, this::redactedPage, this::send);
     }
 
     History history() {
@@ -73,7 +74,11 @@ final class HistoryService {
 
     /** On any thread. */
     void announced(Resource address) {
-        context.later(() -> recorder.announced(address));
+        context.later(() -> history.guarded(() -> recorder.announced(address)));
+    }
+
+    private String redactedPage(long seconds, long before) {
+        return history.redactedPage(seconds, before, context.configuration().groups());
     }
 
     private void send(List<Message.Text> fields) {
@@ -83,25 +88,30 @@ final class HistoryService {
     /** Handles an out-of-band message from a peer, on the loop's thread. */
     void received(Message message) {
         if (message.body().equals(MESSAGE)) {
-            exchange.received(message.header().source().text(), message.extra());
+            String peer = message.header().source().text();
+            long generation = message.header().generation().number();
+            history.guarded(() -> exchange.received(peer, generation, message.extra()));
         }
     }
 
     /** Records a request that changes state; returns the callback that also records a refusal. */
     Consumer<ControlAnswer> record(
             ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
-        Optional<HistoryEvent> command =
-                CommandEvents.of(request, context.configuration().groups())
-                        .map(it -> it.withUser(SocketUser.name(client)));
+        List<HistoryEvent> command = new ArrayList<>();
+        history.guarded(
+                () ->
+                        CommandEvents.of(request, context.configuration().groups())
+                                .map(it -> it.withUser(SocketUser.name(client)))
+                                .ifPresent(command::add));
         if (command.isEmpty()) {
             return reply;
         }
-        history.record(command.get());
+        history.record(command.getFirst());
         return answer -> {
             if (answer instanceof ControlAnswer.Refused(String why)) {
-                failed(command.get(), "refused", why);
+                failed(command.getFirst(), "refused", why);
             } else if (answer instanceof ControlAnswer.Failed(String why)) {
-                failed(command.get(), "failed", why);
+                failed(command.getFirst(), "failed", why);
             }
             reply.accept(answer);
         };
@@ -136,7 +146,9 @@ final class HistoryService {
             try {
                 return local
                         ? ControlAnswer.Ok.of(
-                                history.page(request.seconds(), request.before(), !privileged))
+                                privileged
+                                        ? history.page(request.seconds(), request.before())
+                                        : redactedPage(request.seconds(), request.before()))
                         : fetch(request);
             } finally {
                 turn.release();

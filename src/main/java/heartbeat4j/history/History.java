@@ -1,5 +1,7 @@
 package heartbeat4j.history;
 
+import heartbeat4j.core.resource.Group;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,8 +13,11 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * This node's event history. All methods are thread-safe and none waits for the disk: events pass
@@ -46,6 +51,8 @@ public final class History implements AutoCloseable {
     private final RecentFailovers failovers = new RecentFailovers();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final HistoryWriter writer;
+    private final Consumer<String> warnings;
+    private final AtomicBoolean errorReported = new AtomicBoolean();
 
     // Guarded by this.
     private final Map<String, MessageId> newest = new HashMap<>();
@@ -60,7 +67,7 @@ public final class History implements AutoCloseable {
      * Creates a history that queues events until {@link #start}.
      *
      * @param directory the state directory
-     * @param warnings receives a log line when the files become unusable
+     * @param warnings receives a log line when the files become unusable, or recording fails
      */
     public History(String node, Path directory, Consumer<String> warnings) {
         this(node, new HistoryFiles(directory), ClockReading.system(), RETRY_DELAY, warnings);
@@ -74,13 +81,14 @@ public final class History implements AutoCloseable {
             Consumer<String> warnings) {
         this.node = node;
         this.clock = clock;
+        this.warnings = warnings;
         this.startedAt = clock.get().uptimeMillis();
         this.writer =
                 new HistoryWriter(
                         files,
                         buffer,
                         retryDelay,
-                        earlier -> failovers.load(node, earlier, clock.get()),
+                        earlier -> guarded(() -> failovers.load(node, earlier, clock.get())),
                         warnings);
     }
 
@@ -96,6 +104,20 @@ public final class History implements AutoCloseable {
     /** The last takeovers by this node, including those of earlier daemons; oldest first. */
     public List<Failover> recentFailovers() {
         return failovers.list(clock.get());
+    }
+
+    /** Runs code that only feeds the history, so that a bug in it cannot end the calling thread. */
+    public void guarded(Runnable recording) {
+        try {
+            recording.run();
+        } catch (RuntimeException e) {
+            if (!errorReported.getAndSet(true)) {
+                List<StackTraceElement> frames = Stream.of(e.getStackTrace()).limit(5).toList();
+                warnings.accept(
+                        "The history is incomplete after an internal error; please report it: "
+                                + HistoryEvent.printable(e + " at " + frames));
+            }
+        }
     }
 
     public synchronized void record(HistoryEvent event) {
@@ -142,12 +164,12 @@ public final class History implements AutoCloseable {
                 long wait = failovers.pending() ? POLL_MILLIS : Long.MAX_VALUE;
                 StoredEvent next = queue.poll(wait, TimeUnit.MILLISECONDS);
                 if (next != null) {
-                    store(next.with(next.event().sanitized()));
+                    guarded(() -> store(next.with(next.event().sanitized())));
                 }
                 if (queue.isEmpty()) {
                     recordGap();
                     for (Failover failover : failovers.takeCompleted(clock.get())) {
-                        listeners.forEach(listener -> listener.completed(failover));
+                        listeners.forEach(it -> guarded(() -> it.completed(failover)));
                     }
                 }
             }
@@ -160,7 +182,7 @@ public final class History implements AutoCloseable {
         failovers.add(stored);
         buffer.add(RecordFormat.encode(stored));
         writer.wake();
-        listeners.forEach(listener -> listener.recorded(stored.event()));
+        listeners.forEach(it -> guarded(() -> it.recorded(stored.event())));
     }
 
     /**
@@ -168,14 +190,25 @@ public final class History implements AutoCloseable {
      *
      * @param seconds how far back events are wanted; the page may hold older ones
      * @param before the first record number of the previous page, or {@link Long#MAX_VALUE}
-     * @param redacted omit resource arguments and script output
      */
-    public String page(long seconds, long before, boolean redacted) {
+    public String page(long seconds, long before) {
+        return page(seconds, before, UnaryOperator.identity());
+    }
+
+    /**
+     * As {@link #page}, without resource arguments and free text.
+     *
+     * @param groups the configured groups
+     */
+    public String redactedPage(long seconds, long before, List<Group> groups) {
+        UnaryOperator<String> labels = ResourceLabels.tagged(groups);
+        return page(seconds, before, event -> event.redacted(labels));
+    }
+
+    private String page(long seconds, long before, UnaryOperator<HistoryEvent> filter) {
         RecordBuffer.Slice slice = buffer.before(before, HistoryPage.RECORD_BYTES);
         List<StoredEvent> events = new ArrayList<>(HistoryPage.events(slice.records()));
-        if (redacted) {
-            events.replaceAll(it -> it.with(it.event().redacted(ResourceLabels::tagged)));
-        }
+        events.replaceAll(it -> it.with(filter.apply(it.event())));
         ClockReading now = clock.get();
         boolean more =
                 !buffer.before(slice.first(), 1).records().isEmpty()

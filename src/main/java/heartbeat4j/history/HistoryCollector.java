@@ -13,14 +13,16 @@ import java.util.function.UnaryOperator;
 
 /** Collects the events of nodes from pages or from the local files, and merges them. */
 public final class HistoryCollector {
-    /** Twice as many as a node keeps; older events are reported as missing. */
-    private static final int PAGES_MAX = 2 * RecordBuffer.BYTES_MAX / HistoryPage.RECORD_BYTES;
+    /** For all nodes together: two full histories, which fit in the heap of a command. */
+    private static final int PAGES_MAX =
+            2 * (RecordBuffer.BYTES_MAX / HistoryPage.RECORD_BYTES + 1);
 
     /** A number after all records: requests the newest page. */
     private static final long NEWEST = Long.MAX_VALUE;
 
     private final Supplier<ClockReading> clock;
     private final List<Group> groups;
+    private final int pagesPerNode;
     private final UnaryOperator<String> names;
     private final List<NodeEvents> nodes = new ArrayList<>();
     private final List<HistoryReport.Source> sources = new ArrayList<>();
@@ -40,8 +42,10 @@ public final class HistoryCollector {
      * Creates a collector without events.
      *
      * @param groups the configured groups, by which redacted names are restored
+     * @param nodeCount how many nodes share the limit on events
      */
-    public HistoryCollector(Supplier<ClockReading> clock, List<Group> groups) {
+    public HistoryCollector(Supplier<ClockReading> clock, List<Group> groups, int nodeCount) {
+        this.pagesPerNode = Math.ceilDiv(PAGES_MAX, Math.max(1, nodeCount));
         this.clock = clock;
         this.groups = groups;
         this.names = ResourceLabels.resolver(groups);
@@ -107,16 +111,15 @@ public final class HistoryCollector {
     }
 
     /** Returns the node's own problem, if any. */
-    private static String fetch(Pages pages, long seconds, List<HistoryPage> received)
-            throws IOException {
+    private String fetch(Pages pages, long seconds, List<HistoryPage> received) throws IOException {
         received.add(decode(pages.get(seconds, NEWEST)));
         while (received.getLast().more()) {
+            if (received.size() == pagesPerNode) {
+                throw new IOException("the cluster has more events than one command reads");
+            }
             HistoryPage page = decode(pages.get(seconds, received.getLast().first()));
             if (page.daemon() != received.getFirst().daemon()) {
                 throw new IOException("its daemon has restarted; run the command again");
-            }
-            if (received.size() == PAGES_MAX) {
-                throw new IOException("it has more events than this release reads");
             }
             received.add(page);
         }

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -27,6 +28,9 @@ import java.util.Set;
 final class HistoryFiles {
     /** A full {@code history} replaces {@code history.1}, whose events are discarded. */
     static final int FILE_BYTES_MAX = 1 << 20;
+
+    /** Left free for the generation file and the group markers, without which nothing starts. */
+    private static final int RESERVED_BYTES = 4 << 20;
 
     private final Path current;
     private final Path previous;
@@ -84,6 +88,12 @@ final class HistoryFiles {
 
     /** Appends the records, which must be much smaller than a file. */
     void append(List<byte[]> records) throws IOException {
+        File directory = current.toAbsolutePath().getParent().toFile();
+        // Some file systems report no size.
+        if (directory.getTotalSpace() > 0 && directory.getUsableSpace() < RESERVED_BYTES) {
+            throw new IOException(
+                    "less than %d MiB is free in %s".formatted(RESERVED_BYTES >> 20, directory));
+        }
         byte[] bytes = withPrefix(records);
         if (size + bytes.length > FILE_BYTES_MAX) {
             if (Files.exists(current, NOFOLLOW_LINKS)) {

@@ -14,12 +14,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
  * Fetches history pages from peers and serves theirs, over the heartbeat links. The messages are
  * signed but unsequenced, so they never enter the retransmit buffer; the requester asks again for
- * lost parts. The links are not encrypted, so pages are always redacted.
+ * lost parts. Each request is served once, so replaying it causes no work. The links are not
+ * encrypted, so pages are always redacted.
  */
 public final class PeerHistoryExchange {
     /** The message type. */
@@ -54,13 +56,13 @@ public final class PeerHistoryExchange {
     private static final String DATA = "hist_data";
 
     private final String self;
-    private final History history;
+    private final PageSource pages;
     private final Consumer<List<Message.Text>> sender;
     private final ThreadPoolExecutor server =
             new ThreadPoolExecutor(
-                    0,
                     1,
-                    10,
+                    1,
+                    0,
                     TimeUnit.SECONDS,
                     new ArrayBlockingQueue<>(REQUESTS_MAX),
                     Thread.ofPlatform().daemon().name("history-server").factory(),
@@ -71,28 +73,56 @@ public final class PeerHistoryExchange {
 
     private volatile Optional<Fetch> fetch = Optional.empty();
 
-    private record Served(long id, long attempt, String page) {}
+    /** By peer, its newest request; confined to the thread that calls {@link #received}. */
+    private final Map<String, Request> newest = new HashMap<>();
+
+    /** Rises with each fetch. It begins at random, so that no earlier daemon's reply matches. */
+    private final AtomicLong lastId =
+            new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 62));
+
+    /** Builds this node's pages; see {@link History#redactedPage}. */
+    @FunctionalInterface
+    public interface PageSource {
+        String page(long seconds, long before);
+    }
+
+    private record Request(MessageId id, long attempt) {
+        boolean follows(Request other) {
+            int order = id.compareTo(other.id);
+            return order != 0 ? order > 0 : attempt > other.attempt;
+        }
+    }
+
+    private record Served(long id, String page) {}
 
     private record Fetch(String peer, long id, BlockingQueue<List<Message.Text>> parts) {}
 
     /**
-     * Creates the exchange; it has no thread until a peer sends a request.
+     * Creates the exchange and its thread, which the event loop therefore never has to start.
      *
      * @param sender sends a message of {@link #TYPE} with these fields; may block
      */
-    public PeerHistoryExchange(String self, History history, Consumer<List<Message.Text>> sender) {
+    public PeerHistoryExchange(String self, PageSource pages, Consumer<List<Message.Text>> sender) {
         this.self = self;
-        this.history = history;
+        this.pages = pages;
         this.sender = sender;
+        server.prestartCoreThread();
     }
 
     /** Handles an authenticated message from a cluster node; never blocks. */
-    public void received(String peer, List<Message.Text> fields) {
+    public void received(String peer, long generation, List<Message.Text> fields) {
         if (!Message.text(fields, TO).orElse("").equals(self)) {
             return;
         }
         if (Message.text(fields, DATA).isEmpty()) {
-            server.execute(() -> serve(peer, fields));
+            Request request =
+                    new Request(
+                            new MessageId(generation, number(fields, ID)), number(fields, ATTEMPT));
+            // Anything else is a replay, or a duplicate from another link.
+            if (!newest.containsKey(peer) || request.follows(newest.get(peer))) {
+                newest.put(peer, request);
+                server.execute(() -> serve(peer, fields));
+            }
         } else {
             fetch.filter(it -> it.peer().equals(peer) && it.id() == number(fields, ID))
                     .ifPresent(it -> it.parts().offer(fields));
@@ -101,18 +131,12 @@ public final class PeerHistoryExchange {
 
     private void serve(String peer, List<Message.Text> request) {
         long id = number(request, ID);
-        long attempt = number(request, ATTEMPT);
         Served last = served.get(peer);
-        boolean repeated = last != null && last.id() == id;
-        if (repeated && attempt <= last.attempt()) {
-            // Each link delivers the request.
-            return;
-        }
         String page =
-                repeated
+                last != null && last.id() == id
                         ? last.page()
-                        : history.page(number(request, SECONDS), number(request, BEFORE), true);
-        served.put(peer, new Served(id, attempt, page));
+                        : pages.page(number(request, SECONDS), number(request, BEFORE));
+        served.put(peer, new Served(id, page));
         int count = Math.ceilDiv(page.length(), PART_CHARS);
         String have = Message.text(request, HAVE).orElse("");
         try {
@@ -140,7 +164,7 @@ public final class PeerHistoryExchange {
      */
     public Optional<String> fetch(String peer, long seconds, long before, Duration timeout)
             throws InterruptedException {
-        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        long id = lastId.incrementAndGet();
         Fetch current = new Fetch(peer, id, new ArrayBlockingQueue<>(PARTS_MAX));
         fetch = Optional.of(current);
         try {

@@ -5,14 +5,31 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
 
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.zip.CRC32C;
+import java.util.stream.Collectors;
 
 /** Names for resources and groups that omit their arguments, which can hold passwords. */
 public final class ResourceLabels {
+    private static final int TAG_BYTES = 4;
+
+    /** Created on first use. */
+    private static final class RandomSalt {
+        private static final byte[] BYTES = new byte[16];
+
+        static {
+            new SecureRandom().nextBytes(BYTES);
+        }
+    }
+
     private ResourceLabels() {}
 
     /** A virtual IP as written; for any other resource the name of its script. */
@@ -24,28 +41,51 @@ public final class ResourceLabels {
         return AddressArgument.of(resource).isPresent() ? text : resource.script();
     }
 
-    /** Adds a short checksum, by which a reader who has haresources identifies the resource. */
-    static String tagged(String text) {
-        String plain = plain(text);
-        if (plain.equals(text)) {
-            return text;
-        }
-        CRC32C checksum = new CRC32C();
-        checksum.update(text.getBytes(StandardCharsets.UTF_8));
-        return plain + "#" + Long.toHexString(checksum.getValue() & 0xff_ffff);
+    /**
+     * Adds a tag that keeps resources with the same script distinct. For a configured resource it
+     * is salted with all resources, so only a reader who knows the whole of haresources can compute
+     * it, as with the checksum in every heartbeat. Other tags are salted at random, so that nobody
+     * can test a guess at a former password.
+     */
+    static UnaryOperator<String> tagged(List<Group> groups) {
+        SortedSet<String> configured = texts(groups);
+        byte[] shared = digest(new byte[0], String.join(" ", configured));
+        return text -> {
+            String plain = plain(text);
+            if (plain.equals(text)) {
+                return text;
+            }
+            byte[] salt = configured.contains(text) ? shared : RandomSalt.BYTES;
+            return plain + "#" + HexFormat.of().formatHex(digest(salt, text), 0, TAG_BYTES);
+        };
     }
 
     /** Reverses {@link #tagged} for the resources of these groups, unless a label is ambiguous. */
     static UnaryOperator<String> resolver(List<Group> groups) {
+        UnaryOperator<String> labels = tagged(groups);
         Map<String, String> names = new HashMap<>();
-        for (Group group : groups) {
-            for (Resource resource : group.resources()) {
-                String text = HistoryEvent.printable(resource.text());
-                String label = tagged(text);
-                names.merge(label, text, (one, other) -> one.equals(other) ? one : label);
-            }
+        for (String text : texts(groups)) {
+            String label = labels.apply(text);
+            names.merge(label, text, (_, _) -> label);
         }
         return label -> names.getOrDefault(label, label);
+    }
+
+    private static SortedSet<String> texts(List<Group> groups) {
+        return groups.stream()
+                .flatMap(group -> group.resources().stream())
+                .map(resource -> HistoryEvent.printable(resource.text()))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static byte[] digest(byte[] salt, String text) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(salt);
+            return digest.digest(text.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("the JVM lacks SHA-256", e);
+        }
     }
 
     static boolean isResource(String text) {

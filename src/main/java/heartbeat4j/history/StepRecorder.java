@@ -60,6 +60,11 @@ public final class StepRecorder {
 
     /** Records one step of the core, before its actions are performed. */
     public void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+        history.guarded(() -> recordStep(now, input, changes, actions));
+    }
+
+    private void recordStep(
+            Moment now, Event input, List<StateChange> changes, List<Action> actions) {
         record(now, input);
         for (StateChange change : changes) {
             record(change);

@@ -37,8 +37,10 @@ public final class HistoryQuery {
     private static HistoryReport query(DaemonEndpoint daemon, long seconds, int nodesMax)
             throws IOException {
         HistoryIndex index = HistoryIndex.parse(ask(daemon, ControlRequest.History.INDEX));
-        HistoryCollector collector = new HistoryCollector(ClockReading.system(), index.groups());
-        for (String node : index.nodes().stream().limit(nodesMax).toList()) {
+        List<String> nodes = index.nodes().stream().limit(nodesMax).toList();
+        HistoryCollector collector =
+                new HistoryCollector(ClockReading.system(), index.groups(), nodes.size());
+        for (String node : nodes) {
             collector.fetch(
                     node,
                     Math.min(seconds, ALL_SECONDS),
@@ -64,7 +66,7 @@ public final class HistoryQuery {
 
     /** The events in this node's files, which only root can read. */
     static HistoryReport files(Path directory) throws IOException {
-        HistoryCollector collector = new HistoryCollector(ClockReading.system(), List.of());
+        HistoryCollector collector = new HistoryCollector(ClockReading.system(), List.of(), 1);
         collector.read(directory);
         return collector.report();
     }
