@@ -124,8 +124,8 @@ class TidyTest {
                                 diagnostics daemon.*
             cli.common          config.* control.* daemon.config
             cli.admin           control.* cli.common
-            cli.status          control.* cli.common
-            cli.history         control.* history cli.common
+            cli.history         core.step control.* history cli.common
+            cli.status          control.* cli.common cli.history
             cli.config          diagnostics config.* control.* daemon.config migrate.* cli.common
             cli.plan            core.* diagnostics config.* control.* daemon.config cli.common
             cli.decode          core.message auth wire

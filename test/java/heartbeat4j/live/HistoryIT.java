@@ -55,6 +55,11 @@ class HistoryIT {
                     "primary .*node secondary fenced",
                     "secondary .*daemon started");
 
+            cluster.awaitHoldings("all", "none");
+            primary.command("ha", "restart").mustSucceed();
+            cluster.awaitHoldings("all", "none");
+            awaitOutput(primary, List.of("explain", Cluster.FLOATING), failover);
+
             secondary.endDaemon();
             cluster.lab.await("secondary has stopped", () -> !secondary.daemonRuns());
             primary.kill();
@@ -107,6 +112,26 @@ class HistoryIT {
         }
     }
 
+    @Test
+    void aNearlyFullDiskIsLeftToTheStateFilesAndWrittenOnceItHasRoom() {
+        try (Sandbox sandbox = new Sandbox()) {
+            Path disk = sandbox.mount("lib", "size=5m");
+            sandbox.run("fallocate", "-l", "4m", disk + "/filler").mustSucceed();
+            sandbox.start();
+
+            sandbox.awaitLog("less than 4 MiB is free");
+            String text = sandbox.command("ha", "history").text();
+            assertTrue(text.contains("daemon started") && text.contains("in memory only"), text);
+            assertEquals("", sandbox.read("lib/history"));
+
+            sandbox.run("rm", disk + "/filler").mustSucceed();
+            Await.until(
+                    "the events are written",
+                    () -> sandbox.read("ha-log"),
+                    () -> sandbox.read("lib/history").contains("daemon_started"));
+        }
+    }
+
     private static void assertOnlyRootSeesFreeText(Cluster cluster, Path directory) {
         String detail = "handed over to this node";
         String ha = Program.publicCopy(directory) + "/bin/ha";
@@ -142,13 +167,17 @@ class HistoryIT {
 
     /** Waits until lines that match these patterns appear in this order. */
     static String awaitHistory(LabHost host, String name, String... patterns) {
+        return awaitOutput(host, List.of("history", "--since", "1h", name), patterns);
+    }
+
+    private static String awaitOutput(LabHost host, List<String> arguments, String... patterns) {
         List<String> outputs = new ArrayList<>(List.of(""));
         String pattern = "(?s:.*)" + String.join("(?s:.*)", patterns) + "(?s:.*)";
         Await.until(
-                "the history on " + host.name() + " shows " + List.of(patterns),
+                "ha " + arguments + " on " + host.name() + " shows " + List.of(patterns),
                 outputs::getLast,
                 () -> {
-                    outputs.add(host.command("ha", "history", "--since", "1h", name).text());
+                    outputs.add(host.command("ha", arguments.toArray(String[]::new)).text());
                     return outputs.getLast().matches(pattern);
                 });
         return outputs.getLast();

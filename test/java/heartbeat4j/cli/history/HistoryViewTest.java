@@ -3,6 +3,7 @@ package heartbeat4j.cli.history;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import heartbeat4j.control.ControlResult;
 import heartbeat4j.history.EventKind;
 import heartbeat4j.history.Failover;
 import heartbeat4j.history.HistoryEvent;
@@ -59,6 +60,45 @@ class HistoryViewTest {
                         "  => takeover of 10.0.0.1 from alice to bob took 250 ms (start 250)"),
                 HistoryView.lines(REPORT, ZoneOffset.UTC));
         assertEquals(List.of("Missing: carol: it did not respond"), HistoryView.problems(REPORT));
+    }
+
+    private static List<String> lastMove(EventKind kind, String reason) {
+        HistoryEvent later = HistoryEvent.of(kind).withGroup("10.0.0.1").withReason(reason);
+        List<TimedEvent> events = List.of(ACQUIRED, RUNNING, new TimedEvent("bob", 9000, later));
+        return LastMove.lines(
+                new HistoryReport(List.of(), List.of(), events, REPORT.failovers()),
+                ZoneOffset.UTC);
+    }
+
+    @Test
+    void aRestartOfTheDaemonDoesNotHideTheLastMove() {
+        assertEquals(
+                List.of(
+                        "  last move to or from this node (ha history shows all nodes)",
+                        "    1970-01-01 00:00:01.000  bob      +0 ms  acquiring group 10.0.0.1"
+                                + " from alice (operator)",
+                        "    1970-01-01 00:00:01.250  bob    +250 ms  group 10.0.0.1 is running",
+                        "      => takeover of 10.0.0.1 from alice to bob took 250 ms (start 250)"),
+                lastMove(EventKind.GROUP_ACQUIRED, "already_running"));
+    }
+
+    @Test
+    void aLaterReleaseIsTheLastMove() {
+        assertEquals(
+                List.of(
+                        "  last move to or from this node (ha history shows all nodes)",
+                        "    1970-01-01 00:00:09.000  bob             releasing group 10.0.0.1"
+                                + " (health)"),
+                lastMove(EventKind.GROUP_RELEASED, "health"));
+    }
+
+    @Test
+    void aDaemonWithoutAHistoryShowsNoLastMove() {
+        assertEquals(
+                List.of(),
+                LastMove.lines(
+                        _ -> new ControlResult.Failed("unknown command \"history\""), "web"));
+        assertEquals(List.of(), LastMove.lines(_ -> new ControlResult.Refused("observer"), "web"));
     }
 
     @Test

@@ -3,7 +3,9 @@ package heartbeat4j.cli.status;
 import heartbeat4j.cli.common.CompletionPlaceholders;
 import heartbeat4j.cli.common.DaemonSocket;
 import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.history.LastMove;
 import heartbeat4j.control.ControlClient;
+import heartbeat4j.control.DaemonEndpoint;
 import heartbeat4j.control.RuntimePaths;
 
 import picocli.CommandLine.Command;
@@ -51,8 +53,9 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     static ExitCode explain(Path socket, Optional<String> name, PrintWriter out, PrintWriter err) {
+        DaemonEndpoint daemon = ControlClient.at(socket);
         return StatusQuery.ask(
-                ControlClient.at(socket),
+                daemon,
                 out,
                 err,
                 (document, _) -> {
@@ -63,6 +66,11 @@ public final class ExplainCommand implements Callable<Integer> {
                         return ExitCode.FAILURE;
                     }
                     out.println(explained.get());
+                    out.flush();
+                    name.flatMap(view::findGroup)
+                            .filter(_ -> document.observed().isEmpty())
+                            .ifPresent(
+                                    it -> LastMove.lines(daemon, it.name()).forEach(out::println));
                     return ExitCode.OK;
                 });
     }

@@ -37,13 +37,16 @@ record ExplainView(StatusDocument document) {
 
     /** Explains one group or node; empty if the name is unknown. */
     Optional<String> of(String name) {
+        return findGroup(name).map(this::group).or(() -> document.node(name).map(this::node));
+    }
+
+    /** A node takes precedence over a group that matches only by a script or another spelling. */
+    Optional<GroupView> findGroup(String name) {
         return document.groups().stream()
                 .filter(group -> group.name().equals(name))
                 .findFirst()
                 .or(() -> document.groups().stream().filter(it -> named(it, name)).findFirst())
-                .map(this::group)
-                .or(() -> document.node(name).map(this::node))
-                .or(() -> document.group(name).map(this::group));
+                .or(() -> document.group(name).filter(_ -> document.node(name).isEmpty()));
     }
 
     /** Matches the group's name without netmask and interface, or a resource. */
