@@ -28,9 +28,16 @@ public final class TakeoverStatistics implements History.Listener {
     private final Map<String, AtomicLong> releases = countersByReason();
     private final Map<String, DurationHistogram> durations =
             Stream.concat(
-                            Stream.of(Failover.Stage.values()).map(Failover.Stage::code),
+                            Stream.of(Failover.Stage.values())
+                                    .filter(TakeoverStatistics::local)
+                                    .map(Failover.Stage::code),
                             Stream.of(TOTAL))
                     .collect(Collectors.toUnmodifiableMap(it -> it, _ -> histogram()));
+
+    /** The stop runs on the previous owner, so this node's history cannot time it. */
+    private static boolean local(Failover.Stage stage) {
+        return stage != Failover.Stage.STOP;
+    }
 
     private static DurationHistogram histogram() {
         return new DurationHistogram(0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300);
@@ -63,7 +70,9 @@ public final class TakeoverStatistics implements History.Listener {
     @Override
     public void completed(Failover failover) {
         if (failover.result() == Failover.Result.OK) {
-            failover.stages().forEach((stage, millis) -> time(stage.code(), millis));
+            failover.stages().entrySet().stream()
+                    .filter(it -> local(it.getKey()))
+                    .forEach(it -> time(it.getKey().code(), it.getValue()));
             time(TOTAL, failover.durationMillis());
         }
     }
