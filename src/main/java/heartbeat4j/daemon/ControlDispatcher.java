@@ -158,7 +158,8 @@ final class ControlDispatcher implements ControlHandler {
 
     private void requestStatus(Consumer<ControlAnswer> reply) {
         if (statusRequests.add(reply)) {
-            context.loop().post(engine -> statusRequests.answerAll(() -> status(engine)));
+            // Not post: an interrupt would lose the event, and all later requests wait for it.
+            context.loop().later(engine -> statusRequests.answerAll(() -> status(engine)));
         }
     }
 
