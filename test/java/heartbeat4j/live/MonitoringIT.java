@@ -213,8 +213,14 @@ class MonitoringIT {
                 List.of("env", "JAVA_HOME=/var/lib/heartbeat/java", host.program().daemon(), "-f"));
     }
 
+    /**
+     * Of HttpCore only the implementation counts: the AOT cache always holds the few API types that
+     * verifying the load balancer's HttpProbe loads.
+     */
     private static List<String> listenerClasses(LabHost host) {
-        return Pattern.compile("] (heartbeat4j\\.monitoring|io\\.prometheus|org\\.apache\\.hc)\\S+")
+        return Pattern.compile(
+                        "] (heartbeat4j\\.monitoring|io\\.prometheus"
+                                + "|org\\.apache\\.hc\\S*\\.(impl|message|config|net|util))\\S+")
                 .matcher(host.log("classes"))
                 .results()
                 .map(MatchResult::group)
