@@ -84,47 +84,50 @@ class ObserveIT {
     /** On a node and on a third host, through all that an operator and fate do to a pair. */
     @Test
     void foretellsWhatAClusterDoesThatItCannotDisturb() {
-        try (Lab lab = lab(BROADCAST, "primary", "secondary", "third")) {
-            LabHost primary = lab.host("primary");
-            LabHost secondary = lab.host("secondary");
-            LabHost third = lab.host("third");
-            observe(secondary);
-            observe(third);
+        Lives.play(
+                () -> lab(BROADCAST, "primary", "secondary", "third"),
+                ObserveIT::followABroadcastPair);
+    }
 
-            startBoth(lab, primary, secondary);
-            // Heartbeat's ten seconds: the one thing that is different in an orderly life.
-            awaitSaid(lab, third, "Difference: primary took group " + Cluster.FLOATING);
-            awaitSaid(lab, secondary, "Difference: primary took group " + Cluster.FLOATING);
-            int atStart = differences(secondary).size();
-            int atStartOfThird = differences(third).size();
-            assertEquals(0, ha(third, "status").exit(), () -> ha(third, "status").text());
+    private static void followABroadcastPair(Lab lab) {
+        LabHost primary = lab.host("primary");
+        LabHost secondary = lab.host("secondary");
+        LabHost third = lab.host("third");
+        observe(secondary);
+        observe(third);
 
-            primary.command("hb_standby", "local").mustSucceed();
-            awaitHoldings(lab, "none", "all");
-            awaitSaid(lab, secondary, "Completed: primary handing over [local]");
-            primary.command("hb_takeover", "local").mustSucceed();
-            awaitHoldings(lab, "local", "local");
-            awaitSaid(lab, secondary, "Completed: secondary handing over [foreign]");
+        startBoth(lab, primary, secondary);
+        // Heartbeat's ten seconds: the one thing that is different in an orderly life.
+        awaitSaid(lab, third, "Difference: primary took group " + Cluster.FLOATING);
+        awaitSaid(lab, secondary, "Difference: primary took group " + Cluster.FLOATING);
+        int atStart = differences(secondary).size();
+        int atStartOfThird = differences(third).size();
+        assertEquals(0, ha(third, "status").exit(), () -> ha(third, "status").text());
 
-            primary.kill();
-            awaitSaid(lab, secondary, "secondary took group " + Cluster.FLOATING);
-            awaitSaid(lab, third, "secondary took group " + Cluster.FLOATING);
-            lab.await("secondary holds all", () -> secondary.holdings().equals("all"));
-            primary.startDaemon();
-            awaitHoldings(lab, "local", "local");
-            awaitSaid(
-                    lab, third, "why: auto_failback on: preferred node primary is available again");
+        primary.command("hb_standby", "local").mustSucceed();
+        awaitHoldings(lab, "none", "all");
+        awaitSaid(lab, secondary, "Completed: primary handing over [local]");
+        primary.command("hb_takeover", "local").mustSucceed();
+        awaitHoldings(lab, "local", "local");
+        awaitSaid(lab, secondary, "Completed: secondary handing over [foreign]");
 
-            primary.run(Program.C.daemon(), "-k").mustSucceed();
-            awaitSaid(lab, secondary, "after primary's shutdown notice; heartbeat4j: at once");
-            String status = ha(third, "status").text();
-            assertTrue(status.contains("run it on secondary"), status);
+        primary.kill();
+        awaitSaid(lab, secondary, "secondary took group " + Cluster.FLOATING);
+        awaitSaid(lab, third, "secondary took group " + Cluster.FLOATING);
+        lab.await("secondary holds all", () -> secondary.holdings().equals("all"));
+        primary.startDaemon();
+        awaitHoldings(lab, "local", "local");
+        awaitSaid(lab, third, "why: auto_failback on: preferred node primary is available again");
 
-            assertEquals(atStart, differences(secondary).size(), () -> observed(secondary));
-            assertEquals(atStartOfThird, differences(third).size(), () -> observed(third));
-            assertUndisturbed(secondary);
-            assertEquals("0", udpSentBy(third));
-        }
+        primary.run(Program.C.daemon(), "-k").mustSucceed();
+        awaitSaid(lab, secondary, "after primary's shutdown notice; heartbeat4j: at once");
+        String status = ha(third, "status").text();
+        assertTrue(status.contains("run it on secondary"), status);
+
+        assertEquals(atStart, differences(secondary).size(), () -> observed(secondary));
+        assertEquals(atStartOfThird, differences(third).size(), () -> observed(third));
+        assertUndisturbed(secondary);
+        assertEquals("0", udpSentBy(third));
     }
 
     /** The datagrams that a host has sent since it was switched on. */
@@ -135,28 +138,28 @@ class ObserveIT {
     /** Unicast packets go to the socket that was bound last: the observer must bind none. */
     @Test
     void unicastPacketsStillReachTheDaemonBesideIt() {
-        try (Lab lab = lab(UNICAST, "primary", "secondary")) {
-            LabHost primary = lab.host("primary");
-            LabHost secondary = lab.host("secondary");
-            startBoth(lab, primary, secondary);
-            observe(secondary);
-            lab.await(
-                    "both nodes are heard",
-                    () -> !ha(secondary, "status").text().contains("never"));
+        Lives.play(() -> lab(UNICAST, "primary", "secondary"), ObserveIT::followAUnicastPair);
+    }
 
-            primary.command("hb_standby", "local").mustSucceed();
-            awaitHoldings(lab, "none", "all");
-            awaitSaid(lab, secondary, "Completed: primary handing over [local]");
-            assertEquals(List.of(), differences(secondary));
-            assertUndisturbed(primary);
-            assertUndisturbed(secondary);
+    private static void followAUnicastPair(Lab lab) {
+        LabHost primary = lab.host("primary");
+        LabHost secondary = lab.host("secondary");
+        startBoth(lab, primary, secondary);
+        observe(secondary);
+        lab.await("both nodes are heard", () -> !ha(secondary, "status").text().contains("never"));
 
-            primary.cut("eth0", "both");
-            awaitSaid(lab, secondary, "node primary: is dead");
-            primary.heal("eth0");
-            // Here both C nodes stop everything, which ours would not.
-            awaitSaid(lab, secondary, "after the partition");
-        }
+        primary.command("hb_standby", "local").mustSucceed();
+        awaitHoldings(lab, "none", "all");
+        awaitSaid(lab, secondary, "Completed: primary handing over [local]");
+        assertEquals(List.of(), differences(secondary));
+        assertUndisturbed(primary);
+        assertUndisturbed(secondary);
+
+        primary.cut("eth0", "both");
+        awaitSaid(lab, secondary, "node primary: is dead");
+        primary.heal("eth0");
+        // Here both C nodes stop everything, which ours would not.
+        awaitSaid(lab, secondary, "after the partition");
     }
 
     @Test
