@@ -62,7 +62,8 @@ class FencingPageIT {
         while (device.find()) {
             Path parameters = folder.resolve("parameters");
             Files.writeString(parameters, device.group(2) + "\n");
-            run("stonith", "-t", device.group(1), "-F", parameters.toString(), "-S");
+            // By env, which searches the given PATH: an ordinary user's own lacks /usr/sbin.
+            run("env", "stonith", "-t", device.group(1), "-F", parameters.toString(), "-S");
         }
 
         assertEquals(
