@@ -14,16 +14,6 @@ final class PageTimes {
                 .replace("Z", " UTC");
     }
 
-    /** In the largest unit of which there are at least two. */
-    static String age(long millis) {
-        long seconds = millis / 1000;
-        if (seconds < 7200) {
-            return seconds < 120 ? seconds + " s" : seconds / 60 + " min";
-        }
-        long hours = seconds / 3600;
-        return hours < 48 ? hours + " h" : hours / 24 + " d";
-    }
-
     static String seconds(long millis) {
         return String.format(Locale.ROOT, "%.3f s", millis / 1000.0);
     }

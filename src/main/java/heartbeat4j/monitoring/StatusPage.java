@@ -1,6 +1,7 @@
 package heartbeat4j.monitoring;
 
 import heartbeat4j.control.Version;
+import heartbeat4j.control.status.AgeFormat;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusProblem;
 import heartbeat4j.history.Failover;
@@ -129,7 +130,7 @@ final class StatusPage {
             }
             String seen =
                     node.silentMillis().isPresent()
-                            ? PageTimes.age(node.silentMillis().getAsLong()) + " ago"
+                            ? AgeFormat.of(node.silentMillis().getAsLong()) + " ago"
                             : "-";
             boolean self = node.name().equals(status.self());
             html.add("<td class=time>{}<td>", self ? "this node" : seen);
@@ -154,7 +155,7 @@ final class StatusPage {
                     "<td class=node>{}<td class=time>{}",
                     cluster.nodes().isEmpty() ? "-" : String.join(", ", cluster.nodes()),
                     cluster.ageMillis().isPresent()
-                            ? PageTimes.age(cluster.ageMillis().getAsLong())
+                            ? AgeFormat.of(cluster.ageMillis().getAsLong())
                             : "-");
         }
         html.add("</table>");

@@ -1,5 +1,6 @@
 package heartbeat4j.cli.status;
 
+import heartbeat4j.control.status.AgeFormat;
 import heartbeat4j.control.status.GroupSummary;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusDocument.ResourceView;
@@ -35,17 +36,8 @@ final class GroupTable {
         return TextLayout.fit(rows);
     }
 
-    /** In the largest unit of which there are at least two. */
     static String age(OptionalLong millis) {
-        if (millis.isEmpty()) {
-            return "-";
-        }
-        long seconds = millis.getAsLong() / 1000;
-        if (seconds < 7200) {
-            return seconds < 120 ? seconds + " s" : seconds / 60 + " min";
-        }
-        long hours = seconds / 3600;
-        return hours < 48 ? hours + " h" : hours / 24 + " d";
+        return millis.isPresent() ? AgeFormat.of(millis.getAsLong()) : "-";
     }
 
     /**
