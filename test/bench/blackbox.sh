@@ -8,6 +8,22 @@
 #
 # Each SETUP is one lab; the labs run in parallel, share the faults, and use consecutive seeds.
 # HEARTBEAT_HOME selects another build.
+#
+# The daemons run with keepalive 200ms and deadtime 2. Two lines of haresources name the resource
+# test/lab/Writer, which appends a numbered record every 50 ms to a file that all hosts share. Like
+# a mount, it outlives the daemon but not a power cut. The checker reads only that file. The fencing
+# device and the watchdog are mocks that end all processes of a host. The seed chooses:
+#
+#   fault      power cut; daemon killed or hung; full, inbound or outbound cut; only one peer
+#              receives; service death; a reload that renames the groups, also with a daemon killed
+#              halfway; move
+#   target     the writing host four times in five, otherwise another one
+#   scripts    normal; a start or stop of the disk that takes 6 s, or that fails
+#   duration   1.5 to 9 s, 3 s more with self-fencing; at most half a second beyond a takeover
+#
+# The test then repairs the fault, runs ha clear and restarts whatever is down. Within 90 s, all
+# nodes must be members and one must write. A seed does not fix the scheduling; replays can differ.
+#
 # Results: target/bench/blackbox.txt; each fault, and the logs of failures: target/bench/blackbox-*.log.
 set -u
 # shellcheck source-path=SCRIPTDIR source=common.sh

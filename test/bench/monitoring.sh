@@ -1,6 +1,7 @@
 #!/bin/bash
 # What the metrics listener costs: the time of a scrape and the memory with many groups, and the
-# failover time with and without 100 requests a second.
+# failover time with and without 100 requests a second. They go to the standby node, and a quarter
+# of them are scrapes. With many groups, deadtime is 5 s and the last address counts.
 #
 #   usage: monitoring.sh [GROUPS [ROUNDS]]     default 500 and 5, under three minutes; as root
 #

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Many nodes on this machine: their start, what they cost at rest, and a power cut of one.
+# They run with keepalive 500ms and deadtime 5.
 #
 #   usage: nodes.sh [NODES [GROUPS [ADDRESSES-IN-EACH]]]     16, 250 and 4 when left out; as root
 #

@@ -11,6 +11,13 @@
 # clients and carries the address, eth1 is for the cluster alone. A listener at the switch of eth0
 # asks by ARP every 10 ms who has the address. Counted is from the fault to the end of the return to
 # the first host, planned moves included. "± s": so long the listener itself did not look.
+#
+# The first host is preferred, and the count ends when it has been the only owner for eight seconds.
+# Heartbeat 3.0.6 and heartbeat4j use the same files and address script; no program fences or is
+# configured to track eth0. Signals and the freezer hit all daemon processes and leave the kernel
+# running; the switch cuts links and drops packets. Detection after 3.6 s means keepalive 500ms with
+# deadtime 3600ms, and a keepalived that advertises every second.
+#
 # Results: target/bench/ownership.txt, who answered when: target/bench/ownership.timelines.
 set -u
 # shellcheck source-path=SCRIPTDIR source=common.sh

@@ -6,6 +6,18 @@
 #
 # Both clusters run one group of a virtual IP, an ext4 file system and nginx, without fencing and
 # with the same detection time. A client at the switch requests the page every 10 ms.
+#
+# Group       The address is built in, or IPaddr2 under Pacemaker. Both clusters use
+#             ocf:heartbeat:Filesystem on a loop device and one init script, and monitor every 10 s.
+#             heartbeat4j calls status before each start; Pacemaker runs monitor after it.
+# Detection   Corosync's defaults, token 3 s plus consensus 3.6 s, against deadtime 6600ms. It ends
+#             when the survivor logs "is dead" or "Members left"; the logs are polled every 1 ms.
+# Rounds      The owner loses power, reboots, and gets the group back by hb_standby or
+#             crm_resource --move. It is not Pacemaker's DC, so no election is needed.
+# Memory      The daemon, against Corosync and the seven Pacemaker daemons, within a minute of their
+#             start. PSS divides shared pages among all processes of the machine, including the
+#             other node. "Distinct" counts each page of a node once and in full.
+#
 # Result: target/bench/pacemaker.txt.
 set -u
 # shellcheck source-path=SCRIPTDIR source=common.sh
