@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +46,20 @@ class DirectorFileTest {
                             "no packet has it",
                             "weight-too-large",
                             "the kernel refuses it"));
+
+    /** Directives that are accepted only for compatibility, and the IPv6 form of fallback. */
+    private static final List<String> WITHOUT_ROW =
+            List.of(
+                    "comment",
+                    "execute",
+                    "fallback6",
+                    "fork",
+                    "load",
+                    "logfile",
+                    "monitorfile",
+                    "readdquiescent",
+                    "servicename",
+                    "supervised");
 
     @Test
     void verdictsAreThoseOfLdirectordOrDifferForAReason() throws IOException {
@@ -133,6 +148,50 @@ class DirectorFileTest {
                     DirectorFileParser.read(text, new AnyHost()),
                     text);
         }
+    }
+
+    @Test
+    void everyDirectiveInTheReferenceHasAValidExample() throws IOException {
+        List<String> documented = new ArrayList<>();
+        for (String row : Files.readAllLines(Path.of("src/site/markdown/ldirectord.cf.md"))) {
+            if (!row.matches("\\| `[^|]*= .*")) {
+                continue;
+            }
+            List<String> names = matches("`(\\w+)(?: =|`)", row.substring(0, row.indexOf(" | ")));
+            List<String> examples = matches("`([^`]+)`", row.substring(row.lastIndexOf(" | ")));
+
+            assertEquals(names, examples.stream().map(it -> it.split(" ")[0]).toList(), row);
+            for (String example : examples) {
+                assertInstanceOf(
+                        DirectorFile.Read.Accepted.class,
+                        DirectorFileParser.read(fileWith(example), new AnyHost()),
+                        example);
+            }
+            documented.addAll(names);
+        }
+
+        assertEquals(
+                WITHOUT_ROW,
+                DirectorDirective.ALL.keySet().stream()
+                        .filter(name -> !documented.contains(name))
+                        .toList());
+    }
+
+    private static List<String> matches(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results().map(it -> it.group(1)).toList();
+    }
+
+    /** Returns a file with one service, and the directive in a scope that allows it. */
+    private static String fileWith(String directive) {
+        String name = directive.split(" ")[0];
+        String server = "    real = 192.0.2.20:80 masq\n";
+        String service = "virtual = 198.51.100.100:80\n" + server;
+        if (name.equals("virtual")) {
+            return directive + "\n" + server;
+        }
+        return DirectorDirective.names(DirectorDirective.Scope.GLOBAL).contains(name)
+                ? directive + "\n" + service
+                : service + "    " + directive + "\n";
     }
 
     private static DirectorFile.Read read(String name) throws IOException {
