@@ -257,7 +257,9 @@ public final class Administration {
                             new AdminState(store.all(now), maintenance.unprobed())));
         }
         Restrictions next = restrictions(now);
-        if (!next.unmanaged().containsAll(restrictions.unmanaged())) {
+        // A reload alone can also change the unmanaged groups, by renaming or removing one.
+        if (!unprobed.containsAll(before.anywhere)
+                && !next.unmanaged().containsAll(restrictions.unmanaged())) {
             outbox.decide(INFO, "Maintenance has ended", "all reachable nodes have been probed");
         }
         restrictions = next;
