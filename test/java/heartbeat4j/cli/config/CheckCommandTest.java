@@ -170,6 +170,17 @@ class CheckCommandTest {
     }
 
     @Test
+    void errorInHaCfDoesNotMakeTheLoadBalancerFileUnused() throws IOException {
+        write(HA_CF + "bogus 1\n");
+        Files.writeString(folder.resolve("ldirectord.cf"), "checktimeout = 3\n");
+        Files.writeString(folder.resolve("haresources"), "alice director::ldirectord.cf\n");
+
+        assertEquals(5, check("--node", "alice"), out.toString());
+        assertTrue(out.toString().contains("ldirectord.cf: valid"), out.toString());
+        assertFalse(out.toString().contains("does not name it"), out.toString());
+    }
+
+    @Test
     void missingFileOfALoadBalancerIsAWarningAsAMissingScriptIs() throws IOException {
         write(HA_CF);
         Files.writeString(folder.resolve("haresources"), "alice ldirectord::ldirectord.cf\n");

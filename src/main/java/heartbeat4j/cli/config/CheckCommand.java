@@ -85,7 +85,7 @@ public final class CheckCommand implements Callable<Integer> {
             printJson(out, checked, balancers);
         } else {
             out.println(from + ": " + verdict(checked));
-            balancers.forEach(balancer -> out.println(verdict(balancer)));
+            balancers.forEach(balancer -> out.println(verdict(balancer, checked)));
             checked.problems().forEach(out::println);
             balancers.forEach(balancer -> balancer.problems().forEach(out::println));
             if (live) {
@@ -147,14 +147,16 @@ public final class CheckCommand implements Callable<Integer> {
         lines.forEach(out::println);
     }
 
-    private static String verdict(Verdict balancer) {
+    private static String verdict(Verdict balancer, ConfigResult checked) {
         // Only a missing file is unusable without an error; see exitCode.
         String unusable =
                 count(balancer.problems(), Severity.ERROR) > 0
                         ? "INVALID, the load balancer would not start"
                         : "missing";
         String verdict = balancer.valid() ? "valid" : unusable;
-        String use = balancer.used() ? "" : " (haresources does not name it)";
+        // A rejected configuration has no groups, so whether one uses the file is unknown.
+        boolean unused = !balancer.used() && checked instanceof ConfigResult.Accepted;
+        String use = unused ? " (haresources does not name it)" : "";
         return balancer.file() + ": " + verdict + ": " + counts(balancer.problems()) + use;
     }
 
