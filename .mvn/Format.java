@@ -1,7 +1,9 @@
 import com.google.googlejavaformat.java.Formatter;
+import com.google.googlejavaformat.java.FormatterException;
 import com.google.googlejavaformat.java.ImportOrderer;
 import com.google.googlejavaformat.java.JavaFormatterOptions;
 import com.google.googlejavaformat.java.RemoveUnusedImports;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,21 +21,13 @@ public final class Format {
 
     public static void main(String[] arguments) throws Exception {
         boolean write = arguments[0].equals("write");
-        List<Path> wrong = new ArrayList<>();
+        List<Path> sources = new ArrayList<>();
         for (int i = 1; i < arguments.length; i++) {
             try (Stream<Path> files = Files.walk(Path.of(arguments[i]))) {
-                for (Path file : files.filter(f -> f.toString().endsWith(".java")).toList()) {
-                    String text = Files.readString(file);
-                    String wanted = formatted(file, text);
-                    if (!wanted.equals(text)) {
-                        wrong.add(file);
-                        if (write) {
-                            Files.writeString(file, wanted);
-                        }
-                    }
-                }
+                files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
             }
         }
+        List<Path> wrong = sources.parallelStream().filter(file -> differs(file, write)).toList();
         if (!write && !wrong.isEmpty()) {
             wrong.forEach(file -> System.err.println("not in the house format: " + file));
             System.err.println("repair with: mvn -q validate exec:exec@format -Dformat.mode=write");
@@ -41,13 +35,20 @@ public final class Format {
         }
     }
 
-    private static String formatted(Path file, String text) throws Exception {
+    private static boolean differs(Path file, boolean repair) {
         try {
-            return FORMATTER.formatSource(
-                    ImportOrderer.reorderImports(
-                            RemoveUnusedImports.removeUnusedImports(text),
-                            JavaFormatterOptions.Style.AOSP));
-        } catch (com.google.googlejavaformat.java.FormatterException e) {
+            String text = Files.readString(file);
+            String wanted =
+                    FORMATTER.formatSource(
+                            ImportOrderer.reorderImports(
+                                    RemoveUnusedImports.removeUnusedImports(text),
+                                    JavaFormatterOptions.Style.AOSP));
+            boolean differs = !wanted.equals(text);
+            if (differs && repair) {
+                Files.writeString(file, wanted);
+            }
+            return differs;
+        } catch (FormatterException | IOException e) {
             throw new IllegalStateException(file + ": " + e.getMessage(), e);
         }
     }

@@ -1,15 +1,17 @@
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * Compiles all Java sources below the given folders once more, strictly: every warning of the compiler and every
- * finding of Error Prone fails the build. What it compiles is thrown away.
+ * Recompiles the Java sources in the given directories, and fails on any warning of the compiler or of Error Prone. The
+ * directories are checked in parallel, each against the compiled classes of the others. The output is discarded.
  */
 public final class Lint {
     /** Checks that ask for what the house style does otherwise. */
@@ -23,7 +25,21 @@ public final class Lint {
                     "EnumOrdinal",
                     "CanonicalDuration");
 
-    public static void main(String[] folders) throws IOException {
+    public static void main(String[] directories) {
+        String findings = Stream.of(directories).parallel().map(Lint::findings).collect(Collectors.joining());
+        System.err.print(findings);
+        System.exit(findings.isEmpty() ? 0 : 1);
+    }
+
+    private static String findings(String directory) {
+        try {
+            return compile(Path.of(directory));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String compile(Path directory) throws IOException {
         String classpath = System.getProperty("java.class.path");
         Path thrownAway = Files.createTempDirectory("lint");
         List<String> arguments =
@@ -46,18 +62,15 @@ public final class Lint {
                                 "-d",
                                 thrownAway.toString()));
         arguments.add("-Xplugin:ErrorProne " + String.join(" ", OFF.stream().map(check -> "-Xep:" + check + ":OFF").toList()));
-        for (String folder : folders) {
-            try (Stream<Path> files = Files.walk(Path.of(folder))) {
-                files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
-            }
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
         }
-        // The compiler's own way to refuse a warning ends at the first class that has one.
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        ToolProvider.getSystemJavaCompiler().run(null, null, said, arguments.toArray(String[]::new));
-        System.err.print(said);
+        // Not -Werror, which stops at the first class that has a warning.
+        ByteArrayOutputStream findings = new ByteArrayOutputStream();
+        ToolProvider.getSystemJavaCompiler().run(null, null, findings, arguments.toArray(String[]::new));
         try (Stream<Path> files = Files.walk(thrownAway)) {
             files.sorted((a, b) -> b.compareTo(a)).forEach(file -> file.toFile().delete());
         }
-        System.exit(said.size() == 0 ? 0 : 1);
+        return findings.toString();
     }
 }
