@@ -3,7 +3,10 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,12 +15,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A seed that fails once fails always and everywhere, or it could not be replayed. */
+@Execution(ExecutionMode.CONCURRENT)
 class DeterminismTest {
     private static final List<Long> SEEDS = List.of(3L, 7L, 12L, 17L, 33L);
 
+    private static List<String> firstRun;
+
+    @BeforeAll
+    static void runOnce() {
+        firstRun = TraceHashes.lines(SEEDS);
+    }
+
     @Test
     void theSameSeedTakesTheSameCourse() {
-        assertEquals(TraceHashes.lines(SEEDS), TraceHashes.lines(SEEDS));
+        assertEquals(firstRun, TraceHashes.lines(SEEDS));
     }
 
     @Test
@@ -32,7 +43,7 @@ class DeterminismTest {
     void anotherProcessTakesTheSameCourse() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:+UseSerialGC", "-cp", classPath()));
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath()));
         command.add(TraceHashes.class.getName());
         SEEDS.forEach(seed -> command.add(seed.toString()));
 
@@ -40,7 +51,7 @@ class DeterminismTest {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertEquals(0, process.waitFor(), output);
-        assertEquals(TraceHashes.lines(SEEDS), output.lines().toList());
+        assertEquals(firstRun, output.lines().toList());
     }
 
     private static String classPath() {

@@ -9,6 +9,8 @@ import heartbeat4j.core.ownership.ClusterSnapshot.Member;
 import heartbeat4j.sim.PlanTrial.Result;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
  * Compares the plans of {@code ha plan} with what the simulator then does. {@code -Dplan.seeds}
  * sets the number of seeds, and {@code -Dplan.seed} replays one with its transcript.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class PlanTest {
     private static final int SEEDS = Integer.getInteger("plan.seeds", 108);
 

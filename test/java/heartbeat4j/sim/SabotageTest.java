@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /** A green simulation means something only because it turns red when a rule is broken. */
+@Execution(ExecutionMode.CONCURRENT)
 class SabotageTest {
     private static final int SEEDS_MAX = 600;
 
@@ -55,7 +56,6 @@ class SabotageTest {
                 "DEAF_NODE_SAYS_THAT_IT_HEARS",
                 "MOVES_ARE_NOT_COUNTED"
             })
-    @Execution(ExecutionMode.CONCURRENT)
     void everyBrokenRuleIsFound(Sabotage sabotage) {
         OptionalLong seed =
                 seeds(sabotage)

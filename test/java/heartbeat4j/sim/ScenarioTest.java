@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * Plays the stories under test/scenarios and compares what happens, line by line; {@code -Drewrite}
  * writes down what happens instead, to be read before it is committed.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class ScenarioTest {
     /** More than two nodes, or two that are told how their groups move. */
     private static final String OTHER_KIND = "(nodes|witness|groups_move|auto_failback legacy).*";
@@ -69,7 +70,6 @@ class ScenarioTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    @Execution(ExecutionMode.CONCURRENT)
     void happensAsItIsWritten(String name) throws IOException {
         Path file = Path.of("test/scenarios", name);
         List<String> expected = Files.readAllLines(file);

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.policy.GroupMoves;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /** Tries the rules under thousands of simulated faults. */
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT)
+@Timeout(value = 30, unit = TimeUnit.MINUTES) // its methods share the CPUs
 class SimulationTest {
     /** Where nobody asks for new seeds, these are tried: the same ones each time. */
     private static final long MORE_FROM = 10_000_000;

@@ -9,6 +9,8 @@ import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceKey;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
 @ParameterizedClass
 @NullSource
 @EnumSource(GroupMoves.class)
+@Execution(ExecutionMode.CONCURRENT)
 class ReloadTest {
     private static final List<String> PAIR = List.of("alice", "bob");
 
