@@ -25,7 +25,9 @@
     <!-- The tests that start real daemons; -DskipLab leaves them out. -->
     <skipLab>${skipTests}</skipLab>
     <!-- Live tests that run at the same time; they mostly wait. -->
-    <lab.parallel>7</lab.parallel>
+    <lab.parallel>8</lab.parallel>
+    <!-- The AOT caches that speed up the daemons of the live tests. -->
+    <skipAotCaches>${skipLab}</skipAotCaches>
     <bouncycastle.version>1.82</bouncycastle.version>
     <aaa4j.version>0.4.0</aaa4j.version>
     <commonmark.version>0.27.0</commonmark.version>
@@ -44,6 +46,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <subethasmtp.version>7.2.2</subethasmtp.version>
     <deb.arch>${os.arch}</deb.arch>
+    <deb.compression>xz</deb.compression>
     <error-prone.version>2.42.0</error-prone.version>
     <google-java-format.version>1.30.0</google-java-format.version>
     <!-- The simulator makes much that is soon forgotten: the simplest collector with much room takes a quarter less time. -->
@@ -259,6 +262,7 @@
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseParallelGC</argument>
                 <argument>-classpath</argument>
                 <classpath />
                 <argument>${project.basedir}/.mvn/Format.java</argument>
@@ -290,6 +294,8 @@
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseParallelGC</argument>
                 <argument>-classpath</argument>
                 <classpath />
                 <argument>${project.basedir}/.mvn/Lint.java</argument>
@@ -326,7 +332,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipLab}</skip>
+              <skip>${skipAotCaches}</skip>
               <executable>${project.build.directory}/heartbeat/lib/make-archives</executable>
               <!-- Where one cannot be made, the tests are only slower. -->
               <successCodes>
@@ -426,7 +432,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>${test.jvm.flags}</argLine>
+          <!-- This JVM mostly waits; the optimising compiler would only take CPU time from the daemons. -->
+          <argLine>${test.jvm.flags} -XX:TieredStopAtLevel=1</argLine>
           <skipITs>${skipLab}</skipITs>
           <excludes>
             <exclude>heartbeat4j/vm/**</exclude>
@@ -499,7 +506,7 @@
                   <controlDir>${project.basedir}/src/main/deb/control</controlDir>
                   <deb>[[buildDir]]/[[name]]_[[version]]_${deb.arch}.deb</deb>
                   <propertyPrefix>deb.</propertyPrefix>
-                  <compression>xz</compression>
+                  <compression>${deb.compression}</compression>
                   <attach>false</attach>
                   <dataSet>
                     <!-- The program, as it stands in target/heartbeat, with its Java. -->
@@ -813,6 +820,19 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Without root, the tests that start daemons are skipped. -->
+    <profile>
+      <id>unprivileged</id>
+      <activation>
+        <property>
+          <name>user.name</name>
+          <value>!root</value>
+        </property>
+      </activation>
+      <properties>
+        <skipAotCaches>true</skipAotCaches>
+      </properties>
     </profile>
     <!-- Debian calls this processor otherwise than Java. -->
     <profile>
