@@ -36,6 +36,7 @@ LAB names the lab, so that several run side by side. LAB_ROOT is the parent fold
 LAB_ETC, but for authkeys, is copied to each host's /etc/ha.d; LAB_PATH comes first in its PATH.
 With LAB_PACKAGES, only the files of those Debian packages are copied from the machine's /etc/ha.d and /etc/init.d.
 With LAB_INIT=systemd each host has a systemd of its own as process 1 (systemd.sh).
+HEARTBEAT_LAZY_JIT is passed to the hosts' commands and to the services of their systemd.
 With LAB_SYSTEM=own a host may change all files and harms none of the machine's (system.sh).
 Exit codes: 0 done, 1 failed, 2 wrong call, 4 this machine does not allow it.
 TEXT
@@ -44,12 +45,14 @@ TEXT
 # An ordinary user's PATH lacks the folders in which ip and nft live.
 PATH=$PATH:/usr/sbin:/sbin
 LAB=${LAB:-lab}
-LAB_ROOT=${LAB_ROOT:-${TMPDIR:-/tmp}/heartbeat-lab-$(id -u)}
+LAB_ROOT=${LAB_ROOT:-${TMPDIR:-/tmp}/heartbeat-lab-$EUID}
 LAB_LINKS=${LAB_LINKS:-1}
-self=$(cd "$(dirname "$0")" && pwd)/$(basename "$0")
+self=$0
+[[ $self = /* ]] || self=$PWD/$self
 lab=$LAB_ROOT/$LAB
-# How long a boot or a power loss may take before we call it failed, in steps of 20 ms.
-patience=500
+boot_seconds_max=60
+# How often wait_until polls, 20 ms apart, before it gives up.
+polls_max=500
 
 fail() { # fail TEXT [EXITCODE]
     printf 'hosts.sh: %s\n' "$1" >&2
@@ -72,56 +75,55 @@ check_names() {
 
 # --- namespaces -------------------------------------------------------------------------------
 
-# The process 1 of a host as we see it; empty when the host is off.
-init_of() {
-    local pid start
-    [ -r "$lab/$1/init" ] && read -r pid start <"$lab/$1/init" || return 1
-    # A process id can be used again by a stranger: the start time tells them apart.
-    [ "$(start_time "$pid")" = "$start" ] && echo "$pid"
+# The tests call this script thousands of times, and every $(...) costs a process. So each find_NAME
+# function prints nothing and sets the variable NAME, which its caller declares local.
+
+find_pid() { # find_pid HOST: its process 1 as seen from outside; false when the host is off
+    local recorded started
+    [ -r "$lab/$1/init" ] && read -r pid recorded <"$lab/$1/init" || return 1
+    # Process ids are reused: the start time identifies the process.
+    find_started "$pid" && [ "$started" = "$recorded" ]
 }
 
-start_time() {
+find_started() { # find_started PID: its start time; false when it has ended
     local line fields
     { read -r line <"/proc/$1/stat"; } 2>/dev/null || return 1
     read -r -a fields <<<"${line##*) }"
-    # A zombie is as dead as gone.
-    [ "${fields[0]}" != Z ] && echo "${fields[19]}"
+    started=${fields[19]}
+    [ "${fields[0]}" != Z ]
+}
+
+is_on() {
+    local pid
+    find_pid "$1"
 }
 
 boot() { # boot HOST: makes the namespaces and waits until process 1 has arranged the mounts
-    local host=$1 starter group=
-    mkdir -p "$lab/$host"
-    rm -f "$lab/$host/init" "$lab/$host/boot.error"
+    local host=$1 group=
     if [ "${LAB_INIT:-}" = systemd ] && [ "$host" != switch ]; then
-        group=$(freezer_of "$host") && mkdir -p "$group" ||
-            fail "this machine has no control groups of version 2" 4
+        find_group "$host" && mkdir -p "$group" || fail "this machine has no control groups of version 2" 4
     fi
-    (
-        # It manages the group that it finds itself in.
+    read -r -t $boot_seconds_max _ < <(
+        exec </dev/null 2>"$lab/$host/boot.error"
+        # systemd manages the group that it starts in.
         if [ -n "$group" ]; then echo "$BASHPID" >"$group/cgroup.procs"; fi
         exec setsid unshare --net --uts --mount --ipc --pid --fork --kill-child \
             --propagation private ${group:+--cgroup} bash "$self" process-one "$host"
-    ) </dev/null >"$lab/$host/boot.error" 2>&1 &
-    starter=$!
-    disown "$starter"
-    wait_until booted_or_failed "$host" "$starter"
-    [ -s "$lab/$host/init" ] || fail "$(boot_failure "$host")" 4
+    ) || fail "$(boot_failure "$host")" 4
 }
 
-booted_or_failed() { [ -s "$lab/$1/init" ] || ! kill -0 "$2" 2>/dev/null; }
-
-wait_until() { # wait_until CONDITION...: looks every 20 ms, false when patience is used up
-    local tries=0
+wait_until() { # wait_until CONDITION...: false on timeout
+    local polls=0
     until "$@"; do
-        [ $tries -lt $patience ] || return 1
-        tries=$((tries + 1))
+        [ $polls -lt $polls_max ] || return 1
+        polls=$((polls + 1))
         sleep 0.02
     done
 }
 
 boot_failure() {
     echo "host $1 does not boot: $(tr '\n' ' ' <"$lab/$1/boot.error")"
-    [ "$(id -u)" = 0 ] || echo "Run it as root, or inside \"unshare -Ur\"."
+    [ $EUID = 0 ] || echo "Run it as root, or inside \"unshare -Ur\"."
     echo "Namespaces may not be allowed here. In a container, run it with --privileged;" \
         "without root, see sysctl kernel.unprivileged_userns_clone, user.max_user_namespaces" \
         "and kernel.apparmor_restrict_unprivileged_userns."
@@ -132,11 +134,12 @@ reboot='echo "$HA_REASON" >>/var/log/reboots
     grep -q process-one /proc/1/cmdline && exec /sbin/reboot -n -f -f'
 
 inside() { # inside HOST CMD...: all namespaces, a clean environment
-    local pid host=$1
+    local pid path host=$1
     shift
-    pid=$(init_of "$host") || fail "host $host is off (power_on $host) or unknown (lab $LAB)"
+    find_pid "$host" || fail "host $host is off (power_on $host) or unknown (lab $LAB)"
+    read -r path <"$lab/path"
     nsenter -t "$pid" -m -u -i -n -p -- env -i \
-        PATH="$(cat "$lab/path"):/usr/sbin:/usr/bin:/sbin:/bin" \
+        PATH="$path:/usr/sbin:/usr/bin:/sbin:/bin" \
         HOME=/root LANG=C.UTF-8 TERM="${TERM:-dumb}" HA_REBOOT="$reboot" ${JAVA_HOME:+JAVA_HOME="$JAVA_HOME"} \
         ${HEARTBEAT_LAZY_JIT:+HEARTBEAT_LAZY_JIT=1} "$@"
 }
@@ -144,31 +147,35 @@ inside() { # inside HOST CMD...: all namespaces, a clean environment
 net_of() { # net_of HOST CMD...: the network only; used for wiring
     local pid host=$1
     shift
-    pid=$(init_of "$host") || fail "host $host is off"
+    find_pid "$host" || fail "host $host is off"
     nsenter -t "$pid" -n "$@"
 }
 
 # --- inside a host: process 1 ---------------------------------------------------------------------
 
 process_one() {
-    local host=$1 pid
+    local host=$1 pid started
     # The old /proc is still mounted, so this is our id as the outside sees it.
     read -r pid _ </proc/self/stat
     set -e
     [ "$host" = switch ] || arrange_disk "$host"
     if [ "${LAB_SYSTEM:-}" = own ] && [ "$host" != switch ]; then
         # shellcheck source=/dev/null
-        . "$(dirname "$self")/system.sh"
+        . "${self%/*}/system.sh"
         own_system "$host"
     fi
     mount -t proc proc /proc
     # What a fencing program would write there must not reach the machine below.
     if [ -e /proc/sysrq-trigger ]; then mount --bind /dev/null /proc/sysrq-trigger; fi
     hostname "$host"
-    echo "$pid $(start_time $$)" >"$lab/$host/init.new"
+    set_sysctls "$host"
+    find_started $$
+    echo "$pid $started" >"$lab/$host/init.new"
     mv "$lab/$host/init.new" "$lab/$host/init"
+    # The function boot waits for this line.
+    echo booted
     if [ "${LAB_INIT:-}" = systemd ] && [ "$host" != switch ]; then
-        exec bash "$(dirname "$self")/systemd.sh"
+        exec bash "${self%/*}/systemd.sh" >&2
     fi
     exec >/dev/null 2>&1
     set +e
@@ -176,19 +183,39 @@ process_one() {
     while :; do sleep 86400 & wait $!; done
 }
 
+# A host's packets carry a time-to-live of 64 plus its number, so a client sees which host answered.
+set_sysctls() {
+    local index
+    if [ "$1" = switch ]; then
+        echo 1 >/proc/sys/net/ipv4/ip_forward
+    else
+        find_index "$1"
+        echo $((64 + index)) >/proc/sys/net/ipv4/ip_default_ttl
+        echo 1 >/proc/sys/net/ipv4/conf/all/arp_ignore
+    fi
+}
+
 arrange_disk() {
     local host=$1 disk=$lab/$1
-    mkdir -p "$disk"/{ha.d,init.d,lib/cores/root,log,etc,var}
-    # A copy, not an overlay: without root most of /etc could not be changed through one.
-    [ -e "$disk/etc/passwd" ] || copy_etc "$disk/etc"
+    if [ ! -e "$disk/etc.made" ]; then
+        overlay_etc "$disk" 2>/dev/null || cp -r --preserve=mode,links /etc/. "$disk/etc/" 2>/dev/null || true
+        clean_etc "$disk/etc"
+        : >"$disk/etc.made"
+    elif [ ! -e "$disk/etc/passwd" ]; then
+        # A volatile overlay refuses a work directory that was used before.
+        rm -rf --one-file-system "$disk/etc.work"
+        overlay_etc "$disk"
+    fi
     mount --bind "$disk/etc" /etc
     echo "$host" >/etc/hostname
-    cp "$lab/hosts" /etc/hosts
-    mkdir -p /etc/ha.d /etc/init.d
+    printf '%s\n' "$(<"$lab/hosts")" >/etc/hosts
+    [ -d /etc/ha.d ] && [ -d /etc/init.d ] || mkdir -p /etc/ha.d /etc/init.d
     mount --bind "$disk/ha.d" /etc/ha.d
     mount --bind "$disk/init.d" /etc/init.d
-    [ -d /var/lib/heartbeat ] || mount --bind "$disk/var" /var/lib
-    mkdir -p /var/lib/heartbeat
+    if [ ! -d /var/lib/heartbeat ]; then
+        mkdir -p "$disk/var/heartbeat"
+        mount --bind "$disk/var" /var/lib
+    fi
     mount --bind "$disk/lib" /var/lib/heartbeat
     mount --bind "$disk/log" /var/log
     # As after every boot: empty. No syslog or init system of the machine below is reachable.
@@ -198,12 +225,25 @@ arrange_disk() {
     if [ -S /dev/log ] && [ ! -L /dev/log ]; then mount --bind /dev/null /dev/log; fi
 }
 
-# Without what would make a host depend on the machine: its enabled services, network and cluster settings.
-copy_etc() {
-    local etc=${1:?} level
-    cp -r --preserve=mode,links /etc/. "$etc/" 2>/dev/null || true
-    # find follows no link, which could lead out of the copy.
-    (cd "$etc" && find . -regextype posix-extended ! -type d \( \
+# Mounts the machine's /etc at DISK/etc, with all changes going to DISK/etc.upper. That is much cheaper
+# than a copy, but in a user namespace most of /etc could not be changed through it.
+overlay_etc() (
+    read -r _ _ mapped_users </proc/self/uid_map
+    # Relative paths, because options cannot contain commas. Without "volatile", each power cut would
+    # wait until the machine's whole file system is written to disk.
+    [ "$mapped_users" = 4294967295 ] && cd "$1" && (umask 022 && mkdir -p etc.upper etc.work) &&
+        exec mount -t overlay -o lowerdir=/etc,upperdir=etc.upper,workdir=etc.work,index=off,volatile overlay etc
+)
+
+# Removes what would make a host depend on the machine: its enabled services, network and cluster settings.
+clean_etc() {
+    local etc=${1:?} level name names=()
+    for name in "$etc"/{rc?.d,rc.d,systemd,netplan,NetworkManager,keepalived,network,sysconfig,default} \
+        "$etc"/{dhcpcd.conf,ldirectord.cf}; do
+        if [ -e "$name" ] || [ -L "$name" ]; then names+=("./${name##*/}"); fi
+    done
+    # Only names without a slash: then find follows no link, which could lead to the machine's files.
+    (cd "$etc" && exec find "${names[@]}" -regextype posix-extended ! -type d \( \
         -regex '\./(rc\.d/)?rc.\.d/.*' -o -regex '\./systemd/(system|network)/.*' -o \
         -regex '\./(netplan|NetworkManager|keepalived)/.*' -o -regex '\./(network/interfaces|sysconfig/network).*' -o \
         -regex '\./(dhcpcd\.conf|ldirectord\.cf|(default|sysconfig)/heartbeat)' \) -delete)
@@ -215,73 +255,96 @@ copy_etc() {
 
 # --- wiring -------------------------------------------------------------------------------------------
 
-index_of() { # the position of a host in the lab, from 1
-    local name index=0
+find_index() { # find_index HOST: its position in the lab, from 1
+    local name
+    index=0
     while read -r name; do
         index=$((index + 1))
-        [ "$name" = "$1" ] && echo "$index" && return 0
+        [ "$name" != "$1" ] || return 0
     done <"$lab/names"
     fail "lab $LAB has no host $1; it has: $(tr '\n' ' ' <"$lab/names")" 2
 }
 
+find_links() { read -r links <"$lab/links"; }
+
+find_port() { # find_port HOST LINK: the switch's end of that cable
+    local index
+    find_index "$1"
+    case $2 in
+        eth0 | eth1) port=p${index}e${2#eth} ;;
+        *) fail "there is no link $2; eth0 or eth1" 2 ;;
+    esac
+}
+
+find_cards() { # the interfaces of every host
+    local link links
+    find_links
+    cards=()
+    for ((link = 0; link < links; link++)); do cards+=("eth$link"); done
+}
+
+networks=(198.51.100 192.0.2)
+
 wire_switch() {
-    local link
-    net_of switch ip link set lo up
-    set_network switch ipv4/ip_forward 1 || fail "the switch cannot forward" 4
+    local link commands='link set lo up'
     for ((link = 0; link < LAB_LINKS; link++)); do
-        net_of switch ip link add "br$link" type bridge forward_delay 0 mcast_snooping 0 &&
-            net_of switch ip addr add "$(network $link).254/24" brd + dev "br$link" &&
-            net_of switch ip link set "br$link" up || fail "the switch br$link cannot be made" 4
+        commands+="
+            link add br$link type bridge forward_delay 0 mcast_snooping 0
+            addr add ${networks[link > 0]}.254/24 brd + dev br$link
+            link set br$link up"
+    done
+    net_of switch ip -batch - <<<"$commands" || fail "the switch cannot be made" 4
+}
+
+wire() { # wire HOST LINK...: each with its cable, address and, for eth0, the default route
+    local host=$1 card link index port pid on_switch='' on_host=''
+    shift
+    find_index "$host"
+    find_pid "$host" || fail "host $host is off"
+    for card; do
+        link=${card#eth}
+        find_port "$host" "$card"
+        on_switch+="
+            link add $port type veth peer name $card netns $pid address 02:00:00:00:0$link:0$index
+            link set $port master br$link up"
+        on_host+="
+            addr add ${networks[link]}.$((index + 4))/24 brd + dev $card
+            link set $card up"
+        [ "$link" != 0 ] || on_host+=$'\n'"route add default via ${networks[0]}.254"
+    done
+    net_of switch ip -batch - <<<"$on_switch" || fail "no cable for $host" 4
+    net_of "$host" ip -batch - <<<"$on_host"$'\nlink set lo up' || fail "no address for $host" 4
+    for card; do
+        find_port "$host" "$card"
+        await_cable "$port"
     done
 }
 
-network() { [ "$1" = 0 ] && echo 198.51.100 || echo 192.0.2; }
-# One cable for each link. The reply to a ping carries a time-to-live of 64 plus the host's number,
-# so a client sees which host answered.
-wire_host() {
-    local host=$1 index link
-    index=$(index_of "$host") || exit
-    for ((link = 0; link < $(cat "$lab/links"); link++)); do wire_card "$host" "eth$link"; done
-    net_of "$host" ip link set lo up
-    set_network "$host" ipv4/ip_default_ttl $((64 + index)) &&
-        set_network "$host" ipv4/conf/all/arp_ignore 1 || fail "the time-to-live of $host cannot be set" 4
+# Runs a batch of ip or bridge commands on the switch. A port that is gone already is no error.
+on_ports() { # on_ports PROGRAM FORMAT HOST LINK...
+    local program=$1 format=$2 host=$3 card port commands=
+    shift 3
+    for card; do
+        find_port "$host" "$card"
+        commands+=${format/PORT/$port}$'\n'
+    done
+    ! is_on switch || net_of switch "$program" -force -batch - <<<"$commands" 2>/dev/null
 }
 
-set_network() { # set_network HOST SETTING VALUE
-    inside "$1" sh -c 'echo "$2" >"/proc/sys/net/$1"' sh "$2" "$3"
-}
-
-wire_card() { # wire_card HOST LINK: with its cable, address and, for eth0, the default route
-    local host=$1 name=$2 link=${2#eth} port pid
-    port=$(port_of "$host" "$name") || exit
-    pid=$(init_of "$host") || fail "host $host is off"
-    net_of switch ip link del "$port" 2>/dev/null
-    net_of switch ip link add "$port" type veth peer name "$name" netns "$pid" \
-        address "02:00:00:00:0$link:0$(index_of "$host")" &&
-        net_of switch ip link set "$port" master "br$link" up || fail "no cable for $host" 4
-    net_of "$host" ip addr add "$(network "$link").$(($(index_of "$host") + 4))/24" brd + dev "$name" &&
-        net_of "$host" ip link set "$name" up || fail "no address for $host" 4
-    await_cable "$port"
-    [ "$link" != 0 ] || net_of "$host" ip route add default via 198.51.100.254
-}
+unplug() { on_ports ip 'link del PORT' "$@"; } # unplug HOST LINK...
 
 # The kernel tells a switch of a new cable with a delay; without the wait, first packets are lost.
 await_cable() { wait_until forwarding "$1" || fail "the switch does not use the cable $1"; }
-forwarding() { net_of switch ip -o -d link show "$1" | grep -q 'state forwarding'; }
 
-port_of() { # port_of HOST LINK
-    local index
-    index=$(index_of "$1") || exit
-    case ${2:-eth0} in
-        eth0 | eth1) echo "p${index}e${2#eth}" ;;
-        *) fail "there is no link $2; eth0 or eth1" 2 ;;
-    esac
+forwarding() {
+    local pid
+    find_pid switch && [[ $(nsenter -t "$pid" -n ip -o -d link show "$1") = *'state forwarding'* ]]
 }
 
 # --- commands --------------------------------------------------------------------------------------------
 
 up() {
-    local host index=0
+    local host cards index=0
     [ $# -gt 0 ] || fail "up needs the names of the hosts" 2
     need ip iproute2
     need unshare util-linux
@@ -299,80 +362,81 @@ up() {
         [[ $host =~ ^[a-z][a-z0-9-]{0,30}$ && $host != switch ]] || fail "bad host name $host" 2
         index=$((index + 1))
         echo "198.51.100.$((index + 4)) $host" >>"$lab/hosts"
-        seed "$host"
     done
+    seed "$1"
+    for host in "${@:2}"; do cp -aT "$lab/$1" "$lab/$host" || fail "no disk for $host"; done
     echo "$LAB_LINKS" >"$lab/links"
     echo "${LAB_PATH:-/usr/share/heartbeat}" >"$lab/path"
     printf '%s\n' "$@" >"$lab/names"
     boot switch
     wire_switch
-    for host in "$@"; do power_on "$host"; done
+    find_cards
+    for host in "$@"; do
+        boot "$host"
+        wire "$host" "${cards[@]}"
+    done
     trap - EXIT
 }
 
 # The first content of a host's disk: the shipped /etc/ha.d and the machine's init scripts.
 seed() {
-    local disk=$lab/$1
-    mkdir -p "$disk"/{ha.d,init.d,lib,log}
+    local disk=$lab/$1 packaged=init
+    mkdir -p "$lab/switch" "$disk"/{ha.d,init.d,lib/cores/root,log,etc}
     # Without its authkeys, which only their owner can read: each lab brings its own.
     if [ -n "${LAB_PACKAGES:-}" ] && [ "${LAB_ETC:-}" = /etc/ha.d ]; then
-        copy_packaged ha.d "$disk"
+        packaged+='|ha'
     elif [ -n "${LAB_ETC:-}" ]; then
         tar -C "$LAB_ETC" --exclude=./authkeys -c . |
             tar -C "$disk/ha.d" --no-same-owner -x || fail "LAB_ETC=$LAB_ETC cannot be read"
     fi
     if [ -n "${LAB_PACKAGES:-}" ]; then
-        copy_packaged init.d "$disk"
+        # A package that is not installed has no files.
+        # shellcheck disable=SC2086  # A list of names.
+        { dpkg-query -L $LAB_PACKAGES 2>/dev/null || true; } | sed -En "s,^/etc/(($packaged)\.d/),\1,p" |
+            tar -C /etc --no-recursion -c -T - | tar -C "$disk" --no-same-owner -x ||
+            fail "/etc lacks files of the packages $LAB_PACKAGES; reinstall them"
     elif [ -d /etc/init.d ]; then
         cp -r --preserve=mode,links /etc/init.d/. "$disk/init.d/" 2>/dev/null
     fi
 }
 
-copy_packaged() { # copy_packaged DIRECTORY-OF-ETC DISK; a package that is not installed has no files
-    # shellcheck disable=SC2086  # A list of names.
-    { dpkg-query -L $LAB_PACKAGES 2>/dev/null || true; } | sed -n "s|^/etc/$1/|$1/|p" |
-        tar -C /etc --no-recursion -c -T - | tar -C "$2" --no-same-owner -x ||
-        fail "/etc/$1 lacks files of the packages $LAB_PACKAGES; reinstall them"
-}
-
 power_on() {
-    [ -z "$(init_of "$1")" ] || return 0
-    index_of "$1" >/dev/null || exit
+    local cards
+    ! is_on "$1" || return 0
+    find_cards
+    # A host that switched itself off may have left its cables.
+    unplug "$1" "${cards[@]}"
     boot "$1"
-    wire_host "$1"
+    wire "$1" "${cards[@]}"
 }
 
 power_cut() {
-    local pid port group
-    pid=$(init_of "$1") || return 0
+    local pid cards=()
+    find_pid "$1" || return 0
+    [ "$1" = switch ] || find_cards
     echo "$EPOCHREALTIME" >"$lab/$1/power_cut"
     # The kernel of a dead host answers for no address: its ports are silent before its processes end.
-    if [ "$1" != switch ] && [ -n "$(init_of switch)" ]; then
-        for port in $(ports_of "$1"); do echo "link set dev $port state 0"; done | net_of switch bridge -batch - 2>/dev/null
-    fi
+    on_ports bridge 'link set dev PORT state 0' "$1" "${cards[@]}"
     # Process 1 takes all processes of the host with it, none gets a last word.
     kill -9 "$pid" 2>/dev/null
-    if [ "$1" != switch ] && [ -n "$(init_of switch)" ]; then
-        for port in $(ports_of "$1"); do net_of switch ip link del "$port" 2>/dev/null; done
-    fi
-    wait_until gone "$pid" || fail "host $1 does not die (process $pid)"
-    ! group=$(freezer_of "$1") || [ ! -d "$group" ] || wait_until remove_group "$group"
+    unplug "$1" "${cards[@]}"
+    await_off "$1"
     rm -f "$lab/$1/init"
 }
 
-remove_group() { find "$1" -depth -type d -exec rmdir {} + 2>/dev/null; }
-
-gone() { [ -z "$(start_time "$1")" ]; }
-
-ports_of() {
-    local index link
-    index=$(index_of "$1") || exit
-    for ((link = 0; link < $(cat "$lab/links"); link++)); do echo "p${index}e$link"; done
+await_off() {
+    local group
+    wait_until is_off "$1" || fail "host $1 does not die (its process 1 is in $lab/$1/init)"
+    ! find_group "$1" || [ ! -d "$group" ] || wait_until remove_group "$group"
 }
+
+is_off() { ! is_on "$1"; }
+
+remove_group() { find "$1" -depth -type d -exec rmdir {} + 2>/dev/null; }
 
 cut_cable() {
     local port way=${3:-both}
-    port=$(port_of "$1" "${2:-eth0}") || exit
+    find_port "$1" "${2:-eth0}"
     case $way in
         both) net_of switch ip link set "$port" down ;;
         out) one_way "$port" "prerouting" "iifname" ;;
@@ -389,7 +453,7 @@ one_way() { # one_way PORT HOOK MATCH
 
 heal_cable() {
     local port
-    port=$(port_of "$1" "${2:-eth0}") || exit
+    find_port "$1" "${2:-eth0}"
     net_of switch ip link set "$port" up
     await_cable "$port"
     # No such table when the cable was pulled altogether.
@@ -399,11 +463,13 @@ heal_cable() {
 
 # Between two hosts, on all links.
 part_hosts() {
-    local first second link rules='' way=${3:-both}
+    local first second index link links rules='' way=${3:-both}
     case $way in both | in | out) ;; *) fail "part: which way is \"$way\"? both, in or out" 2 ;; esac
     need nft nftables
-    first=$(index_of "$1") && second=$(index_of "${2:-}") || exit
-    for ((link = 0; link < $(cat "$lab/links"); link++)); do
+    find_index "$1" && first=$index
+    find_index "${2:-}" && second=$index
+    find_links
+    for ((link = 0; link < links; link++)); do
         [ "$way" = in ] || rules+=" iifname p${first}e$link oifname p${second}e$link counter drop;"
         [ "$way" = out ] || rules+=" iifname p${second}e$link oifname p${first}e$link counter drop;"
     done
@@ -413,8 +479,9 @@ part_hosts() {
 }
 
 join_hosts() {
-    local first second
-    first=$(index_of "$1") && second=$(index_of "${2:-}") || exit
+    local first second index
+    find_index "$1" && first=$index
+    find_index "${2:-}" && second=$index
     net_of switch nft delete table bridge "part_${first}_$second" ||
         fail "$1 and ${2:-} are not parted"
 }
@@ -463,17 +530,17 @@ start() {
 
 # A group of processes that the kernel does not run; only the second kind of control groups is
 # asked for, because what is frozen by the first kind cannot be killed.
-freezer_of() {
-    local top
+find_group() {
+    local top root=${LAB_ROOT%/}
     for top in /sys/fs/cgroup /sys/fs/cgroup/unified; do
-        [ -e "$top/cgroup.subtree_control" ] && echo "$top/$(basename "$LAB_ROOT")-$LAB-$1" && return 0
+        [ -e "$top/cgroup.subtree_control" ] && group=$top/${root##*/}-$LAB-$1 && return 0
     done
     return 1
 }
 
 freeze() {
     local group
-    group=$(freezer_of "$1") || fail "this machine has no control groups of version 2" 4
+    find_group "$1" || fail "this machine has no control groups of version 2" 4
     mkdir -p "$group" && inside "$1" bash -c "$family"'
         group=$0
         for pid; do echo "$pid" >"$group/cgroup.procs" || exit 1; done' "$group" ||
@@ -486,17 +553,20 @@ frozen() { grep -q '^frozen 1' "$1/cgroup.events"; }
 
 thaw() {
     local group
-    group=$(freezer_of "$1") && echo 0 >"$group/cgroup.freeze"
+    find_group "$1" && echo 0 >"$group/cgroup.freeze"
 }
 
-# Prints the daemon and its helper processes (same program, descendants), the daemon first.
-family='
+# Shell code for inside a host: sets $daemon, or exits with 1.
+find_daemon='
     for file in /run/heartbeat.pid /run/lab-daemon.pid; do
         daemon=; [ -r $file ] && read -r daemon <$file
-        [ -n "$daemon" ] && exe=$(readlink /proc/$daemon/exe) && break
+        [ -n "$daemon" ] && [ -e /proc/$daemon/exe ] && break
         daemon=
     done
-    [ -n "$daemon" ] || exit 1
+    [ -n "$daemon" ] || exit 1'
+
+# Likewise: sets "$@" to the daemon and its helper processes (same program, descendants), the daemon first.
+family=$find_daemon'
     found=" $daemon "; grown=yes
     while [ -n "$grown" ]; do grown=
         for stat in /proc/[0-9]*/stat; do
@@ -505,13 +575,13 @@ family='
             { read -r line <$stat; } 2>/dev/null || continue
             set -- ${line##*) }
             case $found in *" $2 "*) ;; *) continue ;; esac
-            [ "$(readlink /proc/$pid/exe)" = "$exe" ] || continue
+            [ /proc/$pid/exe -ef /proc/$daemon/exe ] || continue
             found="$found$pid "; grown=yes
         done
     done
     set -- $found'
 
-daemon() { inside "$1" bash -c "$family"'; echo $1'; }
+daemon() { inside "$1" bash -c "$find_daemon"'; echo $daemon'; }
 
 signal_daemon() { # signal_daemon SIGNAL HOST
     inside "$2" bash -c "$family"'; kill -'"$1"' $*' || fail "no daemon runs on $2"
@@ -523,13 +593,18 @@ kill_daemon() {
 }
 
 down() {
-    local host
+    local host hosts=() pid
     [ -d "$lab" ] || return 0
-    # The switch last: it must be there to unplug the hosts.
-    while read -r host; do power_cut "$host"; done < <(cat "$lab/names" 2>/dev/null)
-    power_cut switch
-    chmod -R u+rwx "$lab" 2>/dev/null
-    rm -rf --one-file-system "$lab"
+    [ ! -r "$lab/names" ] || mapfile -t hosts <"$lab/names"
+    # The cables go with the namespaces.
+    for host in "${hosts[@]}" switch; do
+        if find_pid "$host"; then kill -9 "$pid" 2>/dev/null; fi
+    done
+    for host in "${hosts[@]}" switch; do await_off "$host"; done
+    if ! rm -rf --one-file-system "$lab" 2>/dev/null; then
+        chmod -R u+rwx "$lab" 2>/dev/null
+        rm -rf --one-file-system "$lab"
+    fi
     rmdir "$LAB_ROOT" 2>/dev/null
     return 0
 }
@@ -552,12 +627,12 @@ main() {
         pause) signal_daemon STOP "$1" ;;
         resume) signal_daemon CONT "$1" ;;
         power_cut | power_on | freeze | thaw) "$command" "$1" ;;
-        card) wire_card "$1" "${2:-eth0}" ;;
+        card) unplug "$1" "${2:-eth0}"; wire "$1" "${2:-eth0}" ;;
         cut) cut_cable "$@" ;;
         heal) heal_cable "$@" ;;
         part) part_hosts "$@" ;;
         join) join_hosts "$@" ;;
-        state) if [ -n "$(init_of "$1")" ]; then echo on; else echo off; fi ;;
+        state) if is_on "$1"; then echo on; else echo off; fi ;;
         dir) echo "$lab${1:+/$1}" ;;
         process-one) process_one "$1" ;;
         help | -h | --help) usage ;;

@@ -7,11 +7,11 @@ own_system() {
     mount -t overlay overlay -o lowerdir=/,upperdir=$memory/upper,workdir=$memory/work $root
     # The disk that the host has already, and the script that goes on here. What is not named is not reachable any more.
     # shellcheck disable=SC2154 # lab and self are those of hosts.sh.
-    for folder in /etc /var/lib/heartbeat /var/log /dev /sys "$lab/$1" "$(dirname "$self")"; do
+    for folder in /etc /var/lib/heartbeat /var/log /dev /sys "$lab/$1" "${self%/*}"; do
         mkdir -p "$root$folder"
         mount --rbind "$folder" "$root$folder"
     done
-    mount -o remount,bind,ro "$root$(dirname "$self")"
+    mount -o remount,bind,ro "$root${self%/*}"
     mount -t tmpfs -o mode=755 tmpfs $root/run
     mkdir $root/run/before
     cp -a /run/lock /run/heartbeat /run/resource-agents $root/run/
@@ -23,4 +23,7 @@ own_system() {
     rmdir /run/before
     # A container's policy that forbids services to start.
     rm -f /usr/sbin/policy-rc.d
+    # Every dpkg call would index the man pages, and every apt call parse the lists of an unreachable mirror.
+    rm -f /var/lib/man-db/auto-update
+    if [ -d /var/lib/apt/lists ]; then mount -t tmpfs -o mode=755 tmpfs /var/lib/apt/lists; fi
 }

@@ -17,6 +17,10 @@ for target in basic sysinit multi-user network network-online time-sync shutdown
     printf '[Unit]\nDescription=%s\n' "$target" >"$units/$target.target"
 done
 : >/etc/machine-id
+if [ -n "${HEARTBEAT_LAZY_JIT:-}" ]; then
+    mkdir -p /run/systemd/system.conf.d
+    printf '[Manager]\nDefaultEnvironment=HEARTBEAT_LAZY_JIT=1\n' >/run/systemd/system.conf.d/lab.conf
+fi
 
 mount -t tmpfs tmpfs /sys/fs/cgroup
 mount -t cgroup2 cgroup2 /sys/fs/cgroup

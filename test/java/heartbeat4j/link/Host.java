@@ -1,8 +1,9 @@
 package heartbeat4j.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
+
+import heartbeat4j.live.Await;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -57,11 +59,11 @@ final class Host implements AutoCloseable {
 
     /** The kernel may take a second to call an interface up whose cable is plugged in. */
     private void awaitUp(String name) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!ip("-br link show dev " + name).contains(" UP ")) {
-            assertTrue(System.nanoTime() < end, () -> name + " of " + namespace + " stays down");
-            Thread.onSpinWait();
-        }
+        Await.until(
+                name + " of " + namespace + " is up",
+                Duration.ofSeconds(PATIENCE_SECONDS),
+                () -> ip("link show"),
+                () -> ip("-br link show dev " + name).contains(" UP "));
     }
 
     Probe probe(String... media) {
@@ -136,6 +138,8 @@ final class Host implements AutoCloseable {
             command.addAll(
                     List.of(
                             "-XX:TieredStopAtLevel=1",
+                            "-XX:+UseSerialGC",
+                            "-XX:-UsePerfData",
                             "--enable-native-access=ALL-UNNAMED",
                             "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                             "-cp",

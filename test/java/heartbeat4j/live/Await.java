@@ -9,10 +9,13 @@ public final class Await {
     /** Far above what any tested transition needs, also on a machine busy with other work. */
     static final Duration GENEROUS = Duration.ofSeconds(90);
 
-    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long PAUSE_NANOS_MIN = Duration.ofMillis(100).toNanos();
 
-    /** A look may cost a process or two: waiting tests must not keep the machine busy. */
-    private static final int PAUSE_PER_LOOK = 3;
+    /** On a busy machine, a poll is slow because it waits for the CPU, not because it uses it. */
+    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+    /** The pause is this many times the last poll: waiting tests must not keep the machine busy. */
+    private static final int PAUSE_PER_POLL = 3;
 
     /** The state did not come in time. */
     static final class Never extends AssertionError {
@@ -32,13 +35,14 @@ public final class Await {
     public static void until(
             String fact, Duration limit, Supplier<String> diagnostics, BooleanSupplier holds) {
         long end = System.nanoTime() + limit.toNanos();
-        long look = System.nanoTime();
+        long pollStart = System.nanoTime();
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 throw new Never("not within " + limit + ": " + fact + "\n" + diagnostics.get());
             }
-            pause(Math.max(PAUSE_NANOS, PAUSE_PER_LOOK * (System.nanoTime() - look)));
-            look = System.nanoTime();
+            long polled = System.nanoTime() - pollStart;
+            pause(Math.clamp(PAUSE_PER_POLL * polled, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX));
+            pollStart = System.nanoTime();
         }
     }
 

@@ -5,10 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Reaches into a host that hosts.sh has booted without a shell in between: waiting tests look all
+ * Reaches into a host that hosts.sh has booted without a shell in between: waiting tests poll all
  * the time, and the script costs four times as much as what it runs.
  *
  * @param disk the folder of the host
@@ -46,22 +48,42 @@ record HostNamespaces(Path disk) {
                 .isPresent();
     }
 
-    /**
-     * The command line that runs a command there, as "hosts.sh run" does; empty while it is off.
-     */
-    Optional<List<String>> within(String path, String... command) {
-        return process().map(process -> within(process, path, command));
+    /** The daemon's process id inside the host, as "hosts.sh daemon" prints it. */
+    Optional<String> daemon() {
+        return Stream.of("/run/heartbeat.pid", "/run/lab-daemon.pid")
+                .flatMap(file -> read(file).stream())
+                .flatMap(text -> text.lines().limit(1))
+                .map(String::strip)
+                .filter(pid -> !pid.isEmpty() && has("/proc/" + pid + "/exe"))
+                .findFirst();
     }
 
-    private static List<String> within(long process, String path, String... command) {
-        List<String> words = new ArrayList<>();
-        words.addAll(List.of("nsenter", "-t", "" + process, "-m", "-u", "-i", "-n", "-p", "--"));
-        words.addAll(List.of("env", "-i", "PATH=" + path + ":/usr/sbin:/usr/bin:/sbin:/bin"));
-        words.addAll(List.of("HOME=/root", "LANG=C.UTF-8", "TERM=dumb"));
-        for (String name : List.of("JAVA_HOME", "HEARTBEAT_LAZY_JIT")) {
-            Optional.ofNullable(System.getenv(name)).ifPresent(it -> words.add(name + "=" + it));
+    /** A file below the host's /etc, which may be an overlay that only the running host has. */
+    Path etc(String path) {
+        long process = process().orElseThrow(() -> new AssertionError(disk + " is off"));
+        return Path.of("/proc", process + "/root" + disk.toAbsolutePath(), "etc", path);
+    }
+
+    /** Runs a command there, as "hosts.sh run" does; empty while the host is off. */
+    Optional<Shell.Output> run(Map<String, String> environment, String... command) {
+        return enter(List.of("-m", "-u", "-i", "-n", "-p"), environment, command);
+    }
+
+    /** As {@link #run}, in the network namespace only, which saves a process. */
+    Optional<Shell.Output> runInNetwork(Map<String, String> environment, String... command) {
+        return enter(List.of("-n"), environment, command);
+    }
+
+    private Optional<Shell.Output> enter(
+            List<String> namespaces, Map<String, String> environment, String... command) {
+        Optional<Long> process = process();
+        if (process.isEmpty()) {
+            return Optional.empty();
         }
-        words.addAll(List.of(command));
-        return words;
+        List<String> line = new ArrayList<>(List.of("nsenter", "-t", process.get().toString()));
+        line.addAll(namespaces);
+        line.add("--");
+        line.addAll(List.of(command));
+        return Optional.of(Shell.runWithOnly(environment, line));
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** The lab itself: what the other live tests rely on. */
 @LabTest
@@ -46,6 +47,26 @@ class HostsIT {
     }
 
     @Test
+    void etcIsPrivateToAHostAndSurvivesAPowerCut() {
+        try (Lab lab = Lab.up(Pair.underTest(), 1, "primary", "secondary")) {
+            LabHost primary = lab.host("primary");
+            String file = "/etc/" + lab.folder().getFileName();
+            String enabled = "find /etc/rc?.d /etc/systemd/system ! -type d ! -name S01heartbeat";
+            assertEquals("", primary.run("sh", "-c", enabled + " 2>/dev/null").line());
+            primary.write(file.substring(1), "rw-r--r--", "kept\n");
+            assertEquals("kept", primary.run("cat", file).line());
+            assertFalse(Files.exists(Path.of(file)));
+
+            primary.powerCut();
+            primary.powerOn();
+
+            assertEquals("kept", primary.run("cat", file).line());
+            assertEquals("", primary.run("sh", "-c", enabled + " 2>/dev/null").line());
+            assertNotEquals(0, lab.host("secondary").run("test", "-e", file).exit());
+        }
+    }
+
+    @Test
     void aCardIsTakenOutAndPutInAgain() {
         try (Lab lab = Lab.up(Pair.underTest(), 1, "primary", "secondary")) {
             LabHost primary = lab.host("primary");
@@ -66,8 +87,11 @@ class HostsIT {
         try (Lab lab = Lab.up(Pair.underTest(), 1, "primary")) {
             LabHost primary = lab.host("primary");
             // It ends as soon as it runs after the signal.
-            String ends = "trap 'echo over >/run/word; exit' TERM; while :; do sleep 0.01; done";
+            String ends =
+                    "trap 'echo over >/run/word; exit' TERM; : >/run/ready;"
+                            + " while :; do sleep 0.01; done";
             lab.script("start", "primary", "bash", "-c", ends).mustSucceed();
+            lab.await("its trap is set", () -> primary.run("test", "-e", "/run/ready").exit() == 0);
             String daemon = lab.script("daemon", "primary").mustSucceed().line();
 
             primary.freeze();
@@ -140,6 +164,9 @@ class HostsIT {
 
             lab.await("primary is off", () -> lab.host("primary").power().equals("off"));
             assertEquals("on", lab.host("secondary").power());
+
+            lab.host("primary").powerOn();
+            awaitReach(lab, lab.client(), lab.host("primary"));
         }
     }
 

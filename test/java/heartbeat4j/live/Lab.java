@@ -24,38 +24,31 @@ final class Lab implements Lives.Life {
             Path.of(System.getProperty("java.io.tmpdir"), "heartbeat-live-tests");
 
     private static final String SCRIPT = FOLDER.resolve("hosts.sh").toString();
+    private static final String LAZY_JIT = "HEARTBEAT_LAZY_JIT";
     private static final Pattern NAME = Pattern.compile("it(\\d{1,9})-\\d+");
     private static final AtomicBoolean SWEPT = new AtomicBoolean();
     private static final AtomicInteger COUNT = new AtomicInteger();
 
     private final Pair pair;
-    private final Map<String, String> environment;
+    private final Map<String, String> environment = new HashMap<>();
     private final List<LabHost> hosts = new ArrayList<>();
     private final Path folder;
     private final Thread cleaner = new Thread(this::remove, "lab cleaner");
 
-    private Lab(Pair pair, int links, String init, String system) {
+    private Lab(Pair pair, int links, Map<String, String> options) {
         String name = "it" + ProcessHandle.current().pid() + "-" + COUNT.incrementAndGet();
         this.pair = pair;
-        this.environment =
-                Map.of(
-                        "LAB",
-                        name,
-                        "LAB_ROOT",
-                        ROOT.toString(),
-                        "LAB_LINKS",
-                        Integer.toString(links),
-                        "LAB_INIT",
-                        init,
-                        "LAB_SYSTEM",
-                        system,
-                        "LAB_PACKAGES",
-                        "heartbeat resource-agents cluster-glue nginx-common",
-                        "LAB_ETC",
-                        pair.etc().toString(),
-                        "LAB_PATH",
-                        pair.commands().toString());
-        this.folder = Path.of(script("dir").mustSucceed().line());
+        this.folder = ROOT.resolve(name);
+        environment.put("LAB", name);
+        environment.put("LAB_ROOT", ROOT.toString());
+        environment.put("LAB_LINKS", Integer.toString(links));
+        environment.put("LAB_INIT", "");
+        environment.put("LAB_SYSTEM", "");
+        environment.put("LAB_PACKAGES", "heartbeat resource-agents cluster-glue nginx-common");
+        environment.put("LAB_ETC", pair.etc().toString());
+        environment.put("LAB_PATH", pair.commands().toString());
+        environment.put(LAZY_JIT, System.getenv().getOrDefault(LAZY_JIT, ""));
+        environment.putAll(options);
     }
 
     /** Removes what a killed test run has left behind: labs are named after its process. */
@@ -79,28 +72,36 @@ final class Lab implements Lives.Life {
 
     /** As {@link #up}, and a systemd of its own is process 1 of each host. */
     static Lab withSystemd(Pair pair, String... names) {
+        return withSystemd(pair, Map.of("LAB_INIT", "systemd"), names);
+    }
+
+    private static Lab withSystemd(Pair pair, Map<String, String> options, String... names) {
         LabCondition.need(pair);
         LabCondition.need("systemctl", "systemd");
-        return build(pair, 1, "systemd", "", names);
+        return build(pair, 1, options, names);
     }
 
     /** As {@link #withSystemd}, and a host may change all files without harm to the machine's. */
     static Lab withOwnSystem(Pair pair, String... names) {
-        LabCondition.need(pair);
-        LabCondition.need("systemctl", "systemd");
-        return build(pair, 1, "systemd", "own", names);
+        return withSystemd(pair, Map.of("LAB_INIT", "systemd", "LAB_SYSTEM", "own"), names);
+    }
+
+    /** As {@link #withOwnSystem}, with the JVM options of production: no lazy JIT compilation. */
+    static Lab withProductionJvm(Pair pair, String... names) {
+        return withSystemd(
+                pair, Map.of("LAB_INIT", "systemd", "LAB_SYSTEM", "own", LAZY_JIT, ""), names);
     }
 
     /** As {@link #up}, outside a test. */
     static Lab build(Pair pair, int links, String... names) {
-        return build(pair, links, "", "", names);
+        return build(pair, links, Map.of(), names);
     }
 
-    private static Lab build(Pair pair, int links, String init, String system, String... names) {
+    private static Lab build(Pair pair, int links, Map<String, String> options, String... names) {
         if (SWEPT.compareAndSet(false, true)) {
             sweep();
         }
-        Lab lab = new Lab(pair, links, init, system);
+        Lab lab = new Lab(pair, links, options);
         // Ctrl-C must not leave hosts behind.
         Runtime.getRuntime().addShutdownHook(lab.cleaner);
         List<String> command = new ArrayList<>(List.of("up"));
@@ -139,9 +140,16 @@ final class Lab implements Lives.Life {
         return Long.parseLong(script("lost").mustSucceed().line());
     }
 
-    /** What comes first in the hosts' PATH. */
-    String path() {
-        return pair.commands().toString();
+    /** The whole environment of a command on a host. */
+    Map<String, String> hostEnvironment() {
+        Map<String, String> variables = new HashMap<>();
+        variables.put("PATH", pair.commands() + ":/usr/sbin:/usr/bin:/sbin:/bin");
+        variables.putAll(Map.of("HOME", "/root", "LANG", "C.UTF-8", "TERM", "dumb"));
+        variables.computeIfAbsent("JAVA_HOME", System::getenv);
+        if (!environment.getOrDefault(LAZY_JIT, "").isEmpty()) {
+            variables.put(LAZY_JIT, "1");
+        }
+        return variables;
     }
 
     Path folder() {
@@ -159,7 +167,7 @@ final class Lab implements Lives.Life {
     /** Starts a command that goes on; the caller reads its output, {@link #close} ends it. */
     ProcessBuilder background(List<String> arguments) {
         ProcessBuilder builder = new ProcessBuilder(commandLine(arguments));
-        builder.environment().putAll(new HashMap<>(environment));
+        builder.environment().putAll(environment);
         return builder.redirectErrorStream(true);
     }
 

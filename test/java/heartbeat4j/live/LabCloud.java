@@ -7,9 +7,6 @@ final class LabCloud {
     static final String RESERVED = "203.0.113.10";
     static final String TOKEN = "lab-token";
 
-    private static final String JAVA =
-            ProcessHandle.current().info().command().orElse("/usr/bin/java");
-    private static final String SOURCE = Lab.FOLDER.resolve("Cloud.java").toString();
     static final String API = "http://198.51.100.254:8080";
 
     private final Lab lab;
@@ -31,13 +28,12 @@ final class LabCloud {
         lab.client()
                 .runBehind(
                         "cloud.log",
-                        JAVA,
-                        SOURCE,
-                        "cloud",
-                        TOKEN,
-                        RESERVED,
-                        hosts.get(0).address(),
-                        hosts.get(1).address());
+                        LabTool.CLOUD.command(
+                                "cloud",
+                                TOKEN,
+                                RESERVED,
+                                hosts.get(0).address(),
+                                hosts.get(1).address()));
         lab.await("the cloud answers", () -> cloud.show().contains("\"reserved_ip\""));
         return cloud;
     }
@@ -45,7 +41,7 @@ final class LabCloud {
     /** What the boot of a droplet does: its anchor for the reserved address, its web server. */
     void openPage(LabHost host) {
         addAnchor(host);
-        host.runBehind("page.log", JAVA, SOURCE, "page", host.name());
+        host.runBehind("page.log", LabTool.CLOUD.command("page", host.name()));
         lab.await(
                 "the page of " + host.name(),
                 () -> lab.client().run("curl", "-s", "http://" + host.address()).exit() == 0);

@@ -40,9 +40,9 @@ final class LabHost {
 
     // --- files ------------------------------------------------------------------------------
 
-    /** Writes a file below ha.d, init.d or lib of the host's disk. */
+    /** Writes a file below ha.d, init.d, lib or etc of the host's disk. */
     void write(String path, String permissions, String text) {
-        Path file = disk().resolve(path);
+        Path file = resolve(path);
         try {
             Files.createDirectories(file.getParent());
             Files.deleteIfExists(file);
@@ -56,7 +56,7 @@ final class LabHost {
     /** Reads a file that {@link #write} could have written. */
     String read(String path) {
         try {
-            return Files.readString(disk().resolve(path));
+            return Files.readString(resolve(path));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -64,7 +64,7 @@ final class LabHost {
 
     void remove(String path) {
         try {
-            Files.delete(disk().resolve(path));
+            Files.delete(resolve(path));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -82,12 +82,12 @@ final class LabHost {
 
     /** Whether there is such a file on the host's disk. */
     boolean has(String path) {
-        return Files.exists(disk().resolve(path));
+        return Files.exists(resolve(path));
     }
 
     byte[] bytes(String path) {
         try {
-            return Files.readAllBytes(disk().resolve(path));
+            return Files.readAllBytes(resolve(path));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -102,6 +102,12 @@ final class LabHost {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private Path resolve(String path) {
+        return path.startsWith("etc/")
+                ? namespaces.etc(path.substring("etc/".length()))
+                : disk().resolve(path);
     }
 
     private Path disk() {
@@ -123,9 +129,8 @@ final class LabHost {
 
     Shell.Output run(String... command) {
         return namespaces
-                .within(lab.path(), command)
-                .map(Shell::run)
-                // It is off, which the script tells.
+                .run(lab.hostEnvironment(), command)
+                // The script reports that the host is off.
                 .orElseGet(() -> lab.script(with("run", command)));
     }
 
@@ -188,12 +193,15 @@ final class LabHost {
     }
 
     boolean daemonRuns() {
-        return lab.script("daemon", name).exit() == 0;
+        return namespaces.daemon().isPresent();
     }
 
     /** As "systemctl stop": the daemon ends in its own way, which is not waited for. */
     void endDaemon() {
-        String pid = lab.script("daemon", name).mustSucceed().line();
+        String pid =
+                namespaces
+                        .daemon()
+                        .orElseThrow(() -> new AssertionError("no daemon runs on " + name));
         run("kill", pid).mustSucceed();
     }
 
@@ -293,7 +301,12 @@ final class LabHost {
     }
 
     boolean holds(String floatingAddress) {
-        return !run("ip", "-o", "addr", "show", "to", floatingAddress + "/32").line().isEmpty();
+        String[] show = {"ip", "-o", "addr", "show", "to", floatingAddress + "/32"};
+        return !namespaces
+                .runInNetwork(lab.hostEnvironment(), show)
+                .orElseGet(() -> run(show))
+                .line()
+                .isEmpty();
     }
 
     /** Whether the test service of that name runs here. */

@@ -41,14 +41,27 @@ public final class Shell {
         return run(environment, command, RUN_MAX);
     }
 
+    /** Runs the program with no other environment variables than these. */
+    static Output runWithOnly(Map<String, String> environment, List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        return complete(builder, RUN_MAX);
+    }
+
     public static Output run(
             Map<String, String> environment, List<String> command, Duration limit) {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().putAll(environment);
+        return complete(builder, limit);
+    }
+
+    private static Output complete(ProcessBuilder builder, Duration limit) {
+        List<String> command = builder.command();
         try {
             // A file, not a pipe: a background child may keep the output open.
             Path file = Files.createTempFile("lab", ".out");
             try {
-                ProcessBuilder builder = new ProcessBuilder(command);
-                builder.environment().putAll(environment);
                 builder.redirectErrorStream(true).redirectOutput(file.toFile());
                 builder.redirectInput(Path.of("/dev/null").toFile());
                 int exit = await(builder.start(), command, limit);
