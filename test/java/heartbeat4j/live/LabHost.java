@@ -300,13 +300,12 @@ final class LabHost {
         return run(words.toArray(String[]::new)).line();
     }
 
-    boolean holds(String floatingAddress) {
-        String[] show = {"ip", "-o", "addr", "show", "to", floatingAddress + "/32"};
-        return !namespaces
-                .runInNetwork(lab.hostEnvironment(), show)
-                .orElseGet(() -> run(show))
-                .line()
-                .isEmpty();
+    /** False while the host is off. */
+    boolean holds(String virtualIp) {
+        return namespaces
+                .runInNetwork(lab.hostEnvironment(), "ip", "-o", "addr", "show", "to", virtualIp)
+                .filter(output -> output.exit() == 0 && !output.line().isEmpty())
+                .isPresent();
     }
 
     /** Whether the test service of that name runs here. */
