@@ -14,15 +14,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** An address that another host has when it is to be taken. */
+/** A virtual IP that another host uses when a node is about to acquire it. */
 @LabTest
 class AddressConflictIT {
     private static final String V6 = "2001:db8::100";
+    private static final String V6_RESOURCE = "IPv6addr::" + V6 + "/64/eth0";
     private static final String WAITED = "waiting up to 2 s for its release";
 
     private static Cluster cluster(Pair pair, String address, String... lines) {
         Cluster cluster = Cluster.build(pair, "off", 1, lines);
-        String resource = address.equals(V6) ? "IPv6addr::" + V6 + "/64/eth0" : address;
+        String resource = address.equals(V6) ? V6_RESOURCE : address;
         for (LabHost host : cluster.lab.hosts()) {
             host.addIpv6();
             host.write(
@@ -33,8 +34,8 @@ class AddressConflictIT {
         return cluster;
     }
 
-    /** The client's seat stands for a host that has nothing to do with the cluster. */
-    private static void stranger(Cluster cluster, String verb, String address) {
+    /** The client plays a host outside the cluster. */
+    private static void conflictingHost(Cluster cluster, String verb, String address) {
         String prefix = address.equals(V6) ? "/64" : "/24";
         cluster.lab.client().run("ip", "addr", verb, address + prefix, "dev", "br0").mustSucceed();
     }
@@ -47,56 +48,85 @@ class AddressConflictIT {
         return host.log("ha-log");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {Cluster.FLOATING, V6})
-    void aStrangersAddressIsNotTakenUntilItIsFree(String address) {
-        try (Cluster cluster = cluster(Pair.JJ, address)) {
-            cluster.lab.client().run("sysctl", "-w", "net.ipv6.conf.br0.dad_transmits=0");
-            stranger(cluster, "add", address);
-            String mac = mac(cluster.lab.client());
+    @Test
+    void aConflictingAddressIsRefusedUnlessConfiguredOtherwise() {
+        try (Cluster cluster = cluster(Pair.JJ, Cluster.FLOATING)) {
+            for (LabHost host : cluster.lab.hosts()) {
+                String groups =
+                        host.read("ha.d/haresources") + "primary " + V6_RESOURCE + " Svc::q\n";
+                host.write("ha.d/haresources", "rw-r--r--", groups);
+            }
+            addressesOfBothFamiliesAreNotAcquiredUntilTheyAreFree(cluster);
+            addressConflictTakeAcquiresTheAddressAnyway(cluster);
+        }
+    }
+
+    private static void addressesOfBothFamiliesAreNotAcquiredUntilTheyAreFree(Cluster cluster) {
+        List<String> addresses = List.of(Cluster.FLOATING, V6);
+        cluster.lab.client().run("sysctl", "-w", "net.ipv6.conf.br0.dad_transmits=0");
+        addresses.forEach(address -> conflictingHost(cluster, "add", address));
+        String mac = mac(cluster.lab.client());
+        cluster.lab.hosts().forEach(LabHost::startDaemon);
+
+        for (String address : addresses) {
             String refusal =
                     "address %s is used by %s on eth0; not acquiring it".formatted(address, mac);
-            cluster.primary.startDaemon();
-            cluster.secondary.startDaemon();
-
-            cluster.lab.await("it is said", () -> log(cluster.primary).contains(refusal));
-            // It is offered to the other node, which finds the same, and stays there.
             cluster.lab.await(
-                    "the group has failed on both",
-                    () -> status(cluster.secondary).contains("failed: start"));
+                    "the conflict is logged", () -> log(cluster.primary).contains(refusal));
+            // The group is offered to the peer, which finds the same conflict and keeps it.
+            cluster.lab.await(
+                    "the group of " + address + " has failed on both nodes",
+                    () ->
+                            status(cluster.secondary)
+                                    .lines()
+                                    .anyMatch(
+                                            line ->
+                                                    line.contains(address)
+                                                            && line.contains("failed: start")));
             assertTrue(status(cluster.secondary).contains(refusal), cluster.lab::diagnostics);
-            Safety.check(() -> assertFalse(cluster.secondary.serves("p")));
-            Safety.check(() -> assertFalse(cluster.primary.serves("p")));
             assertFalse(cluster.primary.run("ip", "addr").text().contains(address));
-
-            stranger(cluster, "del", address);
-            cluster.primary.command("hb_takeover", "local").mustSucceed();
-            cluster.awaitOwner("p", cluster.primary);
-            assertTrue(cluster.primary.run("ip", "addr").text().contains(address));
         }
+        Safety.check(() -> assertEquals(List.of(), cluster.owners("p")));
+        Safety.check(() -> assertEquals(List.of(), cluster.owners("q")));
+
+        addresses.forEach(address -> conflictingHost(cluster, "del", address));
+        cluster.primary.command("hb_takeover", "local").mustSucceed();
+        cluster.awaitOwner("p", cluster.primary);
+        cluster.awaitOwner("q", cluster.primary);
+        String shown = cluster.primary.run("ip", "addr").text();
+        assertTrue(addresses.stream().allMatch(shown::contains), shown);
     }
 
     private static String status(LabHost host) {
         return host.command("ha", "status", "--verbose").text();
     }
 
-    @Test
-    void aStrangersAddressIsTakenWhereThatIsWanted() {
-        try (Cluster cluster = cluster(Pair.JJ, Cluster.FLOATING, "address_conflict take")) {
-            stranger(cluster, "add", Cluster.FLOATING);
-            cluster.started();
+    private static void addressConflictTakeAcquiresTheAddressAnyway(Cluster cluster) {
+        cluster.awaitHoldings("local", "local");
+        reloadWithConflictTake(cluster);
+        conflictingHost(cluster, "add", Cluster.FLOATING);
 
-            cluster.assertAddressOn(cluster.primary);
-            String said = "; acquiring it anyway (ha.cf: address_conflict take)";
-            assertTrue(log(cluster.primary).contains(said), cluster.lab::diagnostics);
-            cluster.lab.await(
-                    "the conflict is shown",
-                    () -> status(cluster.primary).matches("(?s).* also answers for it.*"));
+        cluster.primary.command("hb_standby", "all").mustSucceed();
+
+        cluster.awaitOwner("p", cluster.secondary);
+        cluster.assertAddressOn(cluster.secondary);
+        String message = "; acquiring it anyway (ha.cf: address_conflict take)";
+        assertTrue(log(cluster.secondary).contains(message), cluster.lab::diagnostics);
+        cluster.lab.await(
+                "the conflict is shown",
+                () -> status(cluster.secondary).contains(" also answers for it"));
+    }
+
+    private static void reloadWithConflictTake(Cluster cluster) {
+        for (LabHost host : cluster.lab.hosts()) {
+            String config = host.read("ha.d/ha.cf").replace("address_conflict refuse\n", "");
+            host.write("ha.d/ha.cf", "rw-r--r--", config + "address_conflict take\n");
+            host.command("heartbeat", "-r").mustSucceed();
         }
     }
 
-    /** Adds the address as scripts of others do: the kernel asks whether another host has it. */
-    private static final String ASKING_SCRIPT =
+    /** Like third-party scripts, it leaves duplicate address detection to the kernel. */
+    private static final String DAD_SCRIPT =
             """
             #!/bin/sh
             case $3 in
@@ -106,42 +136,37 @@ class AddressConflictIT {
             esac
             """;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"refuse", "take"})
-    void whatTheKernelFindsOutOfAnIpv6AddressCountsAsAnAnswer(String conflict) {
-        String[] lines = {"address_conflict " + conflict, "address_probe off"};
-        try (Cluster cluster = cluster(Pair.JJ, V6, lines)) {
+    @Test
+    void duplicateAddressDetectionOfTheKernelCountsAsAConflict() {
+        try (Cluster cluster =
+                cluster(Pair.JJ, V6, "address_conflict refuse", "address_probe off")) {
             for (LabHost host : cluster.lab.hosts()) {
-                host.write("ha.d/resource.d/IPv6addr", "rwxr-xr-x", ASKING_SCRIPT);
+                host.write("ha.d/resource.d/IPv6addr", "rwxr-xr-x", DAD_SCRIPT);
             }
             cluster.lab.client().run("sysctl", "-w", "net.ipv6.conf.br0.dad_transmits=0");
-            stranger(cluster, "add", V6);
-            cluster.primary.startDaemon();
-            cluster.secondary.startDaemon();
+            conflictingHost(cluster, "add", V6);
+            cluster.lab.hosts().forEach(LabHost::startDaemon);
 
             String found = "another host uses " + V6 + " on eth0 (duplicate address detection); ";
-            if (conflict.equals("take")) {
-                cluster.awaitOwner("p", cluster.primary);
-                assertTrue(log(cluster.primary).contains(found + "acquiring it anyway"));
-                String shown = cluster.primary.run("ip", "-6", "addr").text();
-                assertTrue(shown.contains(V6) && !shown.contains("dadfailed"), shown);
-            } else {
-                cluster.lab.await(
-                        "the group has failed on both",
-                        () -> status(cluster.secondary).contains(found + "not acquiring it"));
-                assertTrue(log(cluster.primary).contains(found + "not acquiring it"));
-                Safety.check(
-                        () ->
-                                assertFalse(
-                                        cluster.primary.serves("p")
-                                                || cluster.secondary.serves("p")));
-            }
+            cluster.lab.await(
+                    "the group has failed on both nodes",
+                    () -> status(cluster.secondary).contains(found + "not acquiring it"));
+            assertTrue(log(cluster.primary).contains(found + "not acquiring it"));
+            Safety.check(() -> assertEquals(List.of(), cluster.owners("p")));
+
+            reloadWithConflictTake(cluster);
+            cluster.primary.command("hb_takeover", "local").mustSucceed();
+
+            cluster.awaitOwner("p", cluster.primary);
+            assertTrue(log(cluster.primary).contains(found + "acquiring it anyway"));
+            String shown = cluster.primary.run("ip", "-6", "addr").text();
+            assertTrue(shown.contains(V6) && !shown.contains("dadfailed"), shown);
         }
     }
 
-    /** What a killed Heartbeat 3 has left goes on answering: its host is alive. */
+    /** The host of a killed Heartbeat 3 keeps the address and answers for it. */
     @Test
-    void aDeadHeartbeat3ThatStillAnswersIsWaitedForAndThenPassedOver() {
+    void aDeadHeartbeat3ThatStillAnswersIsWaitedForAndThenOverridden() {
         RowCluster.play(
                 () -> RowCluster.build(Pair.CJ, "off"),
                 rows -> {
@@ -161,7 +186,7 @@ class AddressConflictIT {
                 });
     }
 
-    /** Where the address would go by itself, it is made to stay. */
+    /** Removes the lease, which would otherwise expire. */
     private static void killAndLeaveTheAddress(LabHost host) {
         host.kill();
         host.run(
@@ -178,17 +203,17 @@ class AddressConflictIT {
                 .mustSucceed();
     }
 
-    /** Heartbeat 3 tells no hardware addresses; heartbeats may go over another network. */
+    /** Heartbeat 3 advertises no MAC addresses, and heartbeats may use another network. */
     @ParameterizedTest
     @ValueSource(strings = {"eth0", "eth1"})
-    void aLiveHeartbeat3IsNoStranger(String link) {
+    void aLiveHeartbeat3IsRecognizedAsAMember(String link) {
         try (Cluster cluster = Cluster.build(Pair.JC, "off", 2)) {
             for (LabHost host : cluster.lab.hosts()) {
                 String config = host.read("ha.d/ha.cf").replace("bcast eth0 eth1", "bcast " + link);
                 host.write("ha.d/ha.cf", "rw-r--r--", config);
             }
-            ownScripts(cluster.primary);
-            // As Linux does by itself: it answers for all its addresses on each interface.
+            installBundledScripts(cluster.primary);
+            // The Linux default: each interface answers for all addresses of the host.
             cluster.secondary.run("sysctl", "-w", "net.ipv4.conf.all.arp_ignore=0").mustSucceed();
             cluster.started();
             String place = Cluster.FLOATING + "/24";
@@ -203,8 +228,8 @@ class AddressConflictIT {
         }
     }
 
-    /** Beside a Heartbeat 3 its scripts are in use, whose addresses nobody puts back. */
-    private static void ownScripts(LabHost host) {
+    /** A mixed lab uses Heartbeat 3's scripts, whose addresses the daemon does not restore. */
+    private static void installBundledScripts(LabHost host) {
         for (String script : List.of("IPaddr", "IPaddr2", "address-functions.sh")) {
             Path file = Program.JAVA.etc().resolve("resource.d").resolve(script);
             try {
@@ -216,7 +241,7 @@ class AddressConflictIT {
     }
 
     @Test
-    void aDeadMemberThatLetsGoIsWaitedForNoLonger() {
+    void theWaitEndsWhenADeadMemberReleasesTheAddress() {
         try (Cluster cluster = cluster(Pair.JJ, Cluster.FLOATING)) {
             cluster.started();
             killAndLeaveTheAddress(cluster.primary);
@@ -234,7 +259,7 @@ class AddressConflictIT {
     }
 
     @Test
-    void anAddressThatIsWaitedForIsNotTakenOnceItsOwnerIsHeardAgain() {
+    void theWaitIsAbandonedWhenTheOwnersHeartbeatsResume() {
         try (Cluster cluster =
                 Cluster.build(Pair.JJ, "off", 2, "initdead 120", "address_lease 60")) {
             for (LabHost host : cluster.lab.hosts()) {

@@ -13,12 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A daemon that cannot start says cause and fix, ends with the right code and leaves nothing. */
+/** A daemon that cannot start names cause and fix, sets the exit code and leaves no files. */
 @LabTest
 class BadDayIT {
-    private static void refused(Sandbox sandbox, int exit, String... says) {
+    private static void refused(Sandbox sandbox, int exit, String... messages) {
         Shell.Output output = sandbox.heartbeat("-f");
-        for (String text : says) {
+        for (String text : messages) {
             assertTrue(output.text().contains(text), () -> text + " not in:\n" + output.text());
         }
         assertEquals(exit, output.exit(), output::text);
@@ -51,7 +51,7 @@ class BadDayIT {
     }
 
     @Test
-    void allErrorsOfAllFilesAreToldAtOnce() {
+    void allErrorsOfAllFilesAreReportedAtOnce() {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + "deadtme 3\nwarntime soon\n");
             sandbox.write("etc/authkeys", "rw-------", "auth 2\n1 sha1 x\n");
@@ -116,7 +116,7 @@ class BadDayIT {
     }
 
     @Test
-    void readOnlyStateFolderIsNamed() {
+    void readOnlyStateDirectoryIsNamed() {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.mount("lib", "ro");
 
@@ -135,7 +135,7 @@ class BadDayIT {
     }
 
     @Test
-    void folderInThePlaceOfTheFifoIsNamed() {
+    void directoryInThePlaceOfTheFifoIsNamed() {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.folder("lib/fifo");
 
@@ -146,45 +146,44 @@ class BadDayIT {
     }
 
     @Test
-    void secondDaemonFindsTheFirstAndIsContent() {
-        try (Sandbox sandbox = new Sandbox()) {
-            sandbox.start();
-            String pid = sandbox.pid();
-
-            refused(sandbox, 0, "heartbeat: already running [pid " + pid + "].");
-            assertTrue(sandbox.start().text().contains("already running"));
-            assertEquals(pid, sandbox.pid());
-        }
-    }
-
-    @Test
-    void groupOfAScriptThatIsNotExecutableFailsWithTheRemedy() {
+    void unusableScriptsFailOnlyTheirGroupsAndASecondDaemonExits() {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.write("etc/resource.d/Web", "rw-r--r--", sandbox.read("etc/resource.d/Web"));
+            sandbox.write(
+                    "etc/haresources",
+                    "rw-r--r--",
+                    sandbox.read("etc/haresources") + Sandbox.host() + " Nosuch\n");
 
             sandbox.start();
 
-            sandbox.awaitLog("Giving up resources due to failure of Web");
-            sandbox.awaitLog("run: chmod +x " + sandbox.folder("etc") + "/resource.d/Web");
-            Shell.Output status = sandbox.command("ha", "status", "--verbose");
-            assertTrue(status.text().contains("chmod +x"), status::text);
+            aSecondDaemonFindsTheFirstAndSucceeds(sandbox);
+            aScriptThatIsNotExecutableIsReportedWithTheRemedy(sandbox);
+            aMissingScriptIsReportedWithTheRemedy(sandbox);
         }
     }
 
-    @Test
-    void groupOfAMissingScriptFailsWithTheRemedy() {
-        try (Sandbox sandbox = new Sandbox()) {
-            sandbox.write("etc/haresources", "rw-r--r--", Sandbox.host() + " Nosuch\n");
+    private static void aSecondDaemonFindsTheFirstAndSucceeds(Sandbox sandbox) {
+        String pid = sandbox.pid();
 
-            sandbox.start();
+        refused(sandbox, 0, "heartbeat: already running [pid " + pid + "].");
+        assertTrue(sandbox.start().text().contains("already running"));
+        assertEquals(pid, sandbox.pid());
+    }
 
-            sandbox.awaitLog("Giving up resources due to failure of Nosuch");
-            sandbox.awaitLog("install the script, or correct its name in haresources");
-        }
+    private static void aScriptThatIsNotExecutableIsReportedWithTheRemedy(Sandbox sandbox) {
+        sandbox.awaitLog("Giving up resources due to failure of Web");
+        sandbox.awaitLog("run: chmod +x " + sandbox.folder("etc") + "/resource.d/Web");
+        Shell.Output status = sandbox.command("ha", "status", "--verbose");
+        assertTrue(status.text().contains("chmod +x"), status::text);
+    }
+
+    private static void aMissingScriptIsReportedWithTheRemedy(Sandbox sandbox) {
+        sandbox.awaitLog("Giving up resources due to failure of Nosuch");
+        sandbox.awaitLog("install the script, or correct its name in haresources");
     }
 
     @Test
-    void logFileInAMissingFolderIsSaidAndWrittenAsSoonAsTheFolderIsThere() {
+    void logFileInAMissingDirectoryIsReportedAndWrittenOnceThatExists() {
         try (Sandbox sandbox = new Sandbox()) {
             String log = sandbox.folder + "/ha-log";
             String elsewhere = sandbox.folder + "/logs/ha-log";

@@ -18,7 +18,7 @@ class DroppedFragmentsIT {
     private static final String ADDED = "198.51.100.250";
 
     @Test
-    void nodesHearEachOtherWhileTheirHaresourcesDiffer() {
+    void heartbeatsArriveWhileHaresourcesDiffer() {
         String lines =
                 IntStream.range(130, 190)
                         .mapToObj("primary 198.51.100.%d/24/eth0\n"::formatted)

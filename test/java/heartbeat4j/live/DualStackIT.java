@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
@@ -22,7 +20,7 @@ class DualStackIT {
 
     @BeforeEach
     void build() {
-        // What the group goes on without is nothing that a monitor has to repair.
+        // The monitor must not try to repair the address that the group runs without.
         String monitor = "monitor IPv6addr::" + V6 + "/64/eth0 interval=1";
         cluster = Cluster.build(Pair.JJ, "off", 1, "dual_stack any", monitor);
         cluster.lab.client().run("sysctl", "-w", "net.ipv6.conf.br0.dad_transmits=0");
@@ -38,37 +36,54 @@ class DualStackIT {
         cluster.close();
     }
 
-    /** The client's seat stands for a host that has nothing to do with the cluster. */
-    private void stranger(String verb, String address) {
+    /** The client plays a host outside the cluster. */
+    private void conflictingHost(String verb, String address) {
         String prefix = address.equals(V6) ? "/64" : "/24";
         cluster.lab.client().run("ip", "addr", verb, address + prefix, "dev", "br0").mustSucceed();
     }
 
-    private String ask(String... question) {
-        return cluster.primary.command("ha", question).text();
+    private String ha(String... arguments) {
+        return cluster.primary.command("ha", arguments).text();
     }
 
     private boolean has(String address) {
         return cluster.primary.run("ip", "addr").text().contains(" " + address + "/");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {V4, V6})
-    void itRunsWithTheOtherFamilyAndGetsTheMissingOneWithoutBeingDisturbed(String taken) {
-        stranger("add", taken);
+    @Test
+    void theGroupStartsWithoutItsIpv4Address() {
+        conflictingHost("add", V4);
         cluster.started();
 
+        theMissingAddressIsAddedWithoutARestart(V4, 0);
+    }
+
+    @Test
+    void theGroupNeedsOneAddressAndStartsWithoutItsIpv6Address() {
+        withoutBothAddressesTheGroupDoesNotStart();
+
+        int logged = cluster.primary.log("ha-log").length();
+        conflictingHost("del", V4);
+        cluster.primary.command("hb_takeover", "local").mustSucceed();
+        cluster.awaitOwner("p", cluster.primary);
+        cluster.awaitHoldings("local", "local");
+
+        theMissingAddressIsAddedWithoutARestart(V6, logged);
+    }
+
+    /** Reads the log from the offset {@code logged}. */
+    private void theMissingAddressIsAddedWithoutARestart(String taken, int logged) {
         assertTrue(has(taken.equals(V4) ? V6 : V4), cluster.lab::diagnostics);
         assertFalse(has(taken), cluster.lab::diagnostics);
-        String log = cluster.primary.log("ha-log");
+        String log = cluster.primary.log("ha-log").substring(logged);
         assertTrue(
                 log.contains(" continues without its address " + taken), cluster.lab::diagnostics);
-        String status = ask("status");
+        String status = ha("status");
         assertTrue(status.contains("address " + taken + ": its group runs without"), status);
-        String explained = ask("explain");
+        String explained = ha("explain");
         assertTrue(explained.contains("address " + taken + " missing"), explained);
 
-        stranger("del", taken);
+        conflictingHost("del", taken);
 
         cluster.lab.await("it has both", () -> has(V4) && has(V6));
         cluster.lab.await(
@@ -87,17 +102,22 @@ class DualStackIT {
         return log.lines().filter(line -> line.contains(" p start begin")).count();
     }
 
-    @Test
-    void withoutBothItDoesNotStart() {
-        stranger("add", V4);
-        stranger("add", V6);
+    private void withoutBothAddressesTheGroupDoesNotStart() {
+        conflictingHost("add", V4);
+        conflictingHost("add", V6);
         cluster.primary.startDaemon();
         cluster.secondary.startDaemon();
 
-        // It is offered to the other node, which finds the same.
+        // The group is offered to the peer, which finds the same conflicts.
         cluster.lab.await(
-                "it has failed on both",
-                () -> cluster.secondary.command("ha", "explain").text().contains("failed: start"));
+                "the group has failed on both nodes",
+                () ->
+                        cluster.secondary
+                                .command("ha", "status", "--verbose")
+                                .text()
+                                .contains("failed: start"));
+        String explained = cluster.secondary.command("ha", "explain").text();
+        assertTrue(explained.contains("failed: start"), explained);
         assertFalse(has(V4) || has(V6), cluster.lab::diagnostics);
         assertEquals(List.of(), cluster.owners("p"), cluster.lab::diagnostics);
     }

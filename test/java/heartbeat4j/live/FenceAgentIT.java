@@ -13,6 +13,13 @@ import java.util.List;
 @LabTest
 class FenceAgentIT {
     private static final String PASSWORD = "lab-secret";
+    private static final String WRONG_PASSWORD = "wrong-secret";
+    private static final String IPMITOOL =
+            """
+            #!/bin/sh
+            if [ -e /etc/ha.d/slow ]; then sleep 11; touch /var/log/delayed; fi
+            exec /usr/bin/ipmitool "$@"
+            """;
     private static final String LINE =
             "fence_agent %s fence_ipmilan ip=%s ipport=%d lanplus=1 cipher=3 username=admin"
                     + " password=%s";
@@ -73,12 +80,11 @@ class FenceAgentIT {
                 "fence_delay 0");
     }
 
-    private static void startBmc(Cluster cluster, boolean powerOn) {
+    private static void startBmc(Cluster cluster) {
         LabHost host = cluster.lab.client();
         String folder = cluster.lab.folder().resolve("bmc").toString();
         host.run("mkdir", folder).mustSucceed();
-        host.runBehind(
-                "bmc.log", "sh", "-c", BMC, folder, powerOn ? "1" : "0", Lab.ROUTER, PASSWORD);
+        host.runBehind("bmc.log", "sh", "-c", BMC, folder, "1", Lab.ROUTER, PASSWORD);
         cluster.lab.await(
                 "the BMC listens", () -> host.run("ss", "-Hlun").text().contains(":623 "));
     }
@@ -96,76 +102,87 @@ class FenceAgentIT {
     }
 
     @Test
-    void aHungOwnerIsPoweredOffAndOnAndThenTakenOver() {
-        try (Cluster cluster = cluster(PASSWORD)) {
-            startBmc(cluster, true);
+    void aDeviceIsCheckedTestedAndUsed() {
+        try (Cluster cluster = cluster(PASSWORD + " ipmitool_path=/etc/ha.d/ipmitool")) {
+            cluster.lab.hosts().forEach(host -> host.write("ha.d/ipmitool", "rwxr-xr-x", IPMITOOL));
+            haCheckFindsAMisspelledOption(cluster.primary);
+            startBmc(cluster);
             cluster.started();
 
-            cluster.primary.freeze();
-
-            cluster.awaitAll(cluster.secondary);
-            assertEquals(List.of("0", "1"), requests(cluster));
-            assertNotLogged(cluster.secondary, PASSWORD);
+            aDryRunWaitsForADeviceThatIsSlowerThanOtherCommandsMayBe(cluster);
+            aHungOwnerIsPoweredOffAndOnAndThenTakenOver(cluster);
         }
     }
 
-    @Test
-    void anOwnerThatIsOffAlreadyIsTakenOver() {
-        try (Cluster cluster = cluster(PASSWORD)) {
-            startBmc(cluster, false);
-            cluster.started();
+    private static void haCheckFindsAMisspelledOption(LabHost host) {
+        String config = host.read("ha.d/ha.cf");
+        host.write("ha.d/ha.cf", "rw-r--r--", config.replace(PASSWORD, PASSWORD + " lanpuls=1"));
 
-            cluster.primary.powerCut();
+        String findings = host.command("ha", "check").text();
 
-            cluster.awaitOwner("p", cluster.secondary);
-            assertEquals(List.of("1"), requests(cluster));
-        }
+        assertTrue(findings.contains("no option \"lanpuls\""), findings);
+        assertEquals(2, findings.split("has no option", -1).length - 1, findings);
+        assertFalse(findings.contains(PASSWORD), findings);
+        host.write("ha.d/ha.cf", "rw-r--r--", config);
+    }
+
+    private static void aDryRunWaitsForADeviceThatIsSlowerThanOtherCommandsMayBe(Cluster cluster) {
+        cluster.secondary.write("ha.d/slow", "rw-r--r--", "");
+
+        String answer = cluster.secondary.command("ha", "fence", "--dry-run", "primary").text();
+
+        assertTrue(answer.contains("device      responds"), answer);
+        assertTrue(cluster.secondary.has("log/delayed"), "the dry run has used the slow device");
+        assertEquals(List.of(), requests(cluster));
+        cluster.secondary.remove("ha.d/slow");
+    }
+
+    private static void aHungOwnerIsPoweredOffAndOnAndThenTakenOver(Cluster cluster) {
+        cluster.primary.freeze();
+
+        cluster.awaitAll(cluster.secondary);
+        assertEquals(List.of("0", "1"), requests(cluster));
+        assertNotLogged(cluster.secondary, PASSWORD);
     }
 
     @Test
-    void aWrongPasswordIsReportedBeforeItIsNeededAndNothingIsTakenOver() {
-        try (Cluster cluster = cluster("wrong-secret")) {
-            startBmc(cluster, true);
+    void takeoverWaitsUntilAWrongPasswordIsCorrected() {
+        try (Cluster cluster = cluster(WRONG_PASSWORD)) {
+            startBmc(cluster);
             cluster.started();
-            LabHost survivor = cluster.secondary;
-            cluster.lab.await(
-                    "the device is reported",
-                    () -> survivor.log("ha-log").contains("fence_ipmilan not operational"));
 
-            cluster.primary.powerCut();
-
-            cluster.lab.await(
-                    "fencing fails",
-                    () -> survivor.log("ha-log").contains("STONITH of primary failed"));
-            Safety.check(() -> assertFalse(survivor.serves("p")));
-            assertEquals(List.of(), requests(cluster));
-            assertNotLogged(survivor, "wrong-secret");
+            aWrongPasswordIsReportedBeforeItIsNeededAndNothingIsTakenOver(cluster);
+            anOwnerThatIsOffAlreadyIsTakenOver(cluster);
         }
     }
 
-    @Test
-    void aDryRunWaitsForADeviceThatIsSlowerThanOtherCommandsMayBe() {
-        try (Cluster cluster = cluster(PASSWORD + " ipmitool_path=/etc/ha.d/slow")) {
-            String slow = "#!/bin/sh\nsleep 11\nexec /usr/bin/ipmitool \"$@\"\n";
-            cluster.secondary.write("ha.d/slow", "rwxr-xr-x", slow);
-            startBmc(cluster, true);
-            cluster.started();
+    private static void aWrongPasswordIsReportedBeforeItIsNeededAndNothingIsTakenOver(
+            Cluster cluster) {
+        LabHost survivor = cluster.secondary;
+        cluster.lab.await(
+                "the device is reported",
+                () -> survivor.log("ha-log").contains("fence_ipmilan not operational"));
 
-            String answer = cluster.secondary.command("ha", "fence", "--dry-run", "primary").text();
+        cluster.primary.powerCut();
 
-            assertTrue(answer.contains("device      responds"), answer);
-            assertEquals(List.of(), requests(cluster));
-        }
+        cluster.lab.await(
+                "fencing fails",
+                () -> survivor.log("ha-log").contains("STONITH of primary failed"));
+        Safety.check(() -> assertFalse(survivor.serves("p")));
+        assertEquals(List.of(), requests(cluster));
+        assertNotLogged(survivor, WRONG_PASSWORD);
     }
 
-    @Test
-    void haCheckFindsAMisspelledOption() {
-        try (Cluster cluster = cluster(PASSWORD + " lanpuls=1")) {
-            String findings = cluster.primary.command("ha", "check").text();
+    private static void anOwnerThatIsOffAlreadyIsTakenOver(Cluster cluster) {
+        String power = cluster.lab.folder().resolve("bmc/power").toString();
+        cluster.lab.client().run("sh", "-c", "echo 0 >\"$0\"", power).mustSucceed();
+        LabHost survivor = cluster.secondary;
+        String config = survivor.read("ha.d/ha.cf").replace(WRONG_PASSWORD, PASSWORD);
+        survivor.write("ha.d/ha.cf", "rw-r--r--", config);
 
-            assertTrue(findings.contains("no option \"lanpuls\""), findings);
-            assertEquals(2, findings.split("has no option", -1).length - 1, findings);
-            assertFalse(findings.contains(PASSWORD), findings);
-        }
+        survivor.command("heartbeat", "-r").mustSucceed();
+
+        cluster.awaitOwner("p", survivor);
+        assertEquals(List.of("1"), requests(cluster));
     }
 }

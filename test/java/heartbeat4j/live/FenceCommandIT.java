@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** An own script cuts the power of hosts that are silent, or whose services do not stop. */
+/** A custom script powers off hosts that are silent, or whose services do not stop. */
 @LabTest
 class FenceCommandIT {
     private static Cluster pair(String... lines) {
@@ -17,34 +17,51 @@ class FenceCommandIT {
         return cluster.started();
     }
 
-    @Test
-    void aSilentHostLosesItsPowerBeforeItsGroupsAreTaken() {
-        try (Cluster cluster = pair(PowerSwitch.LINE);
-                PowerSwitch power = PowerSwitch.of(cluster.lab)) {
-            cluster.secondary.write("ha.d/fence-fails", "rw-r--r--", "");
-            cluster.primary.kill();
-            cluster.lab.await(
-                    "the script fails",
-                    () -> cluster.secondary.log("ha-log").contains("the switch is broken"));
-            String status = cluster.secondary.command("ha", "status", "--verbose").text();
-            assertTrue(status.contains("resetting primary"), status);
-            assertTrue(status.contains("ha fence-confirm primary"), status);
-            SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");
-            assertEquals("on", cluster.primary.power());
-
-            cluster.secondary.remove("ha.d/fence-fails");
-            cluster.awaitAll(cluster.secondary);
-
-            assertEquals(List.of("primary"), power.cut());
-            assertTrue(
-                    cluster.secondary
-                            .log("fence")
-                            .contains("primary: it is dead and may still run something"));
-        }
+    /** Boots the fenced primary and gives its group back to it. */
+    private static void restorePrimary(Cluster cluster, PowerSwitch power) {
+        power.exclusively(cluster.primary::powerOn);
+        cluster.primary.startDaemon();
+        cluster.awaitHoldings("none", "all");
+        cluster.primary.command("hb_takeover", "local").mustSucceed();
+        cluster.awaitOwner("p", cluster.primary);
+        cluster.awaitHoldings("local", "local");
     }
 
     @Test
-    void ofACutPairTheOneThatHoldsMoreResetsTheOther() {
+    void aHostIsFencedWhenItIsSilentAndOnRequest() {
+        try (Cluster cluster = pair(PowerSwitch.LINE);
+                PowerSwitch power = PowerSwitch.of(cluster.lab)) {
+            aSilentHostIsPoweredOffBeforeTheTakeover(cluster, power);
+            restorePrimary(cluster, power);
+            anOperatorPreviewsAndRequestsFencing(cluster, power);
+        }
+    }
+
+    private static void aSilentHostIsPoweredOffBeforeTheTakeover(
+            Cluster cluster, PowerSwitch power) {
+        cluster.secondary.write("ha.d/fence-fails", "rw-r--r--", "");
+        cluster.primary.kill();
+        cluster.lab.await(
+                "the script fails",
+                () -> cluster.secondary.log("ha-log").contains("the switch is broken"));
+        String status = cluster.secondary.command("ha", "status", "--verbose").text();
+        assertTrue(status.contains("resetting primary"), status);
+        assertTrue(status.contains("ha fence-confirm primary"), status);
+        SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");
+        assertEquals("on", cluster.primary.power());
+
+        cluster.secondary.remove("ha.d/fence-fails");
+        cluster.awaitAll(cluster.secondary);
+
+        assertEquals(List.of("primary"), power.cut());
+        assertTrue(
+                cluster.secondary
+                        .log("fence")
+                        .contains("primary: it is dead and may still run something"));
+    }
+
+    @Test
+    void inAPartitionedPairTheNodeWithMoreGroupsFencesItsPeer() {
         try (Cluster cluster = pair(PowerSwitch.LINE, "fence_delay 8");
                 PowerSwitch power = PowerSwitch.of(cluster.lab)) {
             cluster.secondary.command("hb_takeover", "all").mustSucceed();
@@ -59,63 +76,67 @@ class FenceCommandIT {
         }
     }
 
-    @Test
-    void anOperatorAsksWhatAResetWouldDoAndOrdersIt() {
-        try (Cluster cluster = pair(PowerSwitch.LINE);
-                PowerSwitch power = PowerSwitch.of(cluster.lab)) {
-            LabHost secondary = cluster.secondary;
-            String dry = secondary.command("ha", "fence", "--dry-run", "primary").text();
-            assertTrue(dry.contains("would run   " + PowerSwitch.PATH + " primary"), dry);
-            assertTrue(dry.contains("no: it is alive"), dry);
-            assertNotEquals(0, secondary.command("ha", "fence", "primary").exit());
-            Shell.Output own = secondary.command("ha", "fence", "--yes", "secondary");
-            assertTrue(own.text().contains("cannot fence itself"), own.text());
-            assertEquals(List.of(), power.cut());
+    private static void anOperatorPreviewsAndRequestsFencing(Cluster cluster, PowerSwitch power) {
+        LabHost secondary = cluster.secondary;
+        String dry = secondary.command("ha", "fence", "--dry-run", "primary").text();
+        assertTrue(dry.contains("would run   " + PowerSwitch.PATH + " primary"), dry);
+        assertTrue(dry.contains("no: it is alive"), dry);
+        assertNotEquals(0, secondary.command("ha", "fence", "primary").exit());
+        Shell.Output own = secondary.command("ha", "fence", "--yes", "secondary");
+        assertTrue(own.text().contains("cannot fence itself"), own.text());
+        assertEquals(List.of("primary"), power.cut(), "only the earlier fencing");
 
-            secondary.command("ha", "fence", "--yes", "primary").mustSucceed();
+        secondary.command("ha", "fence", "--yes", "primary").mustSucceed();
 
-            cluster.awaitAll(secondary);
-            assertEquals(List.of("primary"), power.cut());
-        }
+        cluster.awaitAll(secondary);
+        assertEquals(List.of("primary", "primary"), power.cut());
     }
 
     @Test
-    void aHostWhoseServiceDoesNotStopAsksToBeReset() {
-        try (Cluster cluster =
-                        pair(PowerSwitch.LINE, "on_stop_failure fence-me", "env STOPRETRYMAX=2");
-                PowerSwitch power = PowerSwitch.of(cluster.lab)) {
-            cluster.primary.order("p", "stop", "exit", "1");
-            cluster.primary.command("hb_standby", "all").mustSucceed();
-
-            cluster.awaitAll(cluster.secondary);
-
-            assertEquals(List.of("primary"), power.cut());
-            assertTrue(cluster.secondary.log("fence").contains("primary: it asks for it"));
-        }
-    }
-
-    @Test
-    void aHostWhoseServiceDoesNotStopReboots() {
+    void aHostWhoseServiceDoesNotStopRebootsOrRequestsFencing() {
         try (Cluster cluster = pair(PowerSwitch.LINE, "env STOPRETRYMAX=2");
                 PowerSwitch power = PowerSwitch.of(cluster.lab)) {
-            cluster.primary.order("p", "stop", "exit", "1");
-            cluster.primary.command("hb_standby", "all").mustSucceed();
+            aStopFailureRebootsTheHostByDefault(cluster, power);
 
-            // Its kernel ends with the host's first process, as a machine that reboots.
-            cluster.lab.await("primary is off", () -> cluster.primary.power().equals("off"));
-            assertTrue(cluster.primary.log("reboots").contains("failed to stop"));
-            cluster.awaitAll(cluster.secondary);
-
-            assertTrue(
-                    cluster.primary
-                            .log("ha-log")
-                            .contains("Resource STOP failure. Reboot required!"));
-            assertEquals(List.of("primary"), power.cut());
+            LabHost primary = cluster.primary;
+            primary.cancelOrder("p", "stop", "exit");
+            primary.write(
+                    "ha.d/ha.cf",
+                    "rw-r--r--",
+                    primary.read("ha.d/ha.cf") + "on_stop_failure fence-me\n");
+            restorePrimary(cluster, power);
+            aStopFailureRequestsFencingWithFenceMe(cluster, power);
         }
     }
 
+    private static void aStopFailureRebootsTheHostByDefault(Cluster cluster, PowerSwitch power) {
+        cluster.primary.order("p", "stop", "exit", "1");
+        cluster.primary.command("hb_standby", "all").mustSucceed();
+
+        // In the lab, a reboot ends the host's first process, and the host stays off.
+        cluster.lab.await("primary is off", () -> cluster.primary.power().equals("off"));
+        assertTrue(cluster.primary.log("reboots").contains("failed to stop"));
+        cluster.awaitAll(cluster.secondary);
+
+        assertTrue(
+                cluster.primary.log("ha-log").contains("Resource STOP failure. Reboot required!"));
+        assertEquals(List.of("primary"), power.cut());
+    }
+
+    private static void aStopFailureRequestsFencingWithFenceMe(Cluster cluster, PowerSwitch power) {
+        int logged = cluster.secondary.log("fence").length();
+        cluster.primary.order("p", "stop", "exit", "1");
+        cluster.primary.command("hb_standby", "all").mustSucceed();
+
+        cluster.awaitAll(cluster.secondary);
+
+        assertEquals(List.of("primary", "primary"), power.cut());
+        String requests = cluster.secondary.log("fence").substring(logged);
+        assertTrue(requests.contains("primary: it asks for it"), requests);
+    }
+
     @Test
-    void ofThreeTheFirstResetsASilentHostAndTheOthersWait() {
+    void ofThreeNodesTheFirstFencesASilentHostAndTheOtherWaits() {
         try (Lab lab = ThreeNodesIT.build("node alpha beta gamma", "on", ThreeNodesIT.RESOURCES)) {
             PowerSwitch.install(lab);
             for (LabHost host : lab.hosts()) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** Between two nodes an order or a check moves one group; shared resources tie lines together. */
+/** In a pair, a command or health check moves one group; shared resources tie lines together. */
 @LabTest
 class GroupsMoveIT {
     private static final String MOVED = "198.51.100.101/24/eth0";
@@ -17,13 +17,13 @@ class GroupsMoveIT {
                     + MOVED
                     + " Svc::q\n";
     private static final String CHECK =
-            "track_script look interval=1s fall=1 rise=1 groups=" + MOVED + " /etc/ha.d/look";
+            "track_script check interval=1s fall=1 rise=1 groups=" + MOVED + " /etc/ha.d/check";
 
     private static Cluster cluster(String... lines) {
         Cluster cluster = Cluster.build(Pair.JJ, "on", 1, lines);
         for (LabHost host : cluster.lab.hosts()) {
             host.write("ha.d/haresources", "rw-r--r--", GROUPS);
-            host.write("ha.d/look", "rwxr-xr-x", "#!/bin/sh\n! test -e /etc/ha.d/broken\n");
+            host.write("ha.d/check", "rwxr-xr-x", "#!/bin/sh\n! test -e /etc/ha.d/broken\n");
         }
         cluster.started();
         cluster.awaitOwner("q", cluster.primary);
@@ -31,28 +31,41 @@ class GroupsMoveIT {
     }
 
     @Test
-    void anOrderAndACheckMoveOneGroup() {
+    void groupsMoveSeparatelyUnlessConfiguredOtherwise() {
         try (Cluster cluster = cluster(CHECK)) {
-            cluster.secondary.command("ha", "move", MOVED, "secondary").mustSucceed();
-            cluster.awaitOwner("q", cluster.secondary);
-            assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
+            aCommandAndAHealthCheckMoveOneGroup(cluster);
 
-            cluster.secondary.command("ha", "move", MOVED, "primary").mustSucceed();
-            cluster.awaitOwner("q", cluster.primary);
-            cluster.primary.write("ha.d/broken", "rw-r--r--", "");
-            cluster.awaitOwner("q", cluster.secondary);
-            cluster.awaitHoldings("local", "all");
-            assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
-
-            String why = cluster.secondary.command("ha", "explain", MOVED).text();
-            assertTrue(
-                    why.contains("wanted on     secondary: preferred node primary is unhealthy"),
-                    why);
-
-            cluster.primary.run("rm", "/etc/ha.d/broken").mustSucceed();
-            cluster.awaitOwner("q", cluster.primary);
+            for (LabHost host : cluster.lab.hosts()) {
+                host.write(
+                        "ha.d/ha.cf",
+                        "rw-r--r--",
+                        host.read("ha.d/ha.cf").replace(CHECK, "groups_move together"));
+                host.command("heartbeat", "-r").mustSucceed();
+            }
             cluster.awaitHoldings("local", "local");
+            groupsMoveTogetherRefusesToMoveOne(cluster);
         }
+    }
+
+    private static void aCommandAndAHealthCheckMoveOneGroup(Cluster cluster) {
+        cluster.secondary.command("ha", "move", MOVED, "secondary").mustSucceed();
+        cluster.awaitOwner("q", cluster.secondary);
+        assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
+
+        cluster.secondary.command("ha", "move", MOVED, "primary").mustSucceed();
+        cluster.awaitOwner("q", cluster.primary);
+        cluster.primary.write("ha.d/broken", "rw-r--r--", "");
+        cluster.awaitOwner("q", cluster.secondary);
+        cluster.awaitHoldings("local", "all");
+        assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
+
+        String why = cluster.secondary.command("ha", "explain", MOVED).text();
+        assertTrue(
+                why.contains("wanted on     secondary: preferred node primary is unhealthy"), why);
+
+        cluster.primary.run("rm", "/etc/ha.d/broken").mustSucceed();
+        cluster.awaitOwner("q", cluster.primary);
+        cluster.awaitHoldings("local", "local");
     }
 
     @Test
@@ -104,18 +117,14 @@ class GroupsMoveIT {
         cluster.awaitOwner("q", owner);
     }
 
-    @Test
-    void whereGroupsMoveTogetherOneIsRefused() {
-        try (Cluster cluster = cluster("groups_move together")) {
-            Shell.Output refused = cluster.primary.command("ha", "move", MOVED, "secondary");
+    private static void groupsMoveTogetherRefusesToMoveOne(Cluster cluster) {
+        Shell.Output refused = cluster.primary.command("ha", "move", MOVED, "secondary");
 
-            assertEquals(1, refused.exit(), refused::text);
-            assertTrue(
-                    refused.text().contains("the groups of a node move together"), refused::text);
-            cluster.primary.command("hb_standby", "all").mustSucceed();
-            cluster.awaitHoldings("none", "all");
-            cluster.awaitOwner("p", cluster.secondary);
-            cluster.awaitOwner("q", cluster.secondary);
-        }
+        assertEquals(1, refused.exit(), refused::text);
+        assertTrue(refused.text().contains("the groups of a node move together"), refused::text);
+        cluster.primary.command("hb_standby", "all").mustSucceed();
+        cluster.awaitHoldings("none", "all");
+        cluster.awaitOwner("p", cluster.secondary);
+        cluster.awaitOwner("q", cluster.secondary);
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What ha.cf puts beside the daemon: respawned programs and the watchdog. */
+/** The respawn, failfast and watchdog directives with a single daemon. */
 @LabTest
 class HelpersIT {
     private static final String PROGRAM =
@@ -47,19 +47,16 @@ class HelpersIT {
     }
 
     @Test
-    void programsRunAsTheirUsersAreStartedAgainAndEndWithTheDaemon() {
+    void programsRunAsTheirUsersAreRespawnedFollowReloadsAndEndWithTheDaemon() {
         try (Sandbox sandbox = new Sandbox()) {
             String first = program(sandbox, "first");
             String second = program(sandbox, "second");
-            sandbox.write(
-                    "etc/ha.cf",
-                    "rw-r--r--",
+            String config =
                     sandbox.haCf()
-                            + "env SITE=north\nrespawn nobody "
-                            + first
-                            + "\nrespawn root "
-                            + second
-                            + "\n");
+                            + "env SITE=north\nrespawn nobody %s\nrespawn root %s\n"
+                                    .formatted(first, second);
+            String removed = "respawn root " + program(sandbox, "removed") + "\n";
+            sandbox.write("etc/ha.cf", "rw-r--r--", config + removed);
             sandbox.start();
             await(sandbox, "first", 1);
             await(sandbox, "second", 1);
@@ -71,6 +68,8 @@ class HelpersIT {
             String status = sandbox.command("ha", "status", "--verbose").text();
             assertTrue(status.contains("restarted 1x"), status);
 
+            aReloadStartsAddedProgramsEndsRemovedOnesAndLeavesTheOthersAlone(sandbox, config);
+
             sandbox.heartbeat("-k").mustSucceed();
             assertFalse(lives(sandbox, pid(lines(sandbox, "first").getLast())));
             assertFalse(lives(sandbox, pid(lines(sandbox, "second").getLast())));
@@ -81,24 +80,18 @@ class HelpersIT {
         }
     }
 
-    @Test
-    void aReloadStartsNewProgramsEndsRemovedOnesAndLeavesTheOthersAlone() {
-        try (Sandbox sandbox = new Sandbox()) {
-            String stays = "respawn root " + program(sandbox, "stays") + "\n";
-            String goes = "respawn root " + program(sandbox, "goes") + "\n";
-            String comes = "respawn root " + program(sandbox, "comes") + "\n";
-            sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + stays + goes);
-            sandbox.start();
-            await(sandbox, "goes", 1);
+    private static void aReloadStartsAddedProgramsEndsRemovedOnesAndLeavesTheOthersAlone(
+            Sandbox sandbox, String config) {
+        await(sandbox, "removed", 1);
 
-            sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + stays + comes);
-            sandbox.heartbeat("-r").mustSucceed();
+        String added = "respawn root " + program(sandbox, "added") + "\n";
+        sandbox.write("etc/ha.cf", "rw-r--r--", config + added);
+        sandbox.heartbeat("-r").mustSucceed();
 
-            await(sandbox, "comes", 1);
-            assertFalse(lives(sandbox, pid(lines(sandbox, "goes").getFirst())));
-            assertEquals(1, lines(sandbox, "stays").size());
-            assertTrue(lives(sandbox, pid(lines(sandbox, "stays").getFirst())));
-        }
+        await(sandbox, "added", 1);
+        assertFalse(lives(sandbox, pid(lines(sandbox, "removed").getFirst())));
+        assertEquals(1, lines(sandbox, "second").size());
+        assertTrue(lives(sandbox, pid(lines(sandbox, "second").getFirst())));
     }
 
     @Test
@@ -130,7 +123,7 @@ class HelpersIT {
             sandbox.write("watchdog", "rw-------", "");
             Path device = sandbox.folder.resolve("watchdog");
             Path seen = sandbox.folder.resolve("seen");
-            // When the last stop script runs the guard must still stand.
+            // The watchdog must still be armed while the last stop script runs.
             sandbox.write(
                     "etc/resource.d/Web",
                     "rwxr-xr-x",

@@ -3,10 +3,8 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A network card that comes after the daemon has started, as after a boot, or has another name. */
+/** A network interface that appears after the daemon has started, as at boot, or is renamed. */
 @LabTest
 class LateCardIT {
     private static final String SECONDS = "10";
@@ -15,16 +13,16 @@ class LateCardIT {
         return host.log("ha-log");
     }
 
-    private static void ip(LabHost host, String... words) {
-        String[] command = new String[words.length + 1];
+    private static void ip(LabHost host, String... arguments) {
+        String[] command = new String[arguments.length + 1];
         command[0] = "ip";
-        System.arraycopy(words, 0, command, 1, words.length);
+        System.arraycopy(arguments, 0, command, 1, arguments.length);
         host.run(command).mustSucceed();
     }
 
     /** Heartbeats go over eth1, addresses belong to eth0. */
     @Test
-    void aGroupStartsWhenTheCardOfItsAddressIsThere() {
+    void aGroupStartsWhenTheInterfaceOfItsAddressAppears() {
         try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2)) {
             for (LabHost host : cluster.lab.hosts()) {
                 String config = host.read("ha.d/ha.cf").replace("bcast eth0 eth1", "bcast eth1");
@@ -34,7 +32,7 @@ class LateCardIT {
             }
             String why = "address %s has no usable interface: there is no interface eth0";
             cluster.lab.await(
-                    "both say why it waits",
+                    "both nodes log why the group waits",
                     () ->
                             cluster.lab.hosts().stream()
                                     .allMatch(
@@ -51,28 +49,23 @@ class LateCardIT {
         }
     }
 
-    /** It is not there at all, or is there without address and carrier, as a bond. */
-    @ParameterizedTest
-    @ValueSource(strings = {"absent", "bare"})
-    void aNodeTakesPartWhenItsOnlyCardIsThere(String card) {
+    /**
+     * The primary's interface is absent; the secondary's has no address or carrier, like a bond.
+     */
+    @Test
+    void aNodeJoinsWhenItsOnlyInterfaceBecomesUsable() {
         try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
-            LabHost late = cluster.primary;
-            if (card.equals("absent")) {
-                late.removeCard("eth0");
-            } else {
-                ip(late, "addr", "flush", "dev", "eth0");
-                ip(late, "link", "set", "eth0", "down");
-            }
-            late.startDaemon();
-            cluster.secondary.startDaemon();
-            late.run("sleep", SECONDS);
+            LabHost absent = cluster.primary;
+            LabHost bare = cluster.secondary;
+            absent.removeCard("eth0");
+            ip(bare, "addr", "flush", "dev", "eth0");
+            ip(bare, "link", "set", "eth0", "down");
+            cluster.lab.hosts().forEach(LabHost::startDaemon);
+            absent.run("sleep", SECONDS);
 
-            if (card.equals("absent")) {
-                late.insertCard("eth0");
-            } else {
-                ip(late, "link", "set", "eth0", "up");
-                ip(late, "addr", "add", late.address() + "/24", "brd", "+", "dev", "eth0");
-            }
+            ip(bare, "link", "set", "eth0", "up");
+            ip(bare, "addr", "add", bare.address() + "/24", "brd", "+", "dev", "eth0");
+            absent.insertCard("eth0");
 
             cluster.awaitHoldings("local", "local");
             cluster.awaitOwner("p", cluster.primary);

@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** An owner that stands still or is killed loses its address before another one has it. */
+/** A stalled or killed owner loses its virtual IP before the peer acquires it. */
 @LabTest
 class LeaseIT {
-    private static final String PLACE = Cluster.FLOATING + "/24";
+    private static final String CIDR = Cluster.FLOATING + "/24";
 
     private Cluster cluster;
 
@@ -27,74 +25,86 @@ class LeaseIT {
         }
     }
 
-    private boolean has(LabHost host) {
-        return !host.run("ip", "-o", "addr", "show", "to", Cluster.FLOATING).text().isBlank();
+    @Test
+    void aShortStallKeepsTheAddressAndOneLongerThanDeadtimeLosesIt() {
+        theAddressHasALifetimeAndStatusShowsIt();
+        aRemovedAddressIsRestored();
+        try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
+            stall(watch, Fault.STALL, cluster.primary, 1, cluster.primary);
+            stall(watch, Fault.STALL, cluster.primary, 5, cluster.secondary);
+        }
     }
 
     @Test
-    void theAddressHasALifetimeAndOperatorsSeeIt() {
+    void anOwnerThatStallsForTenDeadtimesNeverSharesItsAddress() {
+        anAddressThatIsAddedOnTheStandbyIsReported();
+        try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
+            stall(watch, Fault.STALL, cluster.primary, 30, cluster.secondary);
+        }
+    }
+
+    @Test
+    void aKilledOrFrozenOwnerNeverSharesItsAddress() {
+        try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
+            aKilledOwnersAddressExpiresBeforeTheTakeover(watch);
+
+            // A new daemon has no local health penalty that would extend its deadtime.
+            cluster.primary.startDaemon();
+            cluster.awaitHoldings("none", "all");
+            cluster.awaitOwner("p", cluster.secondary);
+            stall(watch, Fault.FREEZE, cluster.secondary, 5, cluster.primary);
+        }
+    }
+
+    private void theAddressHasALifetimeAndStatusShowsIt() {
         String shown = cluster.primary.run("ip", "-o", "addr", "show", "dev", "eth0").text();
-        assertTrue(shown.matches("(?s).*" + PLACE + ".*valid_lft [1-3]sec.*"), shown);
-        cluster.lab.await(
-                "status tells the lease",
-                () ->
-                        cluster.primary
-                                .command("ha", "status", "--verbose")
-                                .text()
-                                .contains("0.0 s at most"));
+        assertTrue(shown.matches("(?s).*" + CIDR + ".*valid_lft [1-3]sec.*"), shown);
+        cluster.lab.await("status shows the lease", () -> status().contains("0.0 s at most"));
     }
 
-    /** Shorter than deadtime, longer, and much longer. */
-    @ParameterizedTest
-    @CsvSource({"STALL, 1", "STALL, 5", "STALL, 30", "FREEZE, 5"})
-    void anOwnerThatStandsStillSharesItsAddressWithNobody(Fault fault, int seconds) {
-        try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
-            watch.awaitOwners("primary");
-
-            fault.strike(cluster.primary);
-            cluster.primary.run("sleep", "" + seconds);
-            fault.repair(cluster.primary);
-
-            LabHost owner = seconds < 3 ? cluster.primary : cluster.secondary;
-            cluster.awaitOwner("p", owner);
-            watch.awaitOwners(owner.name());
-            watch.assertNeverOnTwoHosts();
-        }
-    }
-
-    @Test
-    void aKilledOwnersAddressGoesBeforeTheOtherNodeTakesIt() {
-        try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
-            watch.awaitOwners("primary");
-
-            cluster.primary.kill();
-
-            watch.awaitOwners("secondary");
-            watch.assertNeverOnTwoHosts();
-        }
-    }
-
-    @Test
-    void anAddressThatSomebodyRemovesIsPutBack() {
+    private void aRemovedAddressIsRestored() {
         for (int i = 0; i < 3; i++) {
-            cluster.primary.run("ip", "addr", "del", PLACE, "dev", "eth0").mustSucceed();
-            cluster.lab.await("the address is back", () -> has(cluster.primary));
+            cluster.primary.run("ip", "addr", "del", CIDR, "dev", "eth0").mustSucceed();
+            cluster.lab.await("the address is back", () -> cluster.primary.holds(Cluster.FLOATING));
         }
 
         String log = cluster.primary.log("ha-log");
         assertTrue(log.contains("another program removed it from eth0"), cluster.lab::diagnostics);
-        cluster.lab.await(
-                "status counts it",
-                () -> cluster.primary.command("ha", "status", "--verbose").text().contains("3x"));
+        cluster.lab.await("status counts the repairs", () -> status().contains("3x"));
         cluster.awaitOwner("p", cluster.primary);
     }
 
-    @Test
-    void anAddressThatSomebodyAddsElsewhereIsReported() {
-        cluster.secondary.run("ip", "addr", "add", PLACE, "dev", "eth0").mustSucceed();
+    private String status() {
+        return cluster.primary.command("ha", "status", "--verbose").text();
+    }
+
+    private void anAddressThatIsAddedOnTheStandbyIsReported() {
+        cluster.secondary.run("ip", "addr", "add", CIDR, "dev", "eth0").mustSucceed();
 
         cluster.lab.await(
-                "it is said how to remove it",
-                () -> cluster.secondary.log("ha-log").contains("ip addr del " + PLACE));
+                "the log names the remedy",
+                () -> cluster.secondary.log("ha-log").contains("ip addr del " + CIDR));
+        cluster.secondary.run("ip", "addr", "del", CIDR, "dev", "eth0").mustSucceed();
+    }
+
+    private void aKilledOwnersAddressExpiresBeforeTheTakeover(ArpWatch watch) {
+        watch.awaitOwners("primary");
+
+        cluster.primary.kill();
+
+        watch.awaitOwners("secondary");
+        watch.assertNeverOnTwoHosts();
+    }
+
+    private void stall(ArpWatch watch, Fault fault, LabHost owner, int seconds, LabHost nextOwner) {
+        watch.awaitOwners(owner.name());
+
+        fault.strike(owner);
+        owner.run("sleep", "" + seconds);
+        fault.repair(owner);
+
+        cluster.awaitOwner("p", nextOwner);
+        watch.awaitOwners(nextOwner.name());
+        watch.assertNeverOnTwoHosts();
     }
 }

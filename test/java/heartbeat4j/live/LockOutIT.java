@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
-/** An ordinary user of the machine who holds all connections that he can get. */
+/** An unprivileged user holds as many connections to the daemon as possible. */
 @LabTest
 class LockOutIT {
     private static final String HOLD =
@@ -22,7 +22,7 @@ class LockOutIT {
             """;
 
     @Test
-    void rootStillAsksAndOrders() {
+    void rootCanStillQueryAndControlTheDaemon() {
         try (Cluster cluster = Cluster.running(Pair.JJ, "off")) {
             LabHost host = cluster.primary;
             host.runBehind(
@@ -36,7 +36,8 @@ class LockOutIT {
                     HOLD,
                     "/run/heartbeat/control",
                     "/run/heartbeat/register");
-            cluster.lab.await("he holds them", () -> host.log("holder").contains("held"));
+            cluster.lab.await(
+                    "the connections are open", () -> host.log("holder").contains("held"));
 
             host.command("ha", "status").mustSucceed();
             host.command("heartbeat", "-r").mustSucceed();

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
-/** Hosts lose their own addresses, and get them back when the floating one is there already. */
+/** Hosts lose their own addresses and get them back after the virtual IP. */
 @LabTest
 class LostAddressesIT {
     private static final String UNICAST = "ucast eth0 198.51.100.5\nucast eth0 198.51.100.6";
@@ -23,73 +23,82 @@ class LostAddressesIT {
         return cluster;
     }
 
-    private static void ip(LabHost host, String words) {
-        host.run(("ip " + words).split(" ")).mustSucceed();
+    private static void ip(LabHost host, String arguments) {
+        host.run(("ip " + arguments).split(" ")).mustSucceed();
     }
 
-    /** The only switch reboots, and the hosts' network service heeds the carrier. */
     @ParameterizedTest
-    @ValueSource(strings = {UNICAST, "bcast eth0", "mcast eth0 239.192.0.42 694 1 0"})
-    void oneNodeHasTheAddressWhenTheNetworkIsBack(String links) {
+    @ValueSource(strings = {UNICAST, "mcast eth0 239.192.0.42 694 1 0"})
+    void oneNodeHasTheAddressAfterANetworkOutage(String links) {
         try (Cluster cluster = cluster(links, "").started()) {
-            for (LabHost host : cluster.lab.hosts()) {
-                host.cut("eth0", "both");
-                ip(host, "addr flush dev eth0");
-            }
-            for (LabHost host : cluster.lab.hosts()) {
-                cluster.awaitAll(host);
-            }
-            cluster.lab.await(
-                    "nobody has it",
-                    () -> cluster.lab.hosts().stream().noneMatch(h -> h.holds(Cluster.FLOATING)));
-
-            for (LabHost host : cluster.lab.hosts()) {
-                host.heal("eth0");
-                ip(host, "addr add " + host.address() + "/24 brd + dev eth0");
-            }
-
-            cluster.lab.await(
-                    "one of them has it",
-                    () ->
-                            cluster.owners("p").size() == 1
-                                    && cluster.lab.hosts().stream()
-                                                    .filter(h -> h.holds(Cluster.FLOATING))
-                                                    .count()
-                                            == 1);
-            cluster.assertAddressOn(cluster.lab.host(cluster.owners("p").getFirst()));
-            cluster.lab.hosts().forEach(host -> awaitSource(cluster, host));
+            oneNodeHasTheAddressAfterTheSwitchReboots(cluster);
         }
     }
 
-    /** Not the floating one, even where it came first. */
+    @Test
+    void aBroadcastClusterSurvivesANetworkRestartAndAnOutage() {
+        try (Cluster cluster = cluster("bcast eth0", "").started()) {
+            aNetworkRestartOnTheOwnerLeavesItsServicesAlone(cluster);
+            oneNodeHasTheAddressAfterTheSwitchReboots(cluster);
+        }
+    }
+
+    /** The hosts' network service removes their addresses while there is no carrier. */
+    private static void oneNodeHasTheAddressAfterTheSwitchReboots(Cluster cluster) {
+        for (LabHost host : cluster.lab.hosts()) {
+            host.cut("eth0", "both");
+            ip(host, "addr flush dev eth0");
+        }
+        for (LabHost host : cluster.lab.hosts()) {
+            cluster.awaitAll(host);
+        }
+        cluster.lab.await(
+                "nobody has it",
+                () -> cluster.lab.hosts().stream().noneMatch(h -> h.holds(Cluster.FLOATING)));
+
+        for (LabHost host : cluster.lab.hosts()) {
+            host.heal("eth0");
+            ip(host, "addr add " + host.address() + "/24 brd + dev eth0");
+        }
+
+        cluster.lab.await(
+                "one of them has it",
+                () ->
+                        cluster.owners("p").size() == 1
+                                && cluster.lab.hosts().stream()
+                                                .filter(h -> h.holds(Cluster.FLOATING))
+                                                .count()
+                                        == 1);
+        cluster.assertAddressOn(cluster.lab.host(cluster.owners("p").getFirst()));
+        cluster.lab.hosts().forEach(host -> awaitSource(cluster, host));
+    }
+
+    /** The virtual IP must not be the source, even if it was added first. */
     private static void awaitSource(Cluster cluster, LabHost host) {
         cluster.lab.await(
-                host.name() + " speaks from its own address",
+                host.name() + " sends from its own address",
                 () ->
                         host.run("ip", "-o", "route", "get", "198.51.100.254")
                                 .line()
                                 .contains(" src " + host.address() + " "));
     }
 
-    @Test
-    void theOwnersNetworkStartsAnewAndItsServicesDoNotNotice() {
-        try (Cluster cluster = cluster("bcast eth0", "").started()) {
-            ip(cluster.primary, "addr flush dev eth0");
-            cluster.lab.await("the address is back", () -> cluster.primary.holds(Cluster.FLOATING));
-            cluster.awaitOwner("p", cluster.primary);
-            List<String> done = SvcLog.of(cluster.lab).done();
+    private static void aNetworkRestartOnTheOwnerLeavesItsServicesAlone(Cluster cluster) {
+        ip(cluster.primary, "addr flush dev eth0");
+        cluster.lab.await("the address is back", () -> cluster.primary.holds(Cluster.FLOATING));
+        cluster.awaitOwner("p", cluster.primary);
+        List<String> done = SvcLog.of(cluster.lab).done();
 
-            ip(cluster.primary, "addr add " + cluster.primary.address() + "/24 brd + dev eth0");
+        ip(cluster.primary, "addr add " + cluster.primary.address() + "/24 brd + dev eth0");
 
-            awaitSource(cluster, cluster.primary);
-            cluster.awaitHoldings("local", "local");
-            cluster.assertAddressOn(cluster.primary);
-            assertEquals(done, SvcLog.of(cluster.lab).done());
-        }
+        awaitSource(cluster, cluster.primary);
+        cluster.awaitHoldings("local", "local");
+        cluster.assertAddressOn(cluster.primary);
+        assertEquals(done, SvcLog.of(cluster.lab).done());
     }
 
     @Test
-    void anInterfaceCanBeCalledByItsOtherName() {
+    void anInterfaceCanBeConfiguredByItsAlternativeName() {
         try (Cluster cluster = cluster("bcast enp3s0", "track_interface enp3s0\n")) {
             for (LabHost host : cluster.lab.hosts()) {
                 ip(host, "link property add dev eth0 altname enp3s0");
@@ -127,7 +136,7 @@ class LostAddressesIT {
             String state = cluster.primary.run("ip", "-o", "link", "show", "eth0").line();
             assertTrue(state.contains("state DOWN"), state);
             String log = cluster.primary.log("ha-log");
-            // The check says so always, the address only if its group has not left it before.
+            // The health check always logs this; the address only if its group is still here.
             assertTrue(log.contains("why: eth0 is set down"), log);
         }
     }

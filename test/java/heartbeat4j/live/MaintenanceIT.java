@@ -38,99 +38,110 @@ class MaintenanceIT {
     }
 
     @Test
-    void aServiceInMaintenanceIsLeftAloneAcrossARestartAndThenRepaired() {
+    void maintenanceStandbyAndDisabledGroupsSurviveRestarts() {
         try (Cluster cluster = Cluster.running("on", MONITORS)) {
-            LabHost primary = cluster.primary;
-            ha(cluster.secondary, "maintenance", "Svc::p", "--for", "2h", "--wait");
-            List<String> before = SvcLog.of(cluster.lab).done();
-
-            primary.run("rm", "/run/svc-p").mustSucceed();
-            awaitHealthChecks(cluster);
-            ha(primary, "restart");
+            aServiceInMaintenanceIsLeftAloneAcrossARestartAndThenRepaired(cluster);
             cluster.awaitHoldings("local", "local");
-            awaitHealthChecks(cluster);
-
-            assertEquals(before, SvcLog.of(cluster.lab).done(), cluster.lab::diagnostics);
-            cluster.assertAddressOn(primary);
-            JsonObject setting = settings(primary).get(0).getAsJsonObject();
-            assertEquals("maintenance", setting.get("kind").getAsString());
-            assertEquals("secondary", setting.get("node").getAsString());
-            assertTrue(setting.get("leftMillis").getAsLong() > 3_600_000, setting::toString);
-            Shell.Output move = primary.command("hb_standby");
-            assertEquals(1, move.exit(), move.text());
-            assertTrue(move.text().contains("during maintenance"), move.text());
-
-            ha(primary, "maintenance", "--off", Cluster.FLOATING, "--wait");
-
-            assertTrue(primary.serves("p"), cluster.lab::diagnostics);
-            assertEquals(0, settings(cluster.secondary).size());
+            standbyAndADisabledGroupSurviveAPowerCutOfBothNodes(cluster);
         }
     }
 
     @Test
-    void aServiceThatWasMovedByHandIsAdoptedWhenMaintenanceEnds() {
+    void manualMovesAreAdoptedAndAwaited() {
         try (Cluster cluster = Cluster.running("off")) {
-            ha(cluster.primary, "maintenance");
-            cluster.secondary.run("rm", "/run/svc-s").mustSucceed();
-            cluster.primary.run("touch", "/run/svc-s").mustSucceed();
+            aServiceThatWasMovedByHandIsAdoptedWhenMaintenanceEnds(cluster);
 
-            ha(cluster.secondary, "maintenance", "--off", "--wait");
-
-            cluster.awaitHoldings("all", "none");
-            assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "s", "start"));
-            assertEquals(0, SvcLog.of(cluster.lab).count("primary", "s", "stop"));
-            assertTrue(cluster.primary.serves("s"));
+            cluster.secondary.command("hb_takeover", "local").mustSucceed();
+            cluster.awaitOwner("s", cluster.secondary);
+            cluster.awaitHoldings("local", "local");
+            waitExitsWithTheResultOfAMove(cluster);
         }
     }
 
-    @Test
-    void standbyAndADisabledGroupSurviveAPowerCutOfBothNodes() {
-        try (Cluster cluster = Cluster.running("on")) {
-            LabHost primary = cluster.primary;
-            LabHost secondary = cluster.secondary;
-            String steps = ha(secondary, "standby", "primary", "--wait");
-            assertTrue(steps.contains("/24/eth0: running on secondary"), steps);
-            assertTrue(secondary.serves("p"));
-            ha(primary, "disable", "Svc::s", "--wait");
-            assertFalse(secondary.serves("s"));
+    private static void aServiceInMaintenanceIsLeftAloneAcrossARestartAndThenRepaired(
+            Cluster cluster) {
+        LabHost primary = cluster.primary;
+        ha(cluster.secondary, "maintenance", "Svc::p", "--for", "2h", "--wait");
+        List<String> before = SvcLog.of(cluster.lab).done();
 
-            for (LabHost host : cluster.lab.hosts()) {
-                cluster.lab.await(
-                        "the settings are stored",
-                        () -> host.read("lib/admin_state").contains("disabled"));
-            }
-            cluster.lab.hosts().forEach(LabHost::powerCut);
-            cluster.lab.hosts().forEach(LabHost::powerOn);
-            cluster.lab.hosts().forEach(LabHost::startDaemon);
-            cluster.awaitOwner("p", secondary);
-            cluster.awaitHoldings("none", "all");
+        primary.run("rm", "/run/svc-p").mustSucceed();
+        awaitHealthChecks(cluster);
+        ha(primary, "restart");
+        cluster.awaitHoldings("local", "local");
+        awaitHealthChecks(cluster);
 
-            assertEquals(1, SvcLog.of(cluster.lab).count("primary", "p", "start"));
-            assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "s", "start"));
-            String status = primary.command("ha", "status").text();
-            assertTrue(status.contains("Node primary is in standby: set by "), status);
-            assertFalse(status.contains("runs nowhere"), status);
+        assertEquals(before, SvcLog.of(cluster.lab).done(), cluster.lab::diagnostics);
+        cluster.assertAddressOn(primary);
+        JsonObject setting = settings(primary).get(0).getAsJsonObject();
+        assertEquals("maintenance", setting.get("kind").getAsString());
+        assertEquals("secondary", setting.get("node").getAsString());
+        assertTrue(setting.get("leftMillis").getAsLong() > 3_600_000, setting::toString);
+        Shell.Output move = primary.command("hb_standby");
+        assertEquals(1, move.exit(), move.text());
+        assertTrue(move.text().contains("during maintenance"), move.text());
 
-            ha(primary, "online", "--wait");
-            ha(primary, "enable", "Svc::s", "--wait");
-            assertTrue(secondary.serves("s"));
-            cluster.awaitOwner("p", primary);
-        }
+        ha(primary, "maintenance", "--off", Cluster.FLOATING, "--wait");
+
+        assertTrue(primary.serves("p"), cluster.lab::diagnostics);
+        assertEquals(0, settings(cluster.secondary).size());
     }
 
-    @Test
-    void waitExitsWithTheResultOfAMove() {
-        try (Cluster cluster = Cluster.running("off")) {
-            ha(cluster.secondary, "move", "Svc::p", "secondary", "--wait");
-            assertTrue(cluster.secondary.serves("p"));
-            cluster.primary.command("hb_takeover", "--wait", "local").mustSucceed();
-            assertTrue(cluster.primary.serves("p"));
+    private static void aServiceThatWasMovedByHandIsAdoptedWhenMaintenanceEnds(Cluster cluster) {
+        ha(cluster.primary, "maintenance");
+        cluster.secondary.run("rm", "/run/svc-s").mustSucceed();
+        cluster.primary.run("touch", "/run/svc-s").mustSucceed();
 
-            cluster.secondary.order("p", "start", "exit", "1");
-            Shell.Output failed = cluster.primary.command("hb_standby", "--wait");
+        ha(cluster.secondary, "maintenance", "--off", "--wait");
 
-            assertEquals(1, failed.exit(), failed.text());
-            assertTrue(failed.text().contains("is running on primary"), failed.text());
+        cluster.awaitHoldings("all", "none");
+        assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "s", "start"));
+        assertEquals(0, SvcLog.of(cluster.lab).count("primary", "s", "stop"));
+        assertTrue(cluster.primary.serves("s"));
+    }
+
+    private static void standbyAndADisabledGroupSurviveAPowerCutOfBothNodes(Cluster cluster) {
+        long startsOfP = SvcLog.of(cluster.lab).count("primary", "p", "start");
+        LabHost primary = cluster.primary;
+        LabHost secondary = cluster.secondary;
+        String steps = ha(secondary, "standby", "primary", "--wait");
+        assertTrue(steps.contains("/24/eth0: running on secondary"), steps);
+        assertTrue(secondary.serves("p"));
+        ha(primary, "disable", "Svc::s", "--wait");
+        assertFalse(secondary.serves("s"));
+
+        for (LabHost host : cluster.lab.hosts()) {
+            cluster.lab.await(
+                    "the settings are stored",
+                    () -> host.read("lib/admin_state").contains("disabled"));
         }
+        cluster.lab.hosts().forEach(LabHost::powerCut);
+        cluster.lab.hosts().forEach(LabHost::powerOn);
+        cluster.lab.hosts().forEach(LabHost::startDaemon);
+        cluster.awaitOwner("p", secondary);
+        cluster.awaitHoldings("none", "all");
+
+        assertEquals(startsOfP, SvcLog.of(cluster.lab).count("primary", "p", "start"));
+        assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "s", "start"));
+        String status = primary.command("ha", "status").text();
+        assertTrue(status.contains("Node primary is in standby: set by "), status);
+        assertFalse(status.contains("runs nowhere"), status);
+
+        ha(primary, "online", "--wait");
+        ha(primary, "enable", "Svc::s", "--wait");
+        assertTrue(secondary.serves("s"));
+        cluster.awaitOwner("p", primary);
+    }
+
+    private static void waitExitsWithTheResultOfAMove(Cluster cluster) {
+        ha(cluster.secondary, "move", "Svc::p", "secondary", "--wait");
+        assertTrue(cluster.secondary.serves("p"));
+        cluster.primary.command("hb_takeover", "--wait", "local").mustSucceed();
+        assertTrue(cluster.primary.serves("p"));
+
+        cluster.secondary.order("p", "start", "exit", "1");
+        Shell.Output failed = cluster.primary.command("hb_standby", "--wait");
+
+        assertEquals(1, failed.exit(), failed.text());
+        assertTrue(failed.text().contains("is running on primary"), failed.text());
     }
 }

@@ -17,9 +17,15 @@ class MonitorIT {
     }
 
     @Test
-    void aServiceThatDiesIsStartedAgainInPlaceAndItsAddressStays() {
-        try (Cluster cluster = Cluster.running("on", MONITOR);
-                ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
+    void aFailingServiceIsRestartedOnceAndThenMovedUntilItIsCleared() {
+        try (Cluster cluster = Cluster.running("on", MONITOR)) {
+            theFirstFailureRestartsTheServiceInPlace(cluster);
+            theSecondFailureMovesTheGroupUntilItIsCleared(cluster);
+        }
+    }
+
+    private static void theFirstFailureRestartsTheServiceInPlace(Cluster cluster) {
+        try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
             watch.awaitOwners("primary");
 
             dies(cluster.primary, "p");
@@ -32,26 +38,20 @@ class MonitorIT {
         }
     }
 
-    @Test
-    void aGroupLeavesTheNodeWhereItsServiceDoesNotLiveUntilThatIsCleared() {
-        try (Cluster cluster = Cluster.running("on", MONITOR)) {
-            dies(cluster.primary, "p");
-            cluster.awaitOwner("p", cluster.primary);
-            cluster.awaitHoldings("local", "local");
-            dies(cluster.primary, "p");
+    private static void theSecondFailureMovesTheGroupUntilItIsCleared(Cluster cluster) {
+        dies(cluster.primary, "p");
 
-            cluster.awaitOwner("p", cluster.secondary);
-            cluster.assertAddressOn(cluster.secondary);
-            cluster.awaitHoldings("none", "all");
-            String why = cluster.primary.command("ha", "status", "--verbose").text();
-            assertEquals(true, why.contains("Svc::p"), why);
+        cluster.awaitOwner("p", cluster.secondary);
+        cluster.assertAddressOn(cluster.secondary);
+        cluster.awaitHoldings("none", "all");
+        String why = cluster.primary.command("ha", "status", "--verbose").text();
+        assertEquals(true, why.contains("Svc::p"), why);
 
-            cluster.primary.command("ha", "clear", Cluster.FLOATING + "/24/eth0").mustSucceed();
+        cluster.primary.command("ha", "clear", Cluster.FLOATING + "/24/eth0").mustSucceed();
 
-            cluster.awaitOwner("p", cluster.primary);
-            cluster.awaitHoldings("local", "local");
-            SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
-        }
+        cluster.awaitOwner("p", cluster.primary);
+        cluster.awaitHoldings("local", "local");
+        SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
     }
 
     @Test

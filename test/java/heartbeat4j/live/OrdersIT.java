@@ -12,13 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** What an operator tells a daemon: start, stop, ask, reload, and the signals for it. */
+/** The commands and signals that start, stop, query and reload a daemon. */
 @LabTest
 class OrdersIT {
     private static final String STOPPED = "heartbeat is stopped. No process\n";
 
     @Test
-    void startReturnsWhenTheDaemonIsUpAndStopWhenItHasGone() {
+    void aDaemonIsStartedSignalledReloadedAndStopped() {
         try (Sandbox sandbox = new Sandbox()) {
             assertEquals(STOPPED, sandbox.heartbeat("-s").text());
             assertEquals(3, sandbox.heartbeat("-s").exit());
@@ -35,6 +35,11 @@ class OrdersIT {
             sandbox.awaitJoined();
             assertTrue(sandbox.command("cl_status", "hbstatus").text().contains("is running"));
 
+            signalsRaiseAndLowerTheDebugLevel(sandbox);
+            anInvalidConfigurationIsRefusedWithTheReason(sandbox);
+            aReloadAppliesChangedTimings(sandbox);
+            haReloadAcceptsATimeWithAUnitAndClientsSeeMilliseconds(sandbox);
+
             sandbox.heartbeat("-k").mustSucceed();
 
             assertFalse(runs(pid));
@@ -43,76 +48,56 @@ class OrdersIT {
         }
     }
 
-    @Test
-    void brokenConfigurationIsNotReloadedAndTheDaemonSaysWhy() {
-        try (Sandbox sandbox = new Sandbox()) {
-            sandbox.start();
-            String pid = sandbox.pid();
-            sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + "keepalive soon\n");
+    private static void anInvalidConfigurationIsRefusedWithTheReason(Sandbox sandbox) {
+        String pid = sandbox.pid();
+        sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + "keepalive soon\n");
 
-            sandbox.signal("HUP");
+        sandbox.signal("HUP");
 
-            sandbox.awaitLog("Configuration not reloaded; the previous one remains in effect");
-            sandbox.awaitLog("keepalive \"soon\" is not a time");
-            Shell.Output reload = sandbox.heartbeat("-r");
-            assertEquals(1, reload.exit());
-            assertTrue(reload.text().contains("NOT restarted"), reload::text);
-            Shell.Output refused = sandbox.command("ha", "reload");
-            assertEquals(1, refused.exit());
-            assertTrue(refused.text().contains("is not a time"), refused::text);
-            sandbox.awaitJoined();
-            assertEquals(
-                    "200ms", sandbox.command("cl_status", "hbparameter", "-p", "keepalive").line());
-            assertEquals(pid, sandbox.pid());
-        }
+        sandbox.awaitLog("Configuration not reloaded; the previous one remains in effect");
+        sandbox.awaitLog("keepalive \"soon\" is not a time");
+        Shell.Output reload = sandbox.heartbeat("-r");
+        assertEquals(1, reload.exit());
+        assertTrue(reload.text().contains("NOT restarted"), reload::text);
+        Shell.Output refused = sandbox.command("ha", "reload");
+        assertEquals(1, refused.exit());
+        assertTrue(refused.text().contains("is not a time"), refused::text);
+        assertEquals(
+                "200ms", sandbox.command("cl_status", "hbparameter", "-p", "keepalive").line());
+        assertEquals(pid, sandbox.pid());
+    }
+
+    private static void haReloadAcceptsATimeWithAUnitAndClientsSeeMilliseconds(Sandbox sandbox) {
+        sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + "keepalive 0.1s\n");
+
+        assertEquals(0, sandbox.command("ha", "reload").exit());
+
+        assertEquals(
+                "100ms", sandbox.command("cl_status", "hbparameter", "-p", "keepalive").line());
+    }
+
+    private static void aReloadAppliesChangedTimings(Sandbox sandbox) {
+        sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf().replace("deadtime 2", "deadtime 3"));
+
+        sandbox.heartbeat("-r").mustSucceed();
+
+        assertEquals("3", sandbox.command("cl_status", "hbparameter", "-p", "deadtime").line());
+        sandbox.awaitLog("Configuration reloaded.");
+    }
+
+    private static void signalsRaiseAndLowerTheDebugLevel(Sandbox sandbox) {
+        String pid = sandbox.pid();
+
+        sandbox.signal("USR1");
+        sandbox.awaitLog("debug now set to 1 [pid " + pid + "]");
+        sandbox.signal("USR2");
+        sandbox.awaitLog("debug now set to 0 [pid " + pid + "]");
+
+        assertEquals(0, sandbox.heartbeat("-s").exit());
     }
 
     @Test
-    void haReloadTakesATimeWithAUnitAndClientsSeeItInMilliseconds() {
-        try (Sandbox sandbox = new Sandbox()) {
-            sandbox.start();
-            sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + "keepalive 0.1s\n");
-
-            assertEquals(0, sandbox.command("ha", "reload").exit());
-
-            sandbox.awaitJoined();
-            assertEquals(
-                    "100ms", sandbox.command("cl_status", "hbparameter", "-p", "keepalive").line());
-        }
-    }
-
-    @Test
-    void reloadTakesChangedTimings() {
-        try (Sandbox sandbox = new Sandbox()) {
-            sandbox.start();
-            sandbox.write(
-                    "etc/ha.cf", "rw-r--r--", sandbox.haCf().replace("deadtime 2", "deadtime 3"));
-
-            sandbox.heartbeat("-r").mustSucceed();
-
-            sandbox.awaitJoined();
-            assertEquals("3", sandbox.command("cl_status", "hbparameter", "-p", "deadtime").line());
-            sandbox.awaitLog("Configuration reloaded.");
-        }
-    }
-
-    @Test
-    void signalsRaiseAndLowerTheDebugLevel() {
-        try (Sandbox sandbox = new Sandbox()) {
-            sandbox.start();
-            String pid = sandbox.pid();
-
-            sandbox.signal("USR1");
-            sandbox.awaitLog("debug now set to 1 [pid " + pid + "]");
-            sandbox.signal("USR2");
-            sandbox.awaitLog("debug now set to 0 [pid " + pid + "]");
-
-            assertEquals(0, sandbox.heartbeat("-s").exit());
-        }
-    }
-
-    @Test
-    void commandsWorkThroughLinksFromAnotherFolder() throws IOException {
+    void commandsWorkThroughSymlinksInAnotherDirectory() throws IOException {
         try (Sandbox sandbox = new Sandbox()) {
             Path sbin = sandbox.folder("sbin");
             for (String name :
@@ -137,9 +122,9 @@ class OrdersIT {
         }
     }
 
-    /** As after a power cut of the daemon alone: nothing of the service is touched. */
+    /** SIGKILL ends only the daemon; its scripts keep running. */
     @Test
-    void scriptOfAKilledDaemonIsEndedBeforeTheNextOneAsksAnything() {
+    void scriptOfAKilledDaemonIsEndedBeforeTheNextOneRunsAnyScript() {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.write(
                     "etc/resource.d/Web",
@@ -171,7 +156,7 @@ class OrdersIT {
                             .formatted(script));
             assertFalse(runs(script));
             Await.until(
-                    "the group is started anew",
+                    "the group is started again",
                     () -> sandbox.read("ha-log"),
                     () ->
                             sandbox.read("calls").lines().filter(l -> l.startsWith("start")).count()
@@ -179,7 +164,7 @@ class OrdersIT {
         }
     }
 
-    /** A zombie that nobody has collected yet does not run. */
+    /** A zombie does not count as running. */
     private static boolean runs(String pid) {
         try {
             return Files.readAllBytes(Path.of("/proc", pid, "cmdline")).length > 0;

@@ -12,8 +12,8 @@ import java.util.List;
 /** A daemon that is restarted, on purpose or not, moves nothing when the next one comes in time. */
 @LabTest
 class PlannedRestartIT {
-    /** A busy machine may take long to start a daemon, or stand still longer than a second. */
-    private static final String PATIENT = "initdead 120\ndeadtime 10";
+    /** A busy machine may take long to start a daemon, or stall for longer than a second. */
+    private static final String LONG_TIMEOUTS = "initdead 120\ndeadtime 10";
 
     private static String pid(LabHost host) {
         return host.command("heartbeat", "-s").line().replaceAll(".*\\[pid (\\d+).*", "$1");
@@ -31,7 +31,7 @@ class PlannedRestartIT {
 
     @Test
     void ofTwoNodesEachIsRestartedAndNothingMoves() {
-        try (Cluster cluster = Cluster.running(Pair.JJ, "on", PATIENT);
+        try (Cluster cluster = Cluster.running(Pair.JJ, "on", LONG_TIMEOUTS);
                 ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
             watch.awaitOwners("primary");
             for (LabHost host : cluster.lab.hosts()) {
@@ -42,7 +42,7 @@ class PlannedRestartIT {
             }
 
             assertNothingMoved(cluster, watch);
-            // The long life that the address had meanwhile is over.
+            // The lease that was extended for the restart is back to normal.
             String shown =
                     cluster.primary.run("ip", "-o", "addr", "show", "to", Cluster.FLOATING).text();
             assertTrue(shown.matches("(?s).*valid_lft ([1-9]|10)sec.*"), shown);
@@ -81,7 +81,7 @@ class PlannedRestartIT {
     }
 
     @Test
-    void besideAHeartbeatNothingIsLeftRunningAndTheGroupsMoveFirst() {
+    void withAHeartbeat3PeerNothingIsLeftRunningAndTheGroupsMoveFirst() {
         try (Cluster cluster = Cluster.running(Pair.JC, "off")) {
             Shell.Output refused = cluster.primary.command("ha", "restart");
             assertEquals(1, refused.exit());

@@ -10,8 +10,6 @@ import heartbeat4j.host.address.ConflictSearch;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,13 +27,13 @@ class ProxyArpIT {
      */
     private static final String PROXY =
             """
-            import socket, sys, time
+            import os, socket, sys, time
             kind, vip = sys.argv[1], socket.inet_aton(sys.argv[2])
             mac = bytes.fromhex(sys.argv[3].replace(":", ""))
             link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x806))
             link.bind(("br0", 0))
             link.settimeout(300)
-            print("ready", flush=True)
+            print(os.getpid(), "ready", flush=True)
             end = time.monotonic() + 300
             while time.monotonic() < end:
                 frame = link.recv(128)
@@ -53,32 +51,40 @@ class ProxyArpIT {
         LabCondition.need(Path.of("/usr/bin/python3").toFile().canExecute(), "install python3");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"cache", "fabric", "router"})
-    void proxyIsRecognizedAndDoesNotHideAnOwner(String kind) {
+    @Test
+    void eachKindOfProxyIsRecognizedAndHidesNoOwner() {
         try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob")) {
-            startProxy(lab, kind, FABRIC_MAC);
-            assertEquals(ConflictSearch.Origin.PROXY, probe(lab.host("alice")).origin());
-
-            LabHost bob = lab.host("bob");
-            bob.run("ip", "addr", "add", Cluster.FLOATING + "/24", "dev", "eth0").mustSucceed();
-
-            ConflictSearch.Finding found = probe(lab.host("alice"));
-            assertEquals(ConflictSearch.Origin.HOST, found.origin());
-            assertEquals(new AddressProbe.Answer.Taken(new LabNetwork(bob).mac()), found.answer());
+            for (String kind : List.of("cache", "fabric", "router")) {
+                proxyIsRecognizedAndDoesNotHideAnOwner(lab, kind);
+            }
+            ownerWhoseMacAFabricUsesIsFoundByPing(lab);
         }
     }
 
-    @Test
-    void ownerWhoseMacAFabricUsesIsFoundByPing() {
-        try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob")) {
-            LabHost bob = lab.host("bob");
-            startProxy(lab, "fabric", new LabNetwork(bob).mac().toString());
-            bob.run("ip", "addr", "add", Cluster.FLOATING + "/24", "dev", "eth0").mustSucceed();
+    private static void proxyIsRecognizedAndDoesNotHideAnOwner(Lab lab, String kind) {
+        LabHost alice = lab.host("alice");
+        LabHost bob = lab.host("bob");
+        String pid = startProxy(lab, kind, FABRIC_MAC);
+        assertEquals(ConflictSearch.Origin.PROXY, probe(alice).origin(), kind);
 
-            assertEquals(
-                    ConflictSearch.Origin.PROXY_FOR_LIVE_HOST, probe(lab.host("alice")).origin());
-        }
+        bob.run("ip", "addr", "add", Cluster.FLOATING + "/24", "dev", "eth0").mustSucceed();
+
+        ConflictSearch.Finding found = probe(alice);
+        assertEquals(ConflictSearch.Origin.HOST, found.origin(), kind);
+        assertEquals(
+                new AddressProbe.Answer.Taken(new LabNetwork(bob).mac()), found.answer(), kind);
+
+        lab.client().run("kill", "-KILL", pid).mustSucceed();
+        bob.run("ip", "addr", "del", Cluster.FLOATING + "/24", "dev", "eth0").mustSucceed();
+        alice.run("ip", "neigh", "flush", "dev", "eth0").mustSucceed();
+    }
+
+    private static void ownerWhoseMacAFabricUsesIsFoundByPing(Lab lab) {
+        LabHost bob = lab.host("bob");
+        startProxy(lab, "fabric", new LabNetwork(bob).mac().toString());
+        bob.run("ip", "addr", "add", Cluster.FLOATING + "/24", "dev", "eth0").mustSucceed();
+
+        assertEquals(ConflictSearch.Origin.PROXY_FOR_LIVE_HOST, probe(lab.host("alice")).origin());
     }
 
     @Test
@@ -94,10 +100,14 @@ class ProxyArpIT {
         }
     }
 
-    private static void startProxy(Lab lab, String kind, String mac) {
-        lab.client().run("ip", "link", "set", "br0", "promisc", "on").mustSucceed();
-        lab.client().runBehind("proxy", "python3", "-c", PROXY, kind, Cluster.FLOATING, mac);
-        lab.await("the proxy listens", () -> lab.client().log("proxy").contains("ready"));
+    /** Returns the proxy's pid on the client. */
+    private static String startProxy(Lab lab, String kind, String mac) {
+        LabHost client = lab.client();
+        String log = "proxy-" + kind + "-" + mac;
+        client.run("ip", "link", "set", "br0", "promisc", "on").mustSucceed();
+        client.runBehind(log, "python3", "-c", PROXY, kind, Cluster.FLOATING, mac);
+        lab.await("the proxy listens", () -> client.log(log).contains(" ready"));
+        return client.log(log).split(" ", -1)[0];
     }
 
     private static ConflictSearch.Finding probe(LabHost from) {

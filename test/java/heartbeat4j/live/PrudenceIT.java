@@ -2,13 +2,13 @@ package heartbeat4j.live;
 
 import org.junit.jupiter.api.Test;
 
-/** Nodes that hear badly, are cut off, or see groups move to and fro, act with care. */
+/** The tie-breaker, the local health score and flap damping, which each restrain failover. */
 @LabTest
 class PrudenceIT {
     private static final String TIEBREAKER = "tiebreaker ping " + Lab.ROUTER;
 
-    private static boolean shows(LabHost host, String words) {
-        return host.command("ha", "status", "--verbose").text().contains(words);
+    private static boolean shows(LabHost host, String text) {
+        return host.command("ha", "status", "--verbose").text().contains(text);
     }
 
     private static boolean runsNothing(Cluster cluster) {
@@ -16,9 +16,19 @@ class PrudenceIT {
     }
 
     @Test
-    void anIsolatedOwnerStopsBeforeTheOtherNodeTakes() {
-        try (Cluster cluster = Cluster.running(Pair.JJ, "off", TIEBREAKER);
-                ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
+    void aNodeThatReachesNeitherItsPeerNorTheTieBreakerRunsNothing() {
+        try (Cluster cluster = Cluster.running(Pair.JJ, "off", TIEBREAKER)) {
+            anIsolatedOwnerStopsBeforeTheTakeover(cluster);
+
+            cluster.primary.command("hb_takeover", "local").mustSucceed();
+            cluster.awaitOwner("p", cluster.primary);
+            cluster.awaitHoldings("local", "local");
+            bothNodesStopUntilTheTieBreakerAnswers(cluster);
+        }
+    }
+
+    private static void anIsolatedOwnerStopsBeforeTheTakeover(Cluster cluster) {
+        try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
             watch.awaitOwners("primary");
             cluster.lab.await(
                     "the tie-breaker answers",
@@ -35,25 +45,24 @@ class PrudenceIT {
         }
     }
 
-    @Test
-    void whoMissesTheOtherNodeAndTheTieBreakerRunsNothingUntilItAnswers() {
-        try (Cluster cluster = Cluster.running(Pair.JJ, "off", TIEBREAKER)) {
-            answerPings(cluster, false);
-            cluster.primary.cut("eth0", "both");
-            cluster.lab.await("both have stopped", () -> runsNothing(cluster));
-            cluster.lab.await(
-                    "the secondary says why it takes nothing",
-                    () ->
-                            cluster.secondary
-                                    .log("ha-log")
-                                    .contains("Takeover from primary is delayed"));
+    private static void bothNodesStopUntilTheTieBreakerAnswers(Cluster cluster) {
+        int logged = cluster.secondary.log("ha-log").length();
+        answerPings(cluster, false);
+        cluster.primary.cut("eth0", "both");
+        cluster.lab.await("both have stopped", () -> runsNothing(cluster));
+        cluster.lab.await(
+                "the secondary logs why it takes nothing",
+                () ->
+                        cluster.secondary
+                                .log("ha-log")
+                                .substring(logged)
+                                .contains("Takeover from primary is delayed"));
 
-            answerPings(cluster, true);
+        answerPings(cluster, true);
 
-            cluster.awaitOwner("p", cluster.secondary);
-            cluster.awaitOwner("s", cluster.secondary);
-            SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
-        }
+        cluster.awaitOwner("p", cluster.secondary);
+        cluster.awaitOwner("s", cluster.secondary);
+        SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
     }
 
     private static void answerPings(Cluster cluster, boolean answer) {
@@ -64,42 +73,45 @@ class PrudenceIT {
     }
 
     @Test
-    void aLoopThatStandsStillIsToldAndForgottenAfterAWhile() {
-        try (Cluster cluster = Cluster.running(Pair.JJ, "off")) {
-            for (int i = 0; i < 2; i++) {
-                Fault.STALL.strike(cluster.primary);
-                cluster.primary.run("sleep", "1");
-                Fault.STALL.repair(cluster.primary);
-                cluster.primary.run("sleep", "1");
-            }
-
-            cluster.lab.await(
-                    "the log says so",
-                    () -> cluster.primary.log("ha-log").contains("(level 2 of 4): event loop"));
-            cluster.lab.await("status says so", () -> shows(cluster.primary, " of 4): event loop"));
-            cluster.awaitHoldings("local", "local");
-            cluster.lab.await(
-                    "it is well again",
-                    () -> cluster.primary.log("ha-log").contains("local health is back to normal"));
-        }
-    }
-
-    @Test
-    void aCardWithoutACarrierIsToldWhileItLasts() {
+    void localFaultsAreReportedUntilTheNodeHasRecovered() {
         try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2).started()) {
-            cluster.primary.run("ip", "link", "set", "eth1", "down").mustSucceed();
-            cluster.lab.await(
-                    "status says so", () -> shows(cluster.primary, "eth1 has no carrier"));
-
-            cluster.primary.run("ip", "link", "set", "eth1", "up").mustSucceed();
-
-            cluster.lab.await(
-                    "it is well again", () -> !shows(cluster.primary, "eth1 has no carrier"));
+            aStalledEventLoopDegradesLocalHealthForAWhile(cluster);
+            aMissingCarrierIsReportedWhileItLasts(cluster);
         }
     }
 
+    private static void aStalledEventLoopDegradesLocalHealthForAWhile(Cluster cluster) {
+        for (int i = 0; i < 2; i++) {
+            Fault.STALL.strike(cluster.primary);
+            cluster.primary.run("sleep", "1");
+            Fault.STALL.repair(cluster.primary);
+            cluster.primary.run("sleep", "1");
+        }
+
+        cluster.lab.await(
+                "the log reports the stalls",
+                () -> cluster.primary.log("ha-log").contains("(level 2 of 4): event loop"));
+        cluster.lab.await(
+                "status reports the stalls", () -> shows(cluster.primary, " of 4): event loop"));
+        cluster.awaitHoldings("local", "local");
+        cluster.lab.await(
+                "the node has recovered",
+                () -> cluster.primary.log("ha-log").contains("local health is back to normal"));
+    }
+
+    private static void aMissingCarrierIsReportedWhileItLasts(Cluster cluster) {
+        cluster.primary.run("ip", "link", "set", "eth1", "down").mustSucceed();
+        cluster.lab.await(
+                "status reports the link", () -> shows(cluster.primary, "eth1 has no carrier"));
+
+        cluster.primary.run("ip", "link", "set", "eth1", "up").mustSucceed();
+
+        cluster.lab.await(
+                "the report is gone", () -> !shows(cluster.primary, "eth1 has no carrier"));
+    }
+
     @Test
-    void aGroupThatMovesToAndFroStaysAwayForAWhile() {
+    void failbackOfAFlappingGroupIsDeferred() {
         try (Cluster cluster = Cluster.running(Pair.JJ, "on", "flap_damping 3 60")) {
             diesAndReturns(cluster);
             cluster.awaitHoldings("local", "local");
@@ -108,6 +120,8 @@ class PrudenceIT {
 
             cluster.lab.await("it is held", () -> shows(cluster.secondary, "3 moves in 1 min"));
             cluster.awaitOwner("p", cluster.secondary);
+            // Polling for the owner starts no process, and the hold lasts a minute.
+            cluster.awaitOwner("p", cluster.primary);
             cluster.awaitHoldings("local", "local");
         }
     }

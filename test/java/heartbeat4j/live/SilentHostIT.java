@@ -2,9 +2,7 @@ package heartbeat4j.live;
 
 import org.junit.jupiter.api.Test;
 
-/**
- * A node that is there and not heard is not only called dead: what keeps its words away is said.
- */
+/** A host that is up but whose heartbeats do not arrive is reported with the likely cause. */
 @LabTest
 class SilentHostIT {
     private static final String RULES =
@@ -18,23 +16,24 @@ class SilentHostIT {
             cluster.lab.hosts().forEach(host -> host.run("nft", RULES).mustSucceed());
 
             for (LabHost host : cluster.lab.hosts()) {
-                awaitSaid(cluster, host, "replies to ping but its heartbeats do not arrive");
-                awaitSaid(cluster, host, "UDP port 694");
+                awaitReported(cluster, host, "replies to ping but its heartbeats do not arrive");
+                awaitReported(cluster, host, "UDP port 694");
             }
         }
     }
 
-    /** Whoever starts behind a closed firewall leaves the address to the one that serves. */
+    /** A node that starts behind a closed firewall leaves the address to its owner. */
     @Test
-    void addressOfANodeThatWasNeverHeardIsLeftToIt() {
-        try (Cluster cluster = Cluster.build("off", 1)) {
+    void aNodeThatNeverSentAHeartbeatKeepsItsAddress() {
+        // Both nodes wait for all of initdead.
+        try (Cluster cluster = Cluster.build("off", 1, "initdead 6")) {
             cluster.lab.hosts().forEach(host -> host.run("nft", RULES).mustSucceed());
             cluster.primary.startDaemon();
             cluster.lab.await(
                     "primary has the address", () -> cluster.primary.holds(Cluster.FLOATING));
 
             cluster.secondary.startDaemon();
-            awaitSaid(cluster, cluster.secondary, "possibly primary, from which no heartbeat");
+            awaitReported(cluster, cluster.secondary, "possibly primary, from which no heartbeat");
             cluster.assertAddressOn(cluster.primary);
 
             cluster.primary.powerCut();
@@ -42,24 +41,13 @@ class SilentHostIT {
         }
     }
 
-    @Test
-    void otherKeyIsNamed() {
-        try (Cluster cluster = Cluster.running("off")) {
-            cluster.secondary.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 another\n");
-            cluster.secondary.command("heartbeat", "-r").mustSucceed();
-
-            for (LabHost host : cluster.lab.hosts()) {
-                awaitSaid(cluster, host, "its packets are signed with a different key");
-            }
-        }
-    }
-
-    private static void awaitSaid(Cluster cluster, LabHost host, String words) {
+    /** Waits until the log and both forms of the status contain the text. */
+    static void awaitReported(Cluster cluster, LabHost host, String text) {
         cluster.lab.await(
-                host.name() + " says: " + words,
+                host.name() + " reports: " + text,
                 () ->
-                        host.log("ha-log").contains(words)
-                                && host.command("ha", "status", "--verbose").text().contains(words)
-                                && host.command("ha", "status", "--json").text().contains(words));
+                        host.log("ha-log").contains(text)
+                                && host.command("ha", "status", "--verbose").text().contains(text)
+                                && host.command("ha", "status", "--json").text().contains(text));
     }
 }

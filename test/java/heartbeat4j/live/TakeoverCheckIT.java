@@ -13,11 +13,10 @@ import java.util.List;
 class TakeoverCheckIT {
     private static final int NEEDS_ATTENTION = 6;
     private static final String WITHOUT_NET_ADMIN = "--bounding-set=-net_admin";
-    private static final String AT_RISK = "of group " + Cluster.FLOATING + "/24/eth0 is at risk: ";
 
-    private static void assertReported(Cluster cluster, String finding) {
-        LabHost standby = cluster.secondary;
-        String line = AT_RISK + finding;
+    private static void assertReported(
+            Cluster cluster, LabHost standby, String group, String finding) {
+        String line = "of group " + group + " is at risk: " + finding;
         cluster.lab.await(
                 "the log has it", () -> standby.log("ha-log").contains("WARN: Takeover " + line));
         Shell.Output status = standby.command("ha", "status", "--verbose");
@@ -28,48 +27,48 @@ class TakeoverCheckIT {
         cluster.awaitHoldings("local", "local");
     }
 
+    /** Each node is the standby for its peer's group, and lacks something else. */
     @Test
-    void aMissingCapabilityIsReported() {
+    void eachStandbyReportsWhatItLacks() {
         try (Cluster cluster = Cluster.build("off", 1)) {
-            LabHost standby = cluster.secondary;
-            String daemon = standby.program().daemon();
-            String ha = Path.of(daemon).resolveSibling("ha").toString();
-            String finding = "without the capability CAP_NET_ADMIN";
-            String check =
-                    standby.run("setpriv", WITHOUT_NET_ADMIN, "--inh-caps=-all", ha, "check")
-                            .text();
-            assertTrue(check.contains("haresources:1: warning: " + finding), check);
-
-            standby.setDaemon(
-                    List.of("setpriv", WITHOUT_NET_ADMIN, "--inh-caps=-all", daemon, "-f"));
-            cluster.started();
-
-            assertReported(cluster, finding);
-        }
-    }
-
-    @Test
-    void aScriptThatIsRemovedIsReportedUntilItIsBack() {
-        try (Cluster cluster = Cluster.build("off", 1)) {
-            LabHost standby = cluster.secondary;
             for (LabHost host : cluster.lab.hosts()) {
                 host.write(
                         "ha.d/haresources",
                         "rw-r--r--",
-                        Cluster.RESOURCES.replace("Svc::p", "App::p"));
+                        Cluster.RESOURCES.replace("Svc::s", "App::s"));
                 host.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.svc());
             }
-            cluster.started();
-
-            standby.remove("ha.d/resource.d/App");
-
-            assertReported(cluster, "there is no executable script \"App\"");
-
-            standby.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.svc());
-            standby.command("ha", "reload").mustSucceed();
-
-            cluster.lab.await("all is well", () -> standby.command("ha", "status").exit() == 0);
-            assertTrue(standby.log("ha-log").contains("Takeover is no longer at risk"));
+            aMissingCapabilityIsReportedBeforeAndAfterTheStart(cluster);
+            aRemovedScriptIsReportedUntilItIsBack(cluster);
         }
+    }
+
+    private static void aMissingCapabilityIsReportedBeforeAndAfterTheStart(Cluster cluster) {
+        LabHost standby = cluster.secondary;
+        String daemon = standby.program().daemon();
+        String ha = Path.of(daemon).resolveSibling("ha").toString();
+        String finding = "without the capability CAP_NET_ADMIN";
+        String check =
+                standby.run("setpriv", WITHOUT_NET_ADMIN, "--inh-caps=-all", ha, "check").text();
+        assertTrue(check.contains("haresources:1: warning: " + finding), check);
+
+        standby.setDaemon(List.of("setpriv", WITHOUT_NET_ADMIN, "--inh-caps=-all", daemon, "-f"));
+        cluster.started();
+
+        assertReported(cluster, standby, Cluster.FLOATING + "/24/eth0", finding);
+    }
+
+    private static void aRemovedScriptIsReportedUntilItIsBack(Cluster cluster) {
+        LabHost standby = cluster.primary;
+
+        standby.remove("ha.d/resource.d/App");
+
+        assertReported(cluster, standby, "App::s", "there is no executable script \"App\"");
+
+        standby.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.svc());
+        standby.command("ha", "reload").mustSucceed();
+
+        cluster.lab.await("status is healthy", () -> standby.command("ha", "status").exit() == 0);
+        assertTrue(standby.log("ha-log").contains("Takeover is no longer at risk"));
     }
 }

@@ -17,8 +17,8 @@ class TakeoverProofIT {
     private static final List<String> BOTH = List.of(Cluster.FLOATING, V6);
     private static final String NOBODY = "02:00:00:00:00:99";
 
-    /** In so many looks a second goes by. */
-    private static final int LOOKS = 8;
+    /** This many polls take about a second. */
+    private static final int POLLS = 8;
 
     private static Cluster cluster;
     private static LabHost client;
@@ -59,7 +59,7 @@ class TakeoverProofIT {
         theNeighboursConfirmationIsShown();
         aNeighbourWithAWrongEntryIsCorrected();
         aNeighbourThatSendsElsewhereIsShown();
-        neighboursAreToldWhenTheCableIsBack();
+        theAddressIsAnnouncedWhenTheCableIsBack();
         theClientFindsTheNewOwnerAndThatIsProved();
     }
 
@@ -80,10 +80,10 @@ class TakeoverProofIT {
     }
 
     private static String known(String address) {
-        String[] words = client.run("ip", "neigh", "show", address).line().split(" ", -1);
-        for (int i = 0; i + 1 < words.length; i++) {
-            if (words[i].equals("lladdr")) {
-                return words[i + 1];
+        String[] fields = client.run("ip", "neigh", "show", address).line().split(" ", -1);
+        for (int i = 0; i + 1 < fields.length; i++) {
+            if (fields[i].equals("lladdr")) {
+                return fields[i + 1];
             }
         }
         return "";
@@ -102,7 +102,7 @@ class TakeoverProofIT {
         assertEquals("", line(cluster.secondary, Cluster.FLOATING));
     }
 
-    private static void spoil(String address, String state) {
+    private static void setWrongEntry(String address, String state) {
         client.run("ip", "neigh", "replace", address, "lladdr", NOBODY, "dev", "br0", "nud", state)
                 .mustSucceed();
     }
@@ -114,14 +114,14 @@ class TakeoverProofIT {
 
     private static void aNeighbourWithAWrongEntryIsCorrected() {
         for (String address : BOTH) {
-            spoil(address, "reachable");
+            setWrongEntry(address, "reachable");
             awaitKnown(address, "02:00:00:00:00:01");
         }
     }
 
     private static void aNeighbourThatSendsElsewhereIsShown() {
         for (String address : BOTH) {
-            spoil(address, "permanent");
+            setWrongEntry(address, "permanent");
             awaitLine(
                     cluster.primary,
                     address,
@@ -133,10 +133,10 @@ class TakeoverProofIT {
         }
     }
 
-    private static void neighboursAreToldWhenTheCableIsBack() {
+    private static void theAddressIsAnnouncedWhenTheCableIsBack() {
         slowAnnouncements("off");
         cluster.primary.cut("eth0", "both");
-        spoil(Cluster.FLOATING, "reachable");
+        setWrongEntry(Cluster.FLOATING, "reachable");
         cluster.primary.heal("eth0");
 
         awaitKnown(Cluster.FLOATING, "02:00:00:00:00:01");
@@ -156,8 +156,8 @@ class TakeoverProofIT {
                             line(host, Cluster.FLOATING)
                                     .replaceFirst(".*(announced \\d+x).*", "$1"));
                     int last = seen.size();
-                    return last > LOOKS
-                            && seen.subList(last - LOOKS, last).stream().distinct().count() == 1;
+                    return last > POLLS
+                            && seen.subList(last - POLLS, last).stream().distinct().count() == 1;
                 });
     }
 

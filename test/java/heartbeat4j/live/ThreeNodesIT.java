@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
-/** Three real nodes of ours: a majority owns everything, and nothing runs twice. */
+/** Three heartbeat4j nodes: the majority owns all groups, and nothing runs twice. */
 @LabTest
 class ThreeNodesIT {
     private static final List<String> NAMES = List.of("alpha", "beta", "gamma");
@@ -89,56 +87,69 @@ class ThreeNodesIT {
         }
     }
 
-    /** The third one hears both, so the owner keeps its majority; the other one gets none. */
-    @ParameterizedTest
-    @ValueSource(strings = {"both", "out", "in"})
-    void twoThatDoNotHearEachOtherTakeNothing(String way) {
+    @Test
+    void aBrokenLinkCausesNoTakeoverButADeadNodeDoes() {
         try (Lab lab = running();
                 ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
-            for (int i = 0; i < NAMES.size(); i++) {
-                LabHost one = lab.host(NAMES.get(i));
-                LabHost other = lab.host(NAMES.get((i + 1) % NAMES.size()));
-                boolean oneIsDeaf = !way.equals("out");
-                boolean otherIsDeaf = !way.equals("in");
-
-                one.part(other, way);
-                lab.await(
-                        one.name() + " and " + other.name() + " are apart: " + way,
-                        () ->
-                                one.sees(other).equals(oneIsDeaf ? "dead" : "active")
-                                        && other.sees(one).equals(otherIsDeaf ? "dead" : "active"));
-                awaitHome(lab);
-
-                one.join(other);
-                lab.await(
-                        "they hear each other again",
-                        () -> one.sees(other).equals("active") && other.sees(one).equals("active"));
-                awaitHome(lab);
-            }
-            SvcLog.of(lab).assertNeverOnTwoHosts();
-            watch.assertNeverOnTwoHosts();
+            disconnectedPeersTakeNothing(lab, watch, "both");
+            aDeadNodesGroupMovesToItsNextNodeAndFailsBack(lab, watch);
         }
     }
 
     @Test
-    void aDeadNodesGroupGoesToTheNextOfItsOrderAndHomeAgain() {
+    void aOneWayLinkCausesNoTakeover() {
         try (Lab lab = running();
                 ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
-            lab.host("alpha").powerCut();
-            awaitOwner(lab, "a", "gamma");
-            lab.host("alpha").powerOn();
-            lab.host("alpha").startDaemon();
+            disconnectedPeersTakeNothing(lab, watch, "out");
+            disconnectedPeersTakeNothing(lab, watch, "in");
+        }
+    }
+
+    /** The third node reaches both, so the owner keeps its majority and its peer gets none. */
+    private static void disconnectedPeersTakeNothing(Lab lab, ArpWatch watch, String direction) {
+        for (int i = 0; i < NAMES.size(); i++) {
+            LabHost one = lab.host(NAMES.get(i));
+            LabHost other = lab.host(NAMES.get((i + 1) % NAMES.size()));
+            String otherStatus = direction.equals("out") ? "active" : "dead";
+            String oneStatus = direction.equals("in") ? "active" : "dead";
+
+            one.part(other, direction);
+            lab.await(
+                    one.name() + " and " + other.name() + " are disconnected: " + direction,
+                    () -> one.sees(other).equals(otherStatus) && other.sees(one).equals(oneStatus));
             awaitHome(lab);
 
-            watch.assertNeverOnTwoHosts();
+            one.join(other);
+            lab.await(
+                    "they are connected again",
+                    () -> one.sees(other).equals("active") && other.sees(one).equals("active"));
+            awaitHome(lab);
         }
+        SvcLog.of(lab).assertNeverOnTwoHosts();
+        watch.assertNeverOnTwoHosts();
+    }
+
+    private static void aDeadNodesGroupMovesToItsNextNodeAndFailsBack(Lab lab, ArpWatch watch) {
+        lab.host("alpha").powerCut();
+        awaitOwner(lab, "a", "gamma");
+        lab.host("alpha").powerOn();
+        lab.host("alpha").startDaemon();
+        awaitHome(lab);
+
+        watch.assertNeverOnTwoHosts();
     }
 
     @Test
-    void eachDaemonIsRestartedAndNothingMoves() {
-        // A lease that is longer than a busy machine may stand still.
-        try (Lab lab = running("deadtime 10");
-                ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
+    void restartsMoveNothingAndAManualMoveLasts() {
+        // The lease must outlast the stalls of a busy machine.
+        try (Lab lab = running("deadtime 10")) {
+            eachDaemonIsRestartedAndNothingMoves(lab);
+            anOperatorMovesOneGroupAndItStays(lab);
+        }
+    }
+
+    private static void eachDaemonIsRestartedAndNothingMoves(Lab lab) {
+        try (ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
             watch.awaitOwners("alpha");
             for (LabHost host : lab.hosts()) {
                 host.command("ha", "restart", "--within", "90").mustSucceed();
@@ -152,25 +163,21 @@ class ThreeNodesIT {
         }
     }
 
-    @Test
-    void anOperatorMovesOneGroupAndItStays() {
-        try (Lab lab = running()) {
-            LabHost gamma = lab.host("gamma");
-            gamma.command("ha", "move", "--reason", "a new kernel", "Svc::b", "gamma")
-                    .mustSucceed();
-            awaitOwner(lab, "b", "gamma");
-            String why = lab.host("beta").command("ha", "explain", "Svc::b").text();
-            assertTrue(why.contains("a new kernel"), why);
-            Shell.Output refused = gamma.command("ha", "move", "Svc::b", "delta");
-            assertEquals(1, refused.exit());
-            assertTrue(refused.text().contains("delta cannot own group Svc::b"), refused.text());
+    private static void anOperatorMovesOneGroupAndItStays(Lab lab) {
+        LabHost gamma = lab.host("gamma");
+        gamma.command("ha", "move", "--reason", "a new kernel", "Svc::b", "gamma").mustSucceed();
+        awaitOwner(lab, "b", "gamma");
+        String why = lab.host("beta").command("ha", "explain", "Svc::b").text();
+        assertTrue(why.contains("a new kernel"), why);
+        Shell.Output refused = gamma.command("ha", "move", "Svc::b", "delta");
+        assertEquals(1, refused.exit());
+        assertTrue(refused.text().contains("delta cannot own group Svc::b"), refused.text());
 
-            // It would have gone home by now if it did not stay.
-            lab.host("alpha").command("ha", "move", "Svc::c", "alpha").mustSucceed();
-            awaitOwner(lab, "c", "alpha");
-            awaitOwner(lab, "b", "gamma");
-            SvcLog.of(lab).assertNeverOnTwoHosts();
-        }
+        // A failback of b would have finished before this second move does.
+        lab.host("alpha").command("ha", "move", "Svc::c", "alpha").mustSucceed();
+        awaitOwner(lab, "c", "alpha");
+        awaitOwner(lab, "b", "gamma");
+        SvcLog.of(lab).assertNeverOnTwoHosts();
     }
 
     @Test

@@ -9,29 +9,21 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** What ha.cf wants watched decides where groups run, and the operator's commands are told. */
+/** Health checks in ha.cf decide where groups run, and notify commands report each change. */
 @LabTest
 class WatchesIT {
     private static final String GROUP = Cluster.FLOATING + "/24/eth0";
-    private static final String JAVA =
-            ProcessHandle.current().info().command().orElse("/usr/bin/java");
     private static final String CHECK =
-            "track_script web interval=1s timeout=2s fall=2 rise=2 /etc/ha.d/look web";
-    private static final String LOOK =
+            "track_script web interval=1s timeout=2s fall=2 rise=2 /etc/ha.d/check web";
+    private static final String CHECK_SCRIPT =
             "#!/bin/sh\nexec curl -fsS -o /dev/null http://127.0.0.1:8080\n";
-    private static final String TELL =
-            "#!/bin/sh\necho \"$* from $HA_OLD_ROLE, beside $HA_PEER\" >>/var/log/told\n";
+    private static final String NOTIFY_SCRIPT =
+            "#!/bin/sh\necho \"$* from $HA_OLD_ROLE, beside $HA_PEER\" >>/var/log/notified\n";
 
-    /** A server of files, as small as one gets. */
     private static void serve(LabHost host) {
-        host.runBehind(
-                "web.log",
-                "sh",
-                "-c",
-                "echo $$ >/run/web.pid; exec " + JAVA + " -m jdk.httpserver -p 8080 -d /etc/ha.d");
+        String server = "python3 -m http.server -b 127.0.0.1 -d /etc/ha.d 8080";
+        host.runBehind("web.log", "sh", "-c", "echo $$ >/run/web.pid; exec " + server);
     }
 
     private static JsonObject check(LabHost host, String name) {
@@ -45,103 +37,115 @@ class WatchesIT {
                 return check.getAsJsonObject();
             }
         }
-        throw new AssertionError(name + " is not watched: " + status);
+        throw new AssertionError(name + " is not checked: " + status);
     }
 
-    private static void awaitCheck(Cluster cluster, String name, boolean good, String words) {
+    private static void awaitCheck(Cluster cluster, String name, boolean good, String text) {
         cluster.lab.await(
-                "check %s of primary is %s: %s".formatted(name, good ? "good" : "bad", words),
+                "check %s of primary is %s: %s".formatted(name, good ? "good" : "bad", text),
                 () -> {
                     JsonObject check = check(cluster.primary, name);
                     return check.has("good")
                             && check.get("good").getAsBoolean() == good
-                            && check.get("words").getAsString().contains(words);
+                            && check.get("words").getAsString().contains(text);
                 });
     }
 
-    private static void awaitTold(Cluster cluster, LabHost host, String last) {
+    private static void awaitNotified(Cluster cluster, LabHost host, String last) {
         Await.until(
-                host.name() + " was told last: " + last + "...",
-                () -> host.log("told") + "\n" + cluster.lab.diagnostics(),
-                () -> host.log("told").lines().reduce("", (_, line) -> line).startsWith(last));
+                host.name() + "'s last notification is " + last + "...",
+                () -> host.log("notified") + "\n" + cluster.lab.diagnostics(),
+                () -> host.log("notified").lines().reduce("", (_, line) -> line).startsWith(last));
     }
 
     @Test
     void theGroupsOfAServerThatDiesMoveAndComeBackWithIt() {
-        String notify = "notify groups=" + GROUP + " /etc/ha.d/tell all";
+        LabCondition.need("python3", "python3");
+        String notify = "notify groups=" + GROUP + " /etc/ha.d/notify all";
         try (Cluster cluster = Cluster.build(Pair.JJ, "on", 1, CHECK, notify)) {
             for (LabHost host : cluster.lab.hosts()) {
-                host.write("ha.d/look", "rwxr-xr-x", LOOK);
-                host.write("ha.d/tell", "rwxr-xr-x", TELL);
+                host.write("ha.d/check", "rwxr-xr-x", CHECK_SCRIPT);
+                host.write("ha.d/notify", "rwxr-xr-x", NOTIFY_SCRIPT);
                 serve(host);
             }
             cluster.started();
             awaitCheck(cluster, "web", true, "");
-            String told = "all INSTANCE " + GROUP + " %s from %s, beside %s";
-            // Whether it was BACKUP before depends on who was heard when.
-            awaitTold(cluster, cluster.primary, "all INSTANCE " + GROUP + " MASTER 100 from ");
+            String call = "all INSTANCE " + GROUP + " %s from %s, beside %s";
+            // The previous role depends on the order in which the nodes joined.
+            awaitNotified(cluster, cluster.primary, "all INSTANCE " + GROUP + " MASTER 100 from ");
 
             cluster.primary.run("sh", "-c", "kill $(cat /run/web.pid)").mustSucceed();
 
             awaitCheck(cluster, "web", false, "exit code 7: curl: (7) Failed to connect");
             cluster.awaitHoldings("none", "all");
-            awaitTold(cluster, cluster.secondary, told.formatted("MASTER 99", "BACKUP", "primary"));
-            awaitTold(cluster, cluster.primary, told.formatted("FAULT 100", "MASTER", "secondary"));
+            awaitNotified(
+                    cluster, cluster.secondary, call.formatted("MASTER 99", "BACKUP", "primary"));
+            awaitNotified(
+                    cluster, cluster.primary, call.formatted("FAULT 100", "MASTER", "secondary"));
 
             serve(cluster.primary);
 
             awaitCheck(cluster, "web", true, "");
             cluster.awaitHoldings("local", "local");
-            awaitTold(cluster, cluster.secondary, told.formatted("BACKUP 99", "MASTER", "primary"));
+            awaitNotified(
+                    cluster, cluster.secondary, call.formatted("BACKUP 99", "MASTER", "primary"));
             cluster.primary.command("heartbeat", "-k").mustSucceed();
             assertEquals(
-                    told.formatted("STOP 100", "MASTER", "secondary"),
-                    cluster.primary.log("told").lines().toList().getLast());
+                    call.formatted("STOP 100", "MASTER", "secondary"),
+                    cluster.primary.log("notified").lines().toList().getLast());
         }
     }
 
     @Test
-    void anInterfaceIsWatchedThroughAllThatCanBecomeOfIt() {
-        try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2, "track_interface eth1").started()) {
-            awaitCheck(cluster, "eth1", true, "eth1 has carrier");
-
-            cluster.primary.run("ip", "link", "set", "eth1", "down").mustSucceed();
-            awaitCheck(cluster, "eth1", false, "eth1 is set down");
-
-            cluster.primary.run("ip", "link", "set", "eth1", "name", "wan0").mustSucceed();
-            awaitCheck(cluster, "eth1", false, "interface eth1 does not exist");
-
-            cluster.primary.run("ip", "link", "set", "wan0", "name", "eth1").mustSucceed();
-            cluster.primary.run("ip", "link", "set", "eth1", "up").mustSucceed();
-            awaitCheck(cluster, "eth1", true, "eth1 has carrier");
-
-            cluster.primary.cut("eth1", "both");
-            awaitCheck(cluster, "eth1", false, "eth1 has no carrier");
-
-            cluster.primary.removeCard("eth1");
-            awaitCheck(cluster, "eth1", false, "interface eth1 does not exist");
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"JJ", "JC"})
-    void thePulledCableOfAnAddressGivesItToTheOtherNode(Pair pair) {
-        try (Cluster cluster = Cluster.build(pair, "on", 2).started()) {
-            cluster.primary.cut("eth0", "both");
-
-            cluster.awaitHoldings("none", "all");
-            cluster.awaitOwner("p", cluster.secondary);
-            cluster.assertAddressOn(cluster.secondary);
-
-            cluster.primary.heal("eth0");
-
-            cluster.awaitHoldings("local", "local");
-            cluster.assertAddressOn(cluster.primary);
+    void implicitAndConfiguredInterfaceChecksFollowTheLinks() {
+        try (Cluster cluster = Cluster.build(Pair.JJ, "on", 2, "track_interface eth1").started()) {
+            aPulledCableMovesTheAddressToThePeer(cluster);
+            aTrackedInterfaceIsReportedInEveryState(cluster);
         }
     }
 
     @Test
-    void aReloadChangesWhatIsWatchedAndTheEndOfTheDaemonEndsChecks() {
+    void aPulledCableMovesTheAddressToAHeartbeat3Peer() {
+        try (Cluster cluster = Cluster.build(Pair.JC, "on", 2).started()) {
+            aPulledCableMovesTheAddressToThePeer(cluster);
+        }
+    }
+
+    private static void aTrackedInterfaceIsReportedInEveryState(Cluster cluster) {
+        awaitCheck(cluster, "eth1", true, "eth1 has carrier");
+
+        cluster.primary.run("ip", "link", "set", "eth1", "down").mustSucceed();
+        awaitCheck(cluster, "eth1", false, "eth1 is set down");
+
+        cluster.primary.run("ip", "link", "set", "eth1", "name", "wan0").mustSucceed();
+        awaitCheck(cluster, "eth1", false, "interface eth1 does not exist");
+
+        cluster.primary.run("ip", "link", "set", "wan0", "name", "eth1").mustSucceed();
+        cluster.primary.run("ip", "link", "set", "eth1", "up").mustSucceed();
+        awaitCheck(cluster, "eth1", true, "eth1 has carrier");
+
+        cluster.primary.cut("eth1", "both");
+        awaitCheck(cluster, "eth1", false, "eth1 has no carrier");
+
+        cluster.primary.removeCard("eth1");
+        awaitCheck(cluster, "eth1", false, "interface eth1 does not exist");
+    }
+
+    private static void aPulledCableMovesTheAddressToThePeer(Cluster cluster) {
+        cluster.primary.cut("eth0", "both");
+
+        cluster.awaitHoldings("none", "all");
+        cluster.awaitOwner("p", cluster.secondary);
+        cluster.assertAddressOn(cluster.secondary);
+
+        cluster.primary.heal("eth0");
+
+        cluster.awaitHoldings("local", "local");
+        cluster.assertAddressOn(cluster.primary);
+    }
+
+    @Test
+    void aReloadAddsAHealthCheckAndShutdownEndsRunningOnes() {
         try (Sandbox sandbox = new Sandbox()) {
             String pid = sandbox.folder.resolve("pid").toString();
             sandbox.write(
