@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Addresses that the kernel takes away by itself. Each test has addresses of its own. */
+/** Addresses with a lifetime, which the kernel removes. Each test has addresses of its own. */
 @LabTest
 class AddressLeaseIT {
     private static final AddressChange MADE = new AddressChange.Made();
@@ -65,7 +65,7 @@ class AddressLeaseIT {
 
     @ParameterizedTest
     @CsvSource({"198.51.100.20, 24", "203.0.113.20, 32", "2001:db8::20, 64"})
-    void anAddressGoesWhenNobodyRefreshesIt(String text, int prefix) {
+    void anAddressExpiresWithoutARefresh(String text, int prefix) {
         assertEquals(MADE, network.add(address(text, prefix, Lifetime.ofSeconds(3))));
         assertTrue(network.has(text));
 
@@ -105,7 +105,7 @@ class AddressLeaseIT {
 
     @ParameterizedTest
     @CsvSource({"198.51.100.24, 24", "2001:db8::24, 64"})
-    void anAddressWithoutEndGetsOneByARefresh(String text, int prefix) {
+    void aRefreshGivesAPermanentAddressALifetime(String text, int prefix) {
         alice.run("ip", "addr", "add", text + "/" + prefix, "dev", "eth0", "nodad").mustSucceed();
         assertTrue(network.find(text).orElseThrow().permanent());
 
@@ -114,7 +114,7 @@ class AddressLeaseIT {
         awaitGone(text);
     }
 
-    /** This host's own address has no end, or one that a router tells again and again. */
+    /** This host's own address is permanent, or has a lifetime that a router keeps renewing. */
     @ParameterizedTest
     @ValueSource(strings = {"forever", "1000"})
     @Execution(ExecutionMode.SAME_THREAD) // Both cases add the same addresses.
@@ -197,7 +197,7 @@ class AddressLeaseIT {
     }
 
     @Test
-    void whatCannotBeDoneIsSaidSo() {
+    void impossibleOperationsAreReported() {
         InterfaceAddress address = address("198.51.100.26", 24, LONG);
 
         assertEquals(NOT_THERE, network.delete(address));
@@ -274,7 +274,7 @@ class AddressLeaseIT {
     }
 
     @Test
-    void anIpv6AddressIsTentativeUntilTheKernelHasAskedForIt() {
+    void anIpv6AddressIsTentativeUntilDuplicateDetectionEnds() {
         // So many questions that the answer cannot come before we look.
         alice.run("sysctl", "-w", "net.ipv6.conf.eth0.dad_transmits=60").mustSucceed();
         int index = network.eth0().index();

@@ -146,7 +146,7 @@ class BadDayIT {
     }
 
     @Test
-    void unusableScriptsFailOnlyTheirGroupsAndASecondDaemonExits() {
+    void unusableScriptsAndASecondDaemonAreReported() {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.write("etc/resource.d/Web", "rw-r--r--", sandbox.read("etc/resource.d/Web"));
             sandbox.write(

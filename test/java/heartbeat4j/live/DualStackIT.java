@@ -116,8 +116,10 @@ class DualStackIT {
                                 .command("ha", "status", "--verbose")
                                 .text()
                                 .contains("failed: start"));
-        String explained = cluster.secondary.command("ha", "explain").text();
-        assertTrue(explained.contains("failed: start"), explained);
+        // Polled second, because each call starts a JVM.
+        cluster.lab.await(
+                "ha explain shows the failure",
+                () -> cluster.secondary.command("ha", "explain").text().contains("failed: start"));
         assertFalse(has(V4) || has(V6), cluster.lab::diagnostics);
         assertEquals(List.of(), cluster.owners("p"), cluster.lab::diagnostics);
     }

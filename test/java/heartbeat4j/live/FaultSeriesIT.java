@@ -27,7 +27,7 @@ class FaultSeriesIT {
     private static final Path REPORT = Path.of("target/fault-series.txt");
 
     /** An address that is answered so long by one host alone does not move by itself any more. */
-    private static final Duration CALM = Duration.ofSeconds(2);
+    private static final Duration STABLE = Duration.ofSeconds(2);
 
     /** No node can hear the other one: without a third opinion both own everything. */
     private static final Set<Fault> PARTITIONS = Set.of(Fault.ALL_CUT, Fault.ALL_MUTE);
@@ -50,7 +50,7 @@ class FaultSeriesIT {
             awaitOneOwnerEach(lab, watches, "both daemons are started");
             for (Step step : series.steps(List.of("primary", "secondary"))) {
                 play(lab, watches, step);
-                client.awaitAnswerFrom(first.soleOwner(CALM).orElseThrow());
+                client.awaitAnswerFrom(first.soleOwner(STABLE).orElseThrow());
             }
         }
     }
@@ -84,7 +84,7 @@ class FaultSeriesIT {
         line.append("; whole after ")
                 .append((ArpWatch.mark() - repaired) / 1_000_000)
                 .append(" ms");
-        watches.forEach((address, watch) -> line.append(told(address, watch.since(begin))));
+        watches.forEach((address, watch) -> line.append(summary(address, watch.since(begin))));
         Files.writeString(
                 REPORT, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         if (!PARTITIONS.contains(step.fault())) {
@@ -101,7 +101,7 @@ class FaultSeriesIT {
         }
     }
 
-    private static String told(String address, AnswerTimeline.Part seen) {
+    private static String summary(String address, AnswerTimeline.Part seen) {
         return "; %s: two owners %d ms, none %d ms"
                 .formatted(address, seen.twice().toMillis(), seen.nobody().toMillis());
     }
@@ -110,11 +110,11 @@ class FaultSeriesIT {
         lab.await(
                 "each address has one owner, after " + after,
                 () ->
-                        watches.values().stream().allMatch(w -> w.soleOwner(CALM).isPresent())
-                                && lab.hosts().stream().allMatch(FaultSeriesIT::calm));
+                        watches.values().stream().allMatch(w -> w.soleOwner(STABLE).isPresent())
+                                && lab.hosts().stream().allMatch(FaultSeriesIT::settled));
     }
 
-    private static boolean calm(LabHost host) {
+    private static boolean settled(LabHost host) {
         return host.daemonRuns()
                 && Set.of("all", "local", "foreign", "none").contains(host.holdings());
     }

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What hosts of one network say of an address. Each test has addresses of its own. */
+/** Address probes and neighbour checks on one network. Each test has addresses of its own. */
 @LabTest
 class NeighbourIT {
     /** An answer takes microseconds; this also when the machine is busy with other tests. */
@@ -93,7 +93,7 @@ class NeighbourIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"198.51.100.20", "2001:db8::20"})
-    void aRivalIsFoundByItsMac(String address) {
+    void aConflictingHostIsFoundByItsMac(String address) {
         assertEquals(new AddressProbe.Answer.Free(), probe(alice, address, SHORT));
         give(bob, address);
 
@@ -104,7 +104,7 @@ class NeighbourIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"198.51.100.21", "2001:db8::21"})
-    void whoAsksAtTheSameTimeIsFoundByItsMac(String address) throws Exception {
+    void aHostThatProbesAtTheSameTimeIsFoundByItsMac(String address) throws Exception {
         CompletableFuture<AddressProbe.Answer> answer =
                 CompletableFuture.supplyAsync(() -> probe(alice, address, WAIT));
         while (!answer.isDone()) {
@@ -115,12 +115,13 @@ class NeighbourIT {
     }
 
     @Test
-    void whoAsksAtTheSameTimeIsFoundBehindASwitchThatPassesGroupsToMembersOnly() throws Exception {
+    void aHostThatProbesAtTheSameTimeIsFoundBehindASwitchThatPassesGroupsToMembersOnly()
+            throws Exception {
         // It begins with that when hosts have had the time to answer its first question.
         bridge("mcast_query_response_interval 1");
         bridge("mcast_snooping 1 mcast_querier 1");
         try {
-            whoAsksAtTheSameTimeIsFoundByItsMac("2001:db8::31");
+            aHostThatProbesAtTheSameTimeIsFoundByItsMac("2001:db8::31");
         } finally {
             bridge("mcast_snooping 0 mcast_querier 0");
         }
@@ -128,7 +129,7 @@ class NeighbourIT {
 
     /** More than one socket keeps answers for, and both families. */
     @Test
-    void hundredsAreAskedForAtOnce() {
+    void hundredsOfAddressesAreProbedAtOnce() {
         List<AddressResource> all =
                 IntStream.range(1, 501)
                         .boxed()
@@ -181,7 +182,7 @@ class NeighbourIT {
     }
 
     @Test
-    void ownQuestionsThatComeBackAreNoRival() {
+    void reflectedProbesAreNoConflict() {
         // As some bonds and switches do, the switch sends alice what alice has sent.
         lab.client()
                 .run("ip", "link", "set", "p1e0", "type", "bridge_slave", "hairpin", "on")
@@ -197,7 +198,7 @@ class NeighbourIT {
     }
 
     @Test
-    void withoutCarrierNobodyCanBeAsked() {
+    void withoutCarrierNoProbeIsPossible() {
         LabHost dave = lab.host("dave");
         dave.cut("eth0", "both");
 

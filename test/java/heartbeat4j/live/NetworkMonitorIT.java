@@ -23,7 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 
-/** What is done to a host's network by others is heard. */
+/** The monitor reports changes that other programs make to a host's network. */
 @LabTest
 class NetworkMonitorIT {
     /** More than the kernel keeps for a reader that does not read. */
@@ -88,7 +88,7 @@ class NetworkMonitorIT {
     }
 
     @Test
-    void theFirstEventTellsEverything() {
+    void theFirstEventIsACompleteSnapshot() {
         try (NetlinkMonitor _ = monitor()) {
             NetworkEvent.Resync first = await(NetworkEvent.Resync.class, _ -> true);
 
@@ -101,7 +101,7 @@ class NetworkMonitorIT {
     }
 
     @Test
-    void anAddressAddedAndRemovedByHandIsHeard() {
+    void anAddressAddedAndRemovedByHandIsReported() {
         try (NetlinkMonitor _ = monitor()) {
             for (String text : List.of("198.51.100.20/24", "2001:db8::20/64")) {
                 String address = text.substring(0, text.indexOf('/'));
@@ -119,7 +119,7 @@ class NetworkMonitorIT {
     }
 
     @Test
-    void theEndOfALifetimeIsHeardAndARefreshIsNot() {
+    void theEndOfALifetimeIsReportedAndARefreshIsNot() {
         try (NetlinkMonitor _ = monitor()) {
             InterfaceAddress address =
                     InterfaceAddress.of(
@@ -144,7 +144,7 @@ class NetworkMonitorIT {
     }
 
     @Test
-    void theEndOfDuplicateDetectionIsHeard() {
+    void theEndOfDuplicateDetectionIsReported() {
         try (NetlinkMonitor _ = monitor()) {
             ip("addr", "add", "2001:db8::22/64", "dev", "eth0");
             await(
@@ -158,7 +158,7 @@ class NetworkMonitorIT {
     }
 
     @Test
-    void anInterfaceSetDownIsHeardAndLosesItsIpv6AddressesOnly() {
+    void anInterfaceSetDownIsReportedAndLosesItsIpv6AddressesOnly() {
         have("bob");
         host.addIpv6();
         try (NetlinkMonitor _ = monitor()) {
@@ -173,7 +173,7 @@ class NetworkMonitorIT {
     }
 
     @Test
-    void aPulledCableIsHeard() {
+    void aPulledCableIsReported() {
         have("carol");
         try (NetlinkMonitor _ = monitor()) {
             host.cut("eth0", "both");
@@ -186,7 +186,7 @@ class NetworkMonitorIT {
     }
 
     @Test
-    void anInterfaceThatIsRenamedOrGetsAnotherMacIsHeard() {
+    void anInterfaceThatIsRenamedOrGetsAnotherMacIsReported() {
         have("dave");
         try (NetlinkMonitor _ = monitor()) {
             ip("link", "set", "eth0", "down");
@@ -205,7 +205,7 @@ class NetworkMonitorIT {
     }
 
     @Test
-    void anInterfaceThatIsRemovedAndComesBackIsHeard() {
+    void anInterfaceThatIsRemovedAndComesBackIsReported() {
         try (NetlinkMonitor _ = monitor()) {
             addSpare();
             int first = await(NetworkEvent.InterfaceUp.class, this::spare).state().index();
@@ -232,7 +232,7 @@ class NetworkMonitorIT {
     }
 
     @Test
-    void lostEventsBecomeOneLookThatTellsWhatIsSo() {
+    void lostEventsAreReplacedByOneSnapshot() {
         have("erin");
         CountDownLatch released = new CountDownLatch(1);
         try (NetlinkMonitor _ =

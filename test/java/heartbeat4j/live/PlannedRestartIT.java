@@ -30,23 +30,52 @@ class PlannedRestartIT {
     }
 
     @Test
-    void ofTwoNodesEachIsRestartedAndNothingMoves() {
+    void aPlannedRestartAndAQuickRecoveryFromACrashMoveNothing() {
         try (Cluster cluster = Cluster.running(Pair.JJ, "on", LONG_TIMEOUTS);
                 ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
             watch.awaitOwners("primary");
-            for (LabHost host : cluster.lab.hosts()) {
-                String before = pid(host);
-                host.command("ha", "restart", "--within", "90").mustSucceed();
-                assertNotEquals(before, pid(host));
-                cluster.awaitHoldings("local", "local");
-            }
-
-            assertNothingMoved(cluster, watch);
-            // The lease that was extended for the restart is back to normal.
-            String shown =
-                    cluster.primary.run("ip", "-o", "addr", "show", "to", Cluster.FLOATING).text();
-            assertTrue(shown.matches("(?s).*valid_lft ([1-9]|10)sec.*"), shown);
+            eachNodeIsRestartedAndNothingMoves(cluster, watch);
+            aKilledDaemonThatIsStartedWithinItsLeaseMovesNothing(cluster, watch);
         }
+    }
+
+    private static void eachNodeIsRestartedAndNothingMoves(Cluster cluster, ArpWatch watch) {
+        for (LabHost host : cluster.lab.hosts()) {
+            String before = pid(host);
+            host.command("ha", "restart", "--within", "90").mustSucceed();
+            assertNotEquals(before, pid(host));
+            cluster.awaitHoldings("local", "local");
+        }
+
+        assertNothingMoved(cluster, watch);
+        // The lease that was extended for the restart is back to normal.
+        String shown = address(cluster.primary);
+        assertTrue(shown.matches("(?s).*valid_lft ([1-9]|10)sec.*"), shown);
+    }
+
+    private static String address(LabHost host) {
+        return host.run("ip", "-o", "addr", "show", "to", Cluster.FLOATING).text();
+    }
+
+    private static void aKilledDaemonThatIsStartedWithinItsLeaseMovesNothing(
+            Cluster cluster, ArpWatch watch) {
+        String config =
+                Cluster.config("off", "bcast eth0")
+                        + "initdead 120\ndeadtime 90\naddress_lease 70\n";
+        for (LabHost host : cluster.lab.hosts()) {
+            host.write("ha.d/ha.cf", "rw-r--r--", config);
+            host.command("heartbeat", "-r").mustSucceed();
+        }
+        cluster.lab.await(
+                "the long lease applies",
+                () -> address(cluster.primary).matches("(?s).*valid_lft (6\\d|70)sec.*"));
+
+        cluster.primary.kill();
+        cluster.primary.startDaemon();
+
+        cluster.lab.await(
+                "the new daemon has settled", () -> cluster.primary.holdings().equals("local"));
+        assertNothingMoved(cluster, watch);
     }
 
     @Test
@@ -62,21 +91,6 @@ class PlannedRestartIT {
             watch.assertNeverOnTwoHosts();
             String log = cluster.secondary.log("ha-log");
             assertTrue(log.contains("the timeout is 7.6 s"), cluster.lab::diagnostics);
-        }
-    }
-
-    @Test
-    void aKilledDaemonThatIsStartedWithinItsLeaseMovesNothing() {
-        String times = "initdead 120\ndeadtime 90\naddress_lease 70";
-        try (Cluster cluster = Cluster.running(Pair.JJ, "off", times);
-                ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
-            watch.awaitOwners("primary");
-            cluster.primary.kill();
-            cluster.primary.startDaemon();
-
-            cluster.lab.await(
-                    "the new daemon has settled", () -> cluster.primary.holdings().equals("local"));
-            assertNothingMoved(cluster, watch);
         }
     }
 

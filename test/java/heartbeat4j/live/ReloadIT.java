@@ -11,11 +11,18 @@ import java.util.List;
 /** A running cluster applies changed files without a restart or a failover. */
 @LabTest
 class ReloadIT {
+    private static final String NOTIFY = "notify groups=Svc::p /etc/ha.d/record ";
     private static final String THREE_GROUPS = Cluster.RESOURCES + "primary Svc::third\n";
 
     @Test
-    void resourcesKeysAndLinksAreChangedInARunningCluster() {
-        try (Cluster cluster = Cluster.build("off", 2).started()) {
+    void notificationsResourcesLinksAndKeysAreChangedInARunningCluster() {
+        try (Cluster cluster = Cluster.build("off", 2, NOTIFY + "old")) {
+            String script = "#!/bin/sh\necho $1 $4 >>/var/log/notified\n";
+            cluster.lab.hosts().forEach(host -> host.write("ha.d/record", "rwxr-xr-x", script));
+            cluster.started();
+
+            onlyAnAddedNotifyCommandGetsTheCurrentRole(cluster, cluster.primary, "MASTER");
+            onlyAnAddedNotifyCommandGetsTheCurrentRole(cluster, cluster.secondary, "BACKUP");
             anAddedResourceStartsAndARemovedOneStops(cluster);
             anAddedGroupStarts(cluster);
             changedLinksAreUsedAtOnce(cluster);
@@ -23,6 +30,24 @@ class ReloadIT {
             aReassignedGroupMovesOnceBothNodesHaveReloaded(cluster);
             aNodeWithADifferentKeyIsDeclaredDeadAndTheKeyIsBlamed(cluster);
         }
+    }
+
+    private static void onlyAnAddedNotifyCommandGetsTheCurrentRole(
+            Cluster cluster, LabHost host, String role) {
+        cluster.lab.await(
+                "the old command has run", () -> notifications(host).contains("old " + role));
+        int before = notifications(host).size();
+
+        host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf") + NOTIFY + "new\n");
+        reload(host);
+
+        cluster.lab.await(
+                "the new command has run", () -> notifications(host).contains("new " + role));
+        assertEquals(List.of("new " + role), notifications(host).stream().skip(before).toList());
+    }
+
+    private static List<String> notifications(LabHost host) {
+        return host.log("notified").lines().toList();
     }
 
     private static void anAddedResourceStartsAndARemovedOneStops(Cluster cluster) {
