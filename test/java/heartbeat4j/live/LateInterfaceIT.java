@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** A network interface that appears after the daemon has started, as at boot, or is renamed. */
 @LabTest
-class LateCardIT {
+class LateInterfaceIT {
     private static final String SECONDS = "10";
 
     private static String log(LabHost host) {

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** What neighbours know of an address that has moved, and what the daemon says of them. */
 @LabTest
-class TakeoverProofIT {
+class AnnouncementIT {
     private static final String V6 = "2001:db8::100";
     private static final List<String> BOTH = List.of(Cluster.FLOATING, V6);
     private static final String NOBODY = "02:00:00:00:00:99";

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Test;
 
 /** The tie-breaker, the local health score and flap damping, which each restrain failover. */
 @LabTest
-class PrudenceIT {
+class FailoverSafeguardsIT {
     private static final String TIEBREAKER = "tiebreaker ping " + Lab.ROUTER;
 
     private static boolean shows(LabHost host, String text) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Health checks in ha.cf decide where groups run, and notify commands report each change. */
 @LabTest
-class WatchesIT {
+class NodeHealthCheckIT {
     private static final String GROUP = Cluster.FLOATING + "/24/eth0";
     private static final String CHECK =
             "track_script web interval=1s timeout=2s fall=2 rise=2 /etc/ha.d/check web";

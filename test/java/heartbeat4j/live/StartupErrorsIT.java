@@ -15,7 +15,7 @@ import java.util.List;
 
 /** A daemon that cannot start names cause and fix, sets the exit code and leaves no files. */
 @LabTest
-class BadDayIT {
+class StartupErrorsIT {
     private static void refused(Sandbox sandbox, int exit, String... messages) {
         Shell.Output output = sandbox.heartbeat("-f");
         for (String text : messages) {

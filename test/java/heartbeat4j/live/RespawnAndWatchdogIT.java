@@ -11,7 +11,7 @@ import java.util.List;
 
 /** The respawn, failfast and watchdog directives with a single daemon. */
 @LabTest
-class HelpersIT {
+class RespawnAndWatchdogIT {
     private static final String PROGRAM =
             """
             #!/bin/sh

@@ -14,7 +14,7 @@ import java.util.Locale;
 
 /** The commands and signals that start, stop, query and reload a daemon. */
 @LabTest
-class OrdersIT {
+class DaemonControlIT {
     private static final String STOPPED = "heartbeat is stopped. No process\n";
 
     @Test
