@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +12,7 @@ import java.util.List;
 @LabTest
 class AddressIT {
     @ParameterizedTest
-    @EnumSource
+    @Pairs
     void addressAndServiceMoveTogether(Pair pair) {
         RowCluster.play(() -> RowCluster.build(pair, "on"), AddressIT::live);
     }

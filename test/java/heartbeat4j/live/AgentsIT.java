@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +31,7 @@ class AgentsIT {
                             FILE_SYSTEMS ? "Filesystem::tmpfs::" + MOUNT + "::tmpfs" : "");
 
     @ParameterizedTest
-    @EnumSource(names = {"CJ", "JC"})
+    @Pairs({Pair.CJ, Pair.JC})
     void addressFileSystemAndOcfAgentMoveWithTheirGroup(Pair pair) {
         Lives.play(
                 () -> Cluster.build(pair, "off", 1),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads the log of Heartbeat 3.0.6 as its operator would: whatever it says there against the other
@@ -96,15 +97,32 @@ final class CLog {
      * complain about each other in every hand-over: their messages overtake each other.
      */
     static void assertClean(Lab lab, Tolerated... tolerated) {
-        lab.hosts().stream()
-                .filter(h -> h.program() == Program.C && lab.pair().mixed())
-                .forEach(h -> assertClean(h, tolerated));
+        assertCleanAfter(0, lab, tolerated);
+    }
+
+    /** The number of lines that the C host of a mixed pair has logged so far. */
+    static long position(Lab lab) {
+        return checkedHosts(lab).mapToLong(h -> h.log("ha-log").lines().count()).sum();
+    }
+
+    /** Checks the lines after a {@link #position}, so that each step has its own tolerances. */
+    static void assertCleanAfter(long position, Lab lab, Tolerated... tolerated) {
+        checkedHosts(lab).forEach(h -> assertCleanAfter(position, h, tolerated));
+    }
+
+    private static Stream<LabHost> checkedHosts(Lab lab) {
+        return lab.hosts().stream().filter(h -> h.program() == Program.C && lab.pair().mixed());
     }
 
     static void assertClean(LabHost host, Tolerated... tolerated) {
+        assertCleanAfter(0, host, tolerated);
+    }
+
+    private static void assertCleanAfter(long position, LabHost host, Tolerated... tolerated) {
         List<String> complaints =
                 host.log("ha-log")
                         .lines()
+                        .skip(position)
                         .filter(l -> COMPLAINT.matcher(l).find())
                         .filter(l -> !ABOUT_ITSELF.matcher(l).find())
                         .filter(l -> List.of(tolerated).stream().noneMatch(t -> t.covers(l)))

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 
@@ -32,7 +31,7 @@ class ClRespawnIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"CC", "JJ"})
+    @Pairs({Pair.CC, Pair.JJ})
     void programIsRestartedUntilItsFinalCodeOrSigterm(Pair pair) {
         try (Lab lab = Lab.up(pair, 1, "primary")) {
             LabHost host = lab.host("primary");

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -138,7 +137,7 @@ class ClStatusIT {
                     "bogus");
 
     @ParameterizedTest
-    @EnumSource
+    @Pairs
     void bothProgramsSayTheSameOfTheSameDaemon(Pair pair) {
         Lives.play(
                 () -> Cluster.build(pair, "off", 2).started(),

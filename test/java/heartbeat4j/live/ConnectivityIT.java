@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +28,7 @@ class ConnectivityIT {
 
     /** Acceptance row 43: the second link lives, and the way to the router is lost on one side. */
     @ParameterizedTest
-    @EnumSource(Pair.class)
+    @Pairs
     void groupsMoveOnceToTheNodeThatReachesTheRouter(Pair pair) {
         try (Cluster cluster = running(pair)) {
             awaitRouter(cluster, cluster.primary, "ping");

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +16,8 @@ class DeathAndReturnIT {
     private static final Duration INITDEAD = Duration.ofSeconds(6);
 
     @ParameterizedTest
-    @EnumSource
-    void withFailbackEachGroupGoesHome(Pair pair) {
+    @Pairs
+    void withFailbackEachGroupReturnsToItsPreferredNode(Pair pair) {
         RowCluster.play(
                 () -> RowCluster.build(pair, "on", "initdead " + INITDEAD.toSeconds()),
                 rows -> {
@@ -112,13 +111,17 @@ class DeathAndReturnIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @Pairs
     void withoutFailbackNothingMovesBack(Pair pair) {
         RowCluster.play(
                 () -> RowCluster.build(pair, "off"),
                 rows -> {
                     rows.coldStart();
                     killAndReturn(rows);
+                    if (pair.mixed()) {
+                        failBackManually(rows);
+                        killOfSecondaryAndReturn(rows);
+                    }
                     CLog.assertClean(rows.lab);
                 });
     }
@@ -143,5 +146,28 @@ class DeathAndReturnIT {
             rows.assertMoved(0);
         }
         rows.record(6, rows.primary, "what a killed daemon left running is stopped on its return");
+    }
+
+    /** Heartbeat 3 never stops what a killed daemon left running, so it has nothing to start. */
+    private static void failBackManually(RowCluster rows) {
+        rows.mark();
+        rows.primary.command("hb_takeover", "local").mustSucceed();
+        rows.assertMoved(rows.primary.program() == Program.JAVA ? 4 : 2);
+        rows.awaitHoldings("local", "local");
+    }
+
+    private static void killOfSecondaryAndReturn(RowCluster rows) {
+        rows.mark();
+        rows.secondary.kill();
+        rows.awaitMoves("s", "primary s1 start");
+        rows.assertNotBefore(DEADTIME.minusMillis(500));
+        rows.awaitAll(rows.primary);
+        rows.awaitMoves("p");
+
+        rows.secondary.startDaemon();
+        rows.awaitHoldings("all", "none");
+        if (rows.secondary.program() == Program.JAVA) {
+            rows.awaitOneOwnerEach();
+        }
     }
 }

@@ -7,41 +7,32 @@ import heartbeat4j.core.message.Body;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 
-/** The channel beside Heartbeat 3.0.6 where packets come twice, late, in disorder, or never. */
+/** The channel to Heartbeat 3.0.6 when packets are duplicated, delayed, reordered or lost. */
 @LabTest
 class DisorderIT {
     private static final String JAVA =
             ProcessHandle.current().info().command().orElse("/usr/bin/java");
     private static final String SWALLOWED = "swallowed-by-the-road";
 
-    /** Kept by Heartbeat for those who ask again, and by us. */
+    /** The number of packets that both programs keep for retransmission. */
     private static final int HISTORY = 500;
 
     @ParameterizedTest
-    @EnumSource(names = {"CJ", "JC"})
-    void packetsThatComeTwiceAndInDisorderCountOnce(Pair pair) throws IOException {
-        try (Cluster cluster = overARoad(pair)) {
+    @Pairs({Pair.CJ, Pair.JC})
+    void channelSurvivesLostDuplicatedAndReorderedPackets(Pair pair) throws IOException {
+        try (Cluster cluster = throughRelay(pair)) {
             Words words = Words.on(cluster.lab);
             cluster.started();
-            Files.createFile(cluster.lab.folder().resolve("bad"));
-
-            for (int i = 0; i < 15; i++) {
-                words.say(cluster.primary, "p" + i);
-                words.say(cluster.secondary, "s" + i);
-            }
-
-            words.awaitHeardOnce();
-            assertNobodyDied(cluster);
-            CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS);
+            expiredPacketIsNoLongerRequested(cluster);
+            duplicatedAndReorderedPacketsCountOnce(cluster, words);
         }
     }
 
-    private static Cluster overARoad(Pair pair) {
+    private static Cluster throughRelay(Pair pair) {
         Cluster cluster = Cluster.build(pair, "off", 1);
         for (LabHost host : cluster.lab.hosts()) {
             host.write("ha.d/ha.cf", "rw-r--r--", CONFIG);
@@ -63,28 +54,38 @@ class DisorderIT {
 
     private static final String CONFIG = Cluster.config("off", "ucast eth0 198.51.100.254");
 
-    /** Each asks for the lost packet until the other has forgotten it and says so. */
-    @ParameterizedTest
-    @EnumSource(names = {"CJ", "JC"})
-    void whatIsForgottenIsRefusedAndNotAskedForAnyMore(Pair pair) {
-        try (Cluster cluster = overARoad(pair)) {
-            cluster.started();
-            WireTap tap = WireTap.open(cluster.lab);
-            LabHost java = pair == Pair.CJ ? cluster.secondary : cluster.primary;
-            LabHost c = pair == Pair.CJ ? cluster.primary : cluster.secondary;
+    /** Each node requests a lost packet until the sender reports that it no longer has it. */
+    private static void expiredPacketIsNoLongerRequested(Cluster cluster) {
+        WireTap tap = WireTap.open(cluster.lab);
+        LabHost java = cluster.lab.pair() == Pair.CJ ? cluster.secondary : cluster.primary;
+        LabHost c = cluster.lab.pair() == Pair.CJ ? cluster.primary : cluster.secondary;
 
-            hum(java, "1", SWALLOWED);
-            cluster.lab.await("C asks", () -> tap.count(c, Body.Retransmit.class) > 0);
-            hum(java, Integer.toString(HISTORY), "x");
-            cluster.lab.await("we refuse", () -> tap.count(java, Body.CannotRetransmit.class) > 0);
-            hum(c, "1", SWALLOWED);
+        sendFiller(java, "1", SWALLOWED);
+        cluster.lab.await("C asks", () -> tap.count(c, Body.Retransmit.class) > 0);
+        sendFiller(java, Integer.toString(HISTORY), "x");
+        cluster.lab.await("we refuse", () -> tap.count(java, Body.CannotRetransmit.class) > 0);
+        sendFiller(c, "1", SWALLOWED);
 
-            cluster.lab.await("we ask", () -> asks(tap, java) > 0);
-            cluster.lab.await("we ask no more", () -> asksNoMore(tap, java));
-            cluster.lab.await("C asks no more", () -> asksNoMore(tap, c));
-            assertNobodyDied(cluster);
-            CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.FORGOTTEN);
+        cluster.lab.await("we ask", () -> asks(tap, java) > 0);
+        cluster.lab.await("we ask no more", () -> asksNoMore(tap, java));
+        cluster.lab.await("C asks no more", () -> asksNoMore(tap, c));
+        assertNobodyDied(cluster);
+        CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.FORGOTTEN);
+    }
+
+    private static void duplicatedAndReorderedPacketsCountOnce(Cluster cluster, Words words)
+            throws IOException {
+        long position = CLog.position(cluster.lab);
+        Files.createFile(cluster.lab.folder().resolve("bad"));
+
+        for (int i = 0; i < 15; i++) {
+            words.say(cluster.primary, "p" + i);
+            words.say(cluster.secondary, "s" + i);
         }
+
+        words.awaitHeardOnce();
+        assertNobodyDied(cluster);
+        CLog.assertCleanAfter(position, cluster.lab, CLog.Tolerated.LOSS);
     }
 
     private static long asks(WireTap tap, LabHost host) {
@@ -96,8 +97,8 @@ class DisorderIT {
         return tap.beatsSinceLast(host, Body.Retransmit.class) > 20;
     }
 
-    /** Says so many numbered messages that nobody listens to. */
-    private static void hum(LabHost host, String times, String text) {
+    /** Sends this many sequenced messages that have no handler. */
+    private static void sendFiller(LabHost host, String times, String text) {
         String script =
                 "for i in $(seq "
                         + times

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -106,105 +105,110 @@ class DopdIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"JC", "JJ"})
-    void exitCodesAreThoseOfHeartbeat(Pair pair) {
+    @Pairs({Pair.JC, Pair.JJ})
+    void requestsGetTheirOwnReplyAndTheExitCodesOfHeartbeat(Pair pair) {
         try (Cluster cluster = start(pair, pair == Pair.JJ ? "netstring" : "classic")) {
-            LabHost host = cluster.primary;
-            LabHost peer = cluster.secondary;
-
-            assertEquals(4, outdate(host, "secondary", "exit0"), cluster.lab::diagnostics);
-            assertEquals(List.of("hacluster outdate exit0"), calls(peer));
-            assertEquals(3, outdate(host, "secondary", "exit5"));
-            assertEquals(6, outdate(host, "secondary", "exit17"));
-            assertEquals(20, outdate(host, "secondary", "exit4"));
-            assertEquals(20, outdate(host, "secondary", "killed"));
-            assertEquals(5, outdate(host, "unknown", "exit0"));
-            assertOwnNameIsRefused(host);
-            assertEquals(4, host.run(OUTDATER, "-t5", "-p", "secondary", "-r", "exit0").exit());
-            assertEquals(1, host.run(OUTDATER, "-r", "exit0").exit());
-            assertEquals(0, host.run(OUTDATER, "-h").exit());
-
-            request(cluster, "first");
-            cluster.lab.await("drbdadm runs", () -> calls(peer).getLast().endsWith("slow"));
-            assertEquals(21, outdate(host, "secondary", "slow"));
-            shell(peer, "echo 0 >/run/mock/code1");
-            assertEquals("4", result(cluster, "first"));
-
-            assertEquals(5, host.run(OUTDATER, "-t1", "-p", "secondary", "-r", "slow").exit());
-            assertEquals(List.of(), calls(host));
-
-            // Only one request in this direction: Debian's dopd crashes when its caller hangs up.
-            shell(peer, "echo 0 >/run/mock/code2");
-            assertEquals(4, outdate(peer, "primary", "exit0"));
-            assertEquals(List.of("hacluster outdate exit0"), calls(host));
+            lateReplyDoesNotAnswerTheNextRequest(cluster, pair);
+            shell(cluster.secondary, "rm /run/mock/calls /run/mock/code1 /run/mock/code2");
+            exitCodesAreThoseOfHeartbeat(cluster);
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"JC", "JJ"})
-    void lateReplyDoesNotAnswerTheNextRequest(Pair pair) {
-        try (Cluster cluster = start(pair, "classic")) {
-            LabHost host = cluster.primary;
-            assertEquals(5, host.run(OUTDATER, "-t1", "-p", "secondary", "-r", "slow").exit());
-            assertOwnNameIsRefused(host);
-            request(cluster, "second");
-            cluster.lab.await("the second request is pending", () -> connections(host) == 1);
-            assertOwnNameIsRefused(host);
+    private static void lateReplyDoesNotAnswerTheNextRequest(Cluster cluster, Pair pair) {
+        LabHost host = cluster.primary;
+        assertEquals(5, host.run(OUTDATER, "-t1", "-p", "secondary", "-r", "slow").exit());
+        assertOwnNameIsRefused(host);
+        request(cluster, "second");
+        cluster.lab.await("the second request is pending", () -> connections(host) == 1);
+        assertOwnNameIsRefused(host);
 
-            // The abandoned request succeeds, and by the second one the peer is primary.
-            shell(cluster.secondary, "echo 0 >/run/mock/code1; echo 17 >/run/mock/code2");
+        // The abandoned request succeeds, and by the second one the peer is primary.
+        shell(cluster.secondary, "echo 0 >/run/mock/code1; echo 17 >/run/mock/code2");
 
-            // Debian's replies carry no request id: two that disagree are a failure.
-            String code = result(cluster, "second");
-            assertTrue(code.matches(pair == Pair.JJ ? "6" : "6|20"), code);
-            assertEquals(4, outdate(host, "SECONDARY", "exit0"));
-        }
+        // Debian's replies carry no request id: two that disagree are a failure.
+        String code = result(cluster, "second");
+        assertTrue(code.matches(pair == Pair.JJ ? "6" : "6|20"), code);
+        assertEquals(4, outdate(host, "SECONDARY", "exit0"));
     }
 
-    @Test
-    void successIsReportedOnlyOnceEveryVolumeIsOutdated() {
-        try (Cluster cluster = start(Pair.JJ, "classic")) {
-            LabHost peer = cluster.secondary;
-            shell(peer, "touch /run/mock/connected");
-            assertEquals(20, outdate(cluster.primary, "secondary", "exit0"));
+    private static void exitCodesAreThoseOfHeartbeat(Cluster cluster) {
+        LabHost host = cluster.primary;
+        LabHost peer = cluster.secondary;
 
-            int earlier = calls(peer).size();
-            cluster.primary.runBehind(
-                    "result", "sh", "-c", OUTDATER + " -p secondary -r r0; echo $?");
-            cluster.lab.await("dopd tries again", () -> calls(peer).size() > earlier + 1);
-            assertEquals("", cluster.primary.log("result"));
-            shell(peer, "rm /run/mock/connected");
+        assertEquals(4, outdate(host, "secondary", "exit0"), cluster.lab::diagnostics);
+        assertEquals(List.of("hacluster outdate exit0"), calls(peer));
+        assertEquals(3, outdate(host, "secondary", "exit5"));
+        assertEquals(6, outdate(host, "secondary", "exit17"));
+        assertEquals(20, outdate(host, "secondary", "exit4"));
+        assertEquals(20, outdate(host, "secondary", "killed"));
+        assertEquals(5, outdate(host, "unknown", "exit0"));
+        assertOwnNameIsRefused(host);
+        assertEquals(4, host.run(OUTDATER, "-t5", "-p", "secondary", "-r", "exit0").exit());
+        assertEquals(1, host.run(OUTDATER, "-r", "exit0").exit());
+        assertEquals(0, host.run(OUTDATER, "-h").exit());
 
-            assertEquals("4", result(cluster, "result"));
-        }
+        request(cluster, "first");
+        cluster.lab.await("drbdadm runs", () -> calls(peer).getLast().endsWith("slow"));
+        assertEquals(21, outdate(host, "secondary", "slow"));
+        shell(peer, "echo 0 >/run/mock/code1");
+        assertEquals("4", result(cluster, "first"));
+
+        assertEquals(5, host.run(OUTDATER, "-t1", "-p", "secondary", "-r", "slow").exit());
+        assertEquals(List.of(), calls(host));
+
+        // Only one request in this direction: Debian's dopd crashes when its caller hangs up.
+        shell(peer, "echo 0 >/run/mock/code2");
+        assertEquals(4, outdate(peer, "primary", "exit0"));
+        assertEquals(List.of("hacluster outdate exit0"), calls(host));
     }
 
     @Test
-    void theOnlyCurrentCopyIsNeverOutdated() {
+    void successIsReportedOnlyIfThePeerWasOutdated() {
         try (Cluster cluster = start(Pair.JJ, "classic")) {
-            assertEquals(6, outdate(cluster.primary, "secondary", "newer"));
-            assertEquals(List.of(), calls(cluster.secondary));
+            theOnlyCurrentCopyIsNeverOutdated(cluster);
+            invalidNamesAreRejected(cluster);
+            successWaitsForEveryVolume(cluster);
+            deadPeerAndMissingDopdAreFailures(cluster);
         }
     }
 
-    @Test
-    void invalidNameDeadPeerAndMissingDopdAreFailures() {
-        try (Cluster cluster = start(Pair.JJ, "classic")) {
-            LabHost host = cluster.primary;
-            for (String name : List.of("", "two words", "--help")) {
-                assertEquals(20, outdate(host, "secondary", name), name);
-            }
-            assertEquals(List.of(), calls(cluster.secondary));
+    private static void theOnlyCurrentCopyIsNeverOutdated(Cluster cluster) {
+        assertEquals(6, outdate(cluster.primary, "secondary", "newer"));
+        assertEquals(List.of(), calls(cluster.secondary));
+    }
 
-            cluster.secondary.powerCut();
-            cluster.lab.await("it is dead", () -> host.sees(cluster.secondary).equals("dead"));
-            Shell.Output dead = host.run(OUTDATER, "-p", "secondary", "-r", "exit0");
-            assertEquals(5, dead.exit());
-            assertFalse(dead.text().contains("no answer"), dead::text);
-
-            host.command("heartbeat", "-k").mustSucceed();
-            assertEquals(5, outdate(host, "secondary", "exit0"));
+    private static void invalidNamesAreRejected(Cluster cluster) {
+        LabHost host = cluster.primary;
+        for (String name : List.of("", "two words", "--help")) {
+            assertEquals(20, outdate(host, "secondary", name), name);
         }
+        assertEquals(List.of(), calls(cluster.secondary));
+    }
+
+    private static void successWaitsForEveryVolume(Cluster cluster) {
+        LabHost peer = cluster.secondary;
+        shell(peer, "touch /run/mock/connected");
+        assertEquals(20, outdate(cluster.primary, "secondary", "exit0"));
+
+        int earlier = calls(peer).size();
+        cluster.primary.runBehind("result", "sh", "-c", OUTDATER + " -p secondary -r r0; echo $?");
+        cluster.lab.await("dopd tries again", () -> calls(peer).size() > earlier + 1);
+        assertEquals("", cluster.primary.log("result"));
+        shell(peer, "rm /run/mock/connected");
+
+        assertEquals("4", result(cluster, "result"));
+    }
+
+    private static void deadPeerAndMissingDopdAreFailures(Cluster cluster) {
+        LabHost host = cluster.primary;
+        cluster.secondary.powerCut();
+        cluster.lab.await("it is dead", () -> host.sees(cluster.secondary).equals("dead"));
+        Shell.Output dead = host.run(OUTDATER, "-p", "secondary", "-r", "exit0");
+        assertEquals(5, dead.exit());
+        assertFalse(dead.text().contains("no answer"), dead::text);
+
+        host.command("heartbeat", "-k").mustSucceed();
+        assertEquals(5, outdate(host, "secondary", "exit0"));
     }
 
     /** Asks in the background for the resource "slow" to be outdated. */

@@ -6,16 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 
-/** A node dies and has to be reset before its groups are taken, with cluster-glue's devices. */
+/** A node dies and is fenced before its groups are taken over, with cluster-glue's devices. */
 @LabTest
 class FencingIT {
     private static final int ROW = 25;
 
-    /** Writes down each announcement of a reset, and when it was. */
+    /** Logs each fencing result with its time. */
     private static final String HANDLER =
             """
             #!/bin/sh
@@ -43,28 +42,49 @@ class FencingIT {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aDeviceThatWorksIsUsedBeforeTheTakeover(Pair pair) {
+    @Pairs
+    void deadNodeIsFencedOnlyIfItHeldResources(Pair pair) {
         Lives.play(
                 () -> cluster(pair, "stonith_host * null primary secondary"),
                 cluster -> {
-                    cluster.primary.kill();
-                    cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
-                    cluster.lab.await(
-                            "the result is announced", () -> !results(cluster.secondary).isEmpty());
-
-                    assertEquals(List.of("primary OK"), results(cluster.secondary));
-                    String log = cluster.secondary.log("ha-log");
-                    assertTrue(log.contains("Resetting node primary with ["), log);
-                    cluster.awaitAll(cluster.secondary);
+                    nodeWithoutResourcesIsNotFenced(cluster);
+                    cluster.primary.startDaemon();
+                    cluster.awaitHoldings("none", "all");
+                    cluster.primary.command("hb_takeover", "local").mustSucceed();
+                    cluster.awaitHoldings("local", "local");
+                    cluster.awaitOwner("p", cluster.primary);
+                    ownerIsFencedBeforeTheTakeover(cluster);
                     CLog.assertClean(cluster.lab);
                     Interop.record(ROW, pair, "ok");
                 });
     }
 
+    private static void nodeWithoutResourcesIsNotFenced(Cluster cluster) {
+        cluster.primary.command("hb_standby", "all").mustSucceed();
+        cluster.awaitHoldings("none", "all");
+
+        cluster.primary.kill();
+
+        cluster.lab.await("the result is announced", () -> !results(cluster.secondary).isEmpty());
+        assertEquals(List.of("primary unneeded"), results(cluster.secondary));
+        cluster.awaitAll(cluster.secondary);
+    }
+
+    private static void ownerIsFencedBeforeTheTakeover(Cluster cluster) {
+        int logged = cluster.secondary.log("ha-log").length();
+        cluster.primary.kill();
+        cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
+        cluster.lab.await("the result is announced", () -> results(cluster.secondary).size() > 1);
+
+        assertEquals(List.of("primary unneeded", "primary OK"), results(cluster.secondary));
+        String log = cluster.secondary.log("ha-log").substring(logged);
+        assertTrue(log.contains("Resetting node primary with ["), log);
+        cluster.awaitAll(cluster.secondary);
+    }
+
     @ParameterizedTest
-    @EnumSource
-    void nothingIsTakenBeforeAPersonHasConfirmedTheReset(Pair pair) {
+    @Pairs
+    void takeoverWaitsForManualFencing(Pair pair) {
         Lives.play(
                 () -> cluster(pair, "stonith_host * meatware primary secondary"),
                 cluster -> {
@@ -102,7 +122,7 @@ class FencingIT {
     }
 
     @Test
-    void anOperatorConfirmsWhatTheDeviceCannot() {
+    void operatorConfirmsFencingAfterTheDeviceFails() {
         try (Cluster cluster = cluster(Pair.CJ, "stonith_host * external/ssh 'no such host'")) {
             cluster.primary.kill();
             cluster.lab.await(
@@ -117,21 +137,6 @@ class FencingIT {
             cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
             cluster.awaitAll(cluster.secondary);
             assertEquals("primary OK", results(cluster.secondary).getLast());
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void whoHeldNothingIsNotReset(Pair pair) {
-        try (Cluster cluster = cluster(pair, "stonith_host * null primary secondary")) {
-            cluster.primary.command("hb_standby", "all").mustSucceed();
-            cluster.awaitHoldings("none", "all");
-
-            cluster.primary.kill();
-
-            cluster.lab.await(
-                    "the result is announced", () -> !results(cluster.secondary).isEmpty());
-            assertEquals(List.of("primary unneeded"), results(cluster.secondary));
         }
     }
 }

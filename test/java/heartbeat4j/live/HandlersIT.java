@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.live.HandlerLog.Run;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ class HandlersIT {
                     "JAVA_HOME");
 
     @ParameterizedTest
-    @EnumSource(Pair.class)
+    @Pairs
     void handlersSeeTheSameUnderBothPrograms(Pair pair) {
         Lives.play(
                 () -> Cluster.build(pair, "off", 1),

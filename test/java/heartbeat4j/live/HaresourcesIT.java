@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +63,7 @@ class HaresourcesIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @Pairs
     void groupsAreReadAsTheyAreWritten(Pair pair) {
         RowCluster.play(() -> RowCluster.build(pair, "off"), HaresourcesIT::live);
     }

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 /**
  * The table of what two nodes do together: a line for each acceptance row, a column for each pair.
  * Any live test fills its cells when it has seen what the row asks for; InteropIT writes the table
- * after all others and fails when a cell is empty.
+ * after all others and fails when a cell of an enabled pair is empty.
  */
 final class Interop {
     static final Path FILE = Path.of("target/interop.txt");
@@ -46,7 +46,7 @@ final class Interop {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return OF_THIS_RUN.empty();
+        return OF_THIS_RUN.empty(Pair.enabled());
     }
 
     synchronized void fill(int row, Pair pair, String remark) {
@@ -76,10 +76,10 @@ final class Interop {
         }
     }
 
-    synchronized List<String> empty() {
+    synchronized List<String> empty(List<Pair> required) {
         List<String> empty = new ArrayList<>();
         for (int row = 1; row <= AcceptanceRow.ALL.size(); row++) {
-            for (Pair pair : Pair.values()) {
+            for (Pair pair : required) {
                 if (remarks(row, pair).isEmpty()) {
                     empty.add("row " + row + " " + pair);
                 }

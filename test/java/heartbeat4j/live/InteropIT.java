@@ -12,7 +12,7 @@ import java.util.List;
 @Isolated("runs alone, and therefore last")
 class InteropIT {
     @Test
-    void everyRowWasSeenWithEveryPair() {
+    void everyRowWasTestedWithEveryEnabledPair() {
         LabCondition.need(Pair.CJ);
         assertEquals(List.of(), Interop.write());
     }

@@ -7,17 +7,32 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 /** The table says what was seen, and does not hide what was not. */
 class InteropTest {
+    private static final List<Pair> ALL = List.of(Pair.values());
+
     private final Interop table = new Interop();
+
+    @Test
+    void controlPairIsRequiredOnlyInCiOrWhenHeartbeat3IsUnderTest() {
+        assertEquals(ALL, Pair.enabled(true, Program.JAVA));
+        assertEquals(ALL, Pair.enabled(false, Program.C));
+
+        List<String> empty = table.empty(Pair.enabled(false, Program.JAVA));
+
+        assertEquals(46 * 3, empty.size());
+        assertFalse(empty.contains("row 8 CC"));
+    }
 
     @Test
     void cellThatNobodyFilledIsEmpty() {
         table.fill(8, Pair.CJ, "ok");
 
-        assertEquals(46 * 4 - 1, table.empty().size());
-        assertFalse(table.empty().contains("row 8 CJ"));
-        assertTrue(table.empty().contains("row 8 JC"));
+        assertEquals(46 * 4 - 1, table.empty(ALL).size());
+        assertFalse(table.empty(ALL).contains("row 8 CJ"));
+        assertTrue(table.empty(ALL).contains("row 8 JC"));
     }
 
     @Test
@@ -47,12 +62,12 @@ class InteropTest {
             table.fill(row, Pair.CJ, "ok");
         }
         table.fillMixed();
-        assertTrue(table.empty().contains("row 46 CJ"));
-        assertFalse(table.empty().contains("row 46 JJ"));
+        assertTrue(table.empty(ALL).contains("row 46 CJ"));
+        assertFalse(table.empty(ALL).contains("row 46 JJ"));
 
         table.fill(20, Pair.CJ, "ok 1.0 s");
         table.fillMixed();
 
-        assertFalse(table.empty().contains("row 46 CJ"));
+        assertFalse(table.empty(ALL).contains("row 46 CJ"));
     }
 }

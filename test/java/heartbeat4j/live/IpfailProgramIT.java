@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +52,7 @@ class IpfailProgramIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @Pairs
     void theProgramsMoveTheGroupsToTheNodeThatReachesTheRouter(Pair pair) {
         try (Cluster cluster = running(pair)) {
             LabHost primary = cluster.primary;
@@ -90,7 +89,7 @@ class IpfailProgramIT {
 
     /** Two would decide at the same time. */
     @ParameterizedTest
-    @EnumSource(names = {"CJ"})
+    @Pairs({Pair.CJ})
     void theProgramMayNotSignOnWhereItsWorkIsBuiltIn(Pair pair) {
         try (Cluster cluster = running(pair, "respawn hacluster " + PROGRAM)) {
             LabHost ours = cluster.secondary;

@@ -3,7 +3,6 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.time.Instant;
 
@@ -11,10 +10,9 @@ import java.time.Instant;
 @LabTest
 class KeyChangeIT {
     private static final String OLD = "1 sha1 not-a-secret\n";
+    private static final String MD5 = "2 md5 not-a-secret\n";
 
-    /**
-     * Of a modified file only whole seconds are looked at: every change gets a second of its own.
-     */
+    /** Modification times are compared in whole seconds, so each change gets its own second. */
     private long written;
 
     private void change(LabHost host, String keys) {
@@ -24,51 +22,47 @@ class KeyChangeIT {
         host.command("heartbeat", "-r").mustSucceed();
     }
 
-    /**
-     * What Heartbeat 3.0.6 can do without a gap: it takes the method from the packet's key number,
-     * but the secret always from its own signing key.
-     */
     @ParameterizedTest
-    @EnumSource(names = {"CJ", "JC"})
-    void methodIsChangedOnOneNodeAfterTheOtherWithoutAComplaint(Pair pair) {
-        try (Cluster cluster = Cluster.build(pair, "off", 1)) {
-            Words words = Words.on(cluster.lab);
-            cluster.started();
-            String both = OLD + "2 md5 not-a-secret\n";
-
-            cluster.lab.hosts().forEach(host -> change(host, "auth 1\n" + both));
-            sayEach(cluster, words);
-            for (LabHost host : cluster.lab.hosts()) {
-                change(host, "auth 2\n" + both);
-                sayEach(cluster, words);
-            }
-
-            assertNobodyDied(cluster);
-            CLog.assertClean(cluster.lab);
-        }
-    }
-
-    /** Between the two reloads a C node refuses what we say, as it does with its own kind. */
-    @ParameterizedTest
-    @EnumSource(names = {"CJ", "JC"})
-    void secretIsChangedWithinDeadtimeAndWhatWasRefusedComesAgain(Pair pair) {
+    @Pairs({Pair.CJ, Pair.JC})
+    void methodAndSecretAreChangedNodeByNodeWithoutAFailover(Pair pair) {
         try (Cluster cluster = Cluster.build(pair, "off", 1, "deadtime 10", "warntime 9")) {
             Words words = Words.on(cluster.lab);
             cluster.started();
-            String fresh = "2 sha1 a-fresh-secret\n";
-
-            cluster.lab.hosts().forEach(host -> change(host, "auth 1\n" + OLD + fresh));
-            for (LabHost host : cluster.lab.hosts()) {
-                change(host, "auth 2\n" + OLD + fresh);
-                words.say(host, "while-keys-differ-" + host.name());
-            }
-            words.awaitHeardOnce();
-            cluster.lab.hosts().forEach(host -> change(host, "auth 2\n" + fresh));
-            sayEach(cluster, words);
-
-            assertNobodyDied(cluster);
-            CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.KEYS);
+            methodChangesWithoutRejectedPackets(cluster, words);
+            secretChangesAndRejectedPacketsAreRetransmitted(cluster, words);
         }
+    }
+
+    /**
+     * Heartbeat 3.0.6 can do this without a gap: it takes the method from the packet's key number,
+     * but the secret always from its own signing key.
+     */
+    private void methodChangesWithoutRejectedPackets(Cluster cluster, Words words) {
+        cluster.lab.hosts().forEach(host -> change(host, "auth 1\n" + OLD + MD5));
+        sayEach(cluster, words);
+        for (LabHost host : cluster.lab.hosts()) {
+            change(host, "auth 2\n" + OLD + MD5);
+            sayEach(cluster, words);
+        }
+
+        assertNobodyDied(cluster);
+        CLog.assertClean(cluster.lab);
+    }
+
+    /** Between the two reloads a C node rejects its peer's packets, whichever program sent them. */
+    private void secretChangesAndRejectedPacketsAreRetransmitted(Cluster cluster, Words words) {
+        String fresh = "3 sha1 a-fresh-secret\n";
+        cluster.lab.hosts().forEach(host -> change(host, "auth 1\n" + OLD + MD5 + fresh));
+        for (LabHost host : cluster.lab.hosts()) {
+            change(host, "auth 3\n" + OLD + fresh);
+            words.say(host, "while-keys-differ-" + host.name());
+        }
+        words.awaitHeardOnce();
+        cluster.lab.hosts().forEach(host -> change(host, "auth 3\n" + fresh));
+        sayEach(cluster, words);
+
+        assertNobodyDied(cluster);
+        CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.KEYS);
     }
 
     private static void sayEach(Cluster cluster, Words words) {

@@ -3,13 +3,12 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The old way without negotiation: whoever comes back asks for its groups, one by one. */
 @LabTest
 class LegacyFailbackIT {
     @ParameterizedTest
-    @EnumSource
+    @Pairs
     void groupGoesToThePeerAndHomeAgain(Pair pair) {
         RowCluster.play(
                 () -> RowCluster.build(pair, "legacy"),

@@ -3,34 +3,38 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** One of two links is lost, then the other one: with every pair of programs nothing moves. */
+/** Each of two links fails in turn and nothing moves; then the node itself fails. */
 @LabTest
 class LinkLossIT {
     @ParameterizedTest
-    @EnumSource
-    void oneOfTwoLinksLostMovesNothing(Pair pair) {
+    @Pairs
+    void onlyTheLossOfBothLinksCausesATakeover(Pair pair) {
         RowCluster.play(
                 () -> RowCluster.build(pair, "off", 2),
                 rows -> {
                     rows.coldStart();
-                    rows.mark();
-                    for (String link : new String[] {"eth1", "eth0"}) {
-                        // Without its carrier eth0 would lose its address.
-                        rows.primary.silence(link);
-                        rows.lab.hosts().forEach(h -> awaitLink(rows, h, link, "dead"));
-                        assertEquals("active", rows.nodeStatus(rows.primary, "secondary"));
-                        assertEquals("active", rows.nodeStatus(rows.secondary, "primary"));
-                        rows.primary.heal(link);
-                        rows.lab.hosts().forEach(h -> awaitLink(rows, h, link, "up"));
-                    }
-                    rows.awaitHoldings("local", "local");
-                    rows.assertMoved(0);
-                    // What the lost link should have brought comes late by the other one.
-                    rows.assertClean(CLog.Tolerated.LOSS);
-                    rows.record(45, "ok");
+                    losingOneLinkMovesNothing(rows);
+                    StartFailureIT.failedTakeoverLeavesTheOtherGroupAlone(rows);
                 });
+    }
+
+    private static void losingOneLinkMovesNothing(RowCluster rows) {
+        rows.mark();
+        for (String link : new String[] {"eth1", "eth0"}) {
+            // Without its carrier eth0 would lose its address.
+            rows.primary.silence(link);
+            rows.lab.hosts().forEach(h -> awaitLink(rows, h, link, "dead"));
+            assertEquals("active", rows.nodeStatus(rows.primary, "secondary"));
+            assertEquals("active", rows.nodeStatus(rows.secondary, "primary"));
+            rows.primary.heal(link);
+            rows.lab.hosts().forEach(h -> awaitLink(rows, h, link, "up"));
+        }
+        rows.awaitHoldings("local", "local");
+        rows.assertMoved(0);
+        // What the lost link should have brought comes late by the other one.
+        rows.assertClean(CLog.Tolerated.LOSS);
+        rows.record(45, "ok");
     }
 
     private static void awaitLink(RowCluster rows, LabHost host, String link, String state) {

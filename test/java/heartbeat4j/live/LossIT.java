@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.core.message.Body;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The channel between Heartbeat 3.0.6 and us where packets are lost at random. */
 @LabTest
@@ -16,7 +15,7 @@ class LossIT {
     private static final long UNACKNOWLEDGED_MAX = 250;
 
     @ParameterizedTest
-    @EnumSource(names = {"CJ", "JC"})
+    @Pairs({Pair.CJ, Pair.JC})
     void everyMessageArrivesOnceThoughUpToHalfOfThePacketsAreLost(Pair pair) {
         // Thirty beats long: that half of the packets takes them all is not to be expected.
         try (Cluster cluster = Cluster.build(pair, "off", 1, "deadtime 6", "warntime 5")) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
@@ -16,7 +15,7 @@ import java.util.List;
 @LabTest
 class PartitionIT {
     @ParameterizedTest
-    @EnumSource
+    @Pairs
     void afterACutCableIsHealedEachGroupRunsOnce(Pair pair) {
         RowCluster.play(
                 () -> RowCluster.build(pair, "off", "deadtime 4", "warntime 2"),

@@ -3,7 +3,6 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is counted as reachable may be a group of hosts or have an IPv6 address. */
 @LabTest
@@ -23,7 +22,7 @@ class PingKindsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"CJ", "JC"})
+    @Pairs({Pair.CJ, Pair.JC})
     void groupAnswersAsLongAsOneOfItsHostsDoes(Pair pair) {
         try (Cluster cluster = build(pair, "ping_group routers " + String.join(" ", GROUP))) {
             onSwitch(cluster, "ip", "addr", "add", GROUP[0] + "/24", "dev", "br0");
@@ -37,7 +36,7 @@ class PingKindsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"CJ", "JC"})
+    @Pairs({Pair.CJ, Pair.JC})
     void hostIsReachedOverIpv6(Pair pair) {
         try (Cluster cluster = build(pair, "ping6 " + IPV6)) {
             onSwitch(cluster, "ip", "addr", "add", IPV6 + "/64", "dev", "br0", "nodad");

@@ -4,20 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-import java.util.List;
-
-/** One cluster's life of planned moves, asked for on either node, with every pair of programs. */
+/** A series of planned moves, requested on either node, with every pair of programs. */
 @LabTest
 class PlannedMovesIT {
     @ParameterizedTest
-    @EnumSource
-    void everythingMovesAsAskedAndNothingElse(Pair pair) {
-        RowCluster.play(() -> RowCluster.build(pair, "off"), PlannedMovesIT::live);
+    @Pairs
+    void onlyTheRequestedGroupsMove(Pair pair) {
+        RowCluster.play(() -> RowCluster.build(pair, "off"), PlannedMovesIT::scenario);
     }
 
-    private static void live(RowCluster rows) {
+    private static void scenario(RowCluster rows) {
         coldStart(rows);
         standbyLocalAndBack(rows);
         standbyAll(rows);
@@ -92,28 +89,12 @@ class PlannedMovesIT {
         Thread other = Thread.startVirtualThread(() -> rows.secondary.command("hb_standby", "all"));
         rows.primary.command("hb_standby", "all");
         rows.await("the other command is back", () -> !other.isAlive());
-        rows.await("a hand-over is done or given up", () -> settled(rows));
+        rows.awaitOneOwnerEach();
         rows.record(18, "ok");
         if (rows.primary.serves("s1") && rows.secondary.serves("p1")) {
             rows.record(18, "ok, better: both do as they are told, the groups change places");
         }
-        fetchHome(rows, rows.primary, "p1");
-        fetchHome(rows, rows.secondary, "s1");
-        rows.awaitHoldings("local", "local");
-    }
-
-    private static void fetchHome(RowCluster rows, LabHost host, String service) {
-        if (!host.serves(service)) {
-            host.command("hb_takeover", "local").mustSucceed();
-            rows.await(service + " is at home", () -> host.serves(service) && settled(rows));
-        }
-    }
-
-    private static boolean settled(RowCluster rows) {
-        String both = rows.primary.holdings() + " " + rows.secondary.holdings();
-        boolean oneEach = List.of("p1", "p2", "s1").stream().allMatch(rows::runsOnce);
-        return oneEach
-                && List.of("none all", "all none", "local local", "foreign foreign").contains(both);
+        rows.failBack();
     }
 
     private static void secondRequestWaits(RowCluster rows) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Daemons restart, reload and end on purpose: with every pair of programs no service notices. */
 @LabTest
@@ -15,7 +14,7 @@ class RestartIT {
     private static final String[] LONG_DEADTIME = {"deadtime 20", "warntime 10", "initdead 40"};
 
     @ParameterizedTest
-    @EnumSource
+    @Pairs
     void restartsAndReloadsMoveNothing(Pair pair) {
         RowCluster.play(
                 () -> RowCluster.build(pair, "off", LONG_DEADTIME),

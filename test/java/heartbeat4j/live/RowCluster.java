@@ -22,6 +22,9 @@ import java.util.function.Supplier;
 final class RowCluster implements Lives.Life {
     static final String RESOURCES = "primary Svc::p1 Svc::p2\nsecondary Svc::s1\n";
 
+    private static final List<String> SETTLED =
+            List.of("local local", "none all", "all none", "foreign foreign");
+
     final Pair pair;
     final Lab lab;
     final LabHost primary;
@@ -239,6 +242,31 @@ final class RowCluster implements Lives.Life {
         await(
                 List.of(services) + " run on " + host.name(),
                 () -> List.of(services).stream().allMatch(host::serves));
+    }
+
+    /** Waits until each service runs on exactly one node and no handover is in progress. */
+    void awaitOneOwnerEach() {
+        await(
+                "each group runs once, and both nodes agree",
+                () ->
+                        List.of("p1", "p2", "s1").stream().allMatch(this::runsOnce)
+                                && SETTLED.contains(
+                                        primary.holdings() + " " + secondary.holdings()));
+    }
+
+    /** Moves each group back to its preferred node, from any settled state. */
+    void failBack() {
+        failBack(primary, "p1");
+        failBack(secondary, "s1");
+        awaitHoldings("local", "local");
+    }
+
+    private void failBack(LabHost host, String service) {
+        if (!host.serves(service)) {
+            host.command("hb_takeover", "local").mustSucceed();
+            awaitRuns(host, service);
+            awaitOneOwnerEach();
+        }
     }
 
     boolean runsNowhere(String service) {

@@ -3,7 +3,6 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 
@@ -13,8 +12,8 @@ class StartFailureIT {
     private static final String GIVING_UP = "Giving up resources due to failure of Svc::p2";
 
     @ParameterizedTest
-    @EnumSource
-    void groupThatCannotStartAtHomeIsStoppedAgain(Pair pair) {
+    @Pairs
+    void groupThatCannotStartOnItsPreferredNodeIsStoppedAgain(Pair pair) {
         RowCluster.play(
                 () -> RowCluster.build(pair, "off"),
                 rows -> {
@@ -34,21 +33,16 @@ class StartFailureIT {
                 });
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void groupThatCannotStartAtTakeoverLeavesTheOtherGroupAlone(Pair pair) {
-        RowCluster.play(
-                () -> RowCluster.build(pair, "off"),
-                rows -> {
-                    rows.coldStart();
-                    rows.secondary.order("p2", "start", "exit", "1");
-                    rows.mark();
-                    rows.primary.powerCut();
-                    awaitGivenUp(rows, rows.secondary);
-                    assertEquals(List.of(), rows.moves("s"), rows.lab::diagnostics);
-                    CLog.assertClean(rows.lab, CLog.Tolerated.SCRIPT);
-                    rows.record(27, "ok");
-                });
+    /** The last step of {@link LinkLossIT}, which leaves each group on its preferred node. */
+    static void failedTakeoverLeavesTheOtherGroupAlone(RowCluster rows) {
+        long position = CLog.position(rows.lab);
+        rows.secondary.order("p2", "start", "exit", "1");
+        rows.mark();
+        rows.primary.powerCut();
+        awaitGivenUp(rows, rows.secondary);
+        assertEquals(List.of(), rows.moves("s"), rows.lab::diagnostics);
+        CLog.assertCleanAfter(position, rows.lab, CLog.Tolerated.SCRIPT);
+        rows.record(27, "ok");
     }
 
     private static void awaitGivenUp(RowCluster rows, LabHost host) {

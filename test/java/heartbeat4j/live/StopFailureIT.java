@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The stop of a resource fails: twice, for ever but in vain, and for ever. */
 @LabTest
 class StopFailureIT {
     @ParameterizedTest
-    @EnumSource
+    @Pairs
     void stopIsTriedAgainAndNothingRunsTwice(Pair pair) {
         RowCluster.play(
                 () -> RowCluster.build(pair, "off", "env STOPRETRYMAX=2"),
