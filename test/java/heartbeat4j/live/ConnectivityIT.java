@@ -2,7 +2,6 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 import java.util.List;
@@ -56,28 +55,39 @@ class ConnectivityIT {
             assertEquals(1, log.count("primary", "p", "start"), cluster.lab::diagnostics);
             CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.PING_NODE_BACK);
             Interop.record(43, pair, String.format(Locale.ROOT, "ok %.1f s", seconds));
+
+            if (pair == Pair.JJ) {
+                cluster.primary.command("hb_takeover", "local").mustSucceed();
+                cluster.awaitHoldings("local", "local");
+                cluster.awaitOwner("p", cluster.primary);
+                nothingMovesWhenBothLoseTheRouter(cluster);
+            }
         }
     }
 
-    @Test
-    void nothingMovesWhenBothLoseTheRouter() {
-        try (Cluster cluster = running(Pair.JJ)) {
-            awaitRouter(cluster, cluster.primary, "ping");
-            awaitRouter(cluster, cluster.secondary, "ping");
+    private static void nothingMovesWhenBothLoseTheRouter(Cluster cluster) {
+        awaitRouter(cluster, cluster.primary, "ping");
+        awaitRouter(cluster, cluster.secondary, "ping");
 
-            answerPings(cluster, false);
-            awaitRouter(cluster, cluster.primary, "dead");
-            awaitRouter(cluster, cluster.secondary, "dead");
-            answerPings(cluster, true);
-            awaitRouter(cluster, cluster.primary, "ping");
-            awaitRouter(cluster, cluster.secondary, "ping");
+        answerPings(cluster, false);
+        awaitRouter(cluster, cluster.primary, "dead");
+        awaitRouter(cluster, cluster.secondary, "dead");
+        answerPings(cluster, true);
+        awaitRouter(cluster, cluster.primary, "ping");
+        awaitRouter(cluster, cluster.secondary, "ping");
 
-            cluster.awaitHoldings("local", "local");
-            assertEquals(
-                    List.of("primary p start", "secondary s start"),
-                    SvcLog.of(cluster.lab).done().stream().sorted().toList(),
-                    cluster.lab::diagnostics);
-        }
+        cluster.awaitHoldings("local", "local");
+        // The cold start, and the two earlier moves of p.
+        assertEquals(
+                List.of(
+                        "primary p start",
+                        "primary p start",
+                        "primary p stop",
+                        "secondary p start",
+                        "secondary p stop",
+                        "secondary s start"),
+                SvcLog.of(cluster.lab).done().stream().sorted().toList(),
+                cluster.lab::diagnostics);
     }
 
     private static void answerPings(Cluster cluster, boolean answer) {

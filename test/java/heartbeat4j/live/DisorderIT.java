@@ -1,11 +1,9 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.message.Body;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 import java.io.IOException;
@@ -106,43 +104,6 @@ class DisorderIT {
                         + text
                         + "\\n<<<\\n' >/var/lib/heartbeat/fifo; sleep 0.01; done";
         host.run("bash", "-c", script).mustSucceed();
-    }
-
-    @Test
-    void overTwoLinksEachMessageCountsOnceAndOneLinkIsEnough() {
-        try (Cluster cluster = Cluster.build(Pair.CJ, "off", 2)) {
-            Words words = Words.on(cluster.lab);
-            cluster.started();
-
-            sayEach(cluster, words, "two");
-            cluster.secondary.cut("eth0", "both");
-            sayEach(cluster, words, "one");
-            cluster.lab.await("C misses the link", () -> saysLink(cluster.primary, "dead"));
-            cluster.lab.await("we miss the link", () -> saysLink(cluster.secondary, "dead"));
-            cluster.secondary.heal("eth0");
-            cluster.lab.await("the link is back", () -> upAgain(cluster.secondary));
-
-            assertNobodyDied(cluster);
-            assertTrue(cluster.primary.serves("p"));
-            // What the lost link should have brought comes late by the other one.
-            CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS);
-        }
-    }
-
-    private static void sayEach(Cluster cluster, Words words, String word) {
-        for (int i = 0; i < 5; i++) {
-            cluster.lab.hosts().forEach(host -> words.say(host, word + words.count()));
-        }
-        words.awaitHeardOnce();
-    }
-
-    private static boolean saysLink(LabHost host, String what) {
-        return host.log("ha-log").contains(":eth0 " + what + ".");
-    }
-
-    private static boolean upAgain(LabHost host) {
-        String log = host.log("ha-log");
-        return log.lastIndexOf("primary:eth0 up.") > log.lastIndexOf("primary:eth0 dead.");
     }
 
     private static void assertNobodyDied(Cluster cluster) {

@@ -1,6 +1,8 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -13,10 +15,41 @@ class LinkLossIT {
         RowCluster.play(
                 () -> RowCluster.build(pair, "off", 2),
                 rows -> {
+                    Words words = Words.on(rows.lab);
                     rows.coldStart();
+                    if (pair == Pair.CJ) {
+                        messagesArriveOnceOverTwoLinksAndOverOne(rows, words);
+                    }
                     losingOneLinkMovesNothing(rows);
                     StartFailureIT.failedTakeoverLeavesTheOtherGroupAlone(rows);
                 });
+    }
+
+    private static void messagesArriveOnceOverTwoLinksAndOverOne(RowCluster rows, Words words) {
+        sendFromEach(rows, words, "two");
+        rows.secondary.cut("eth0", "both");
+        sendFromEach(rows, words, "one");
+        rows.lab.hosts().forEach(host -> rows.awaitLog(host, ":eth0 dead."));
+        rows.secondary.heal("eth0");
+        rows.await("secondary logs that the link is up", () -> upAgain(rows.secondary));
+        awaitLink(rows, rows.primary, "eth0", "up");
+
+        for (LabHost host : rows.lab.hosts()) {
+            assertFalse(host.log("ha-log").contains("ary: is dead"), rows.lab::diagnostics);
+        }
+        assertTrue(rows.primary.serves("p1") && rows.primary.serves("p2"));
+    }
+
+    private static void sendFromEach(RowCluster rows, Words words, String prefix) {
+        for (int i = 0; i < 5; i++) {
+            rows.lab.hosts().forEach(host -> words.say(host, prefix + words.count()));
+        }
+        words.awaitHeardOnce();
+    }
+
+    private static boolean upAgain(LabHost host) {
+        String log = host.log("ha-log");
+        return log.lastIndexOf("primary:eth0 up.") > log.lastIndexOf("primary:eth0 dead.");
     }
 
     private static void losingOneLinkMovesNothing(RowCluster rows) {

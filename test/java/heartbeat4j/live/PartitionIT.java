@@ -6,12 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
 
-/** Cables are pulled and daemons stand still; in the end each group has exactly one owner. */
+/** Links fail and daemons stall; in the end each group has exactly one owner. */
 @LabTest
 class PartitionIT {
     @ParameterizedTest
@@ -24,10 +23,14 @@ class PartitionIT {
                     cutForAMoment(rows);
                     cutAndHeal(rows);
                     CLog.assertClean(rows.lab, CLog.Tolerated.LOSS, CLog.Tolerated.PARTITION);
+                    if (pair == Pair.underTest()) {
+                        rows.failBack();
+                        oneWayCutAndHeal(rows);
+                    }
                 });
     }
 
-    /** For less than deadtime: what was said meanwhile is said again, and nothing moves. */
+    /** For less than deadtime: lost packets are retransmitted, and nothing moves. */
     private static void cutForAMoment(RowCluster rows) {
         rows.mark();
         rows.primary.silence("eth0");
@@ -79,46 +82,52 @@ class PartitionIT {
                         .contains(rows.primary.holdings() + " " + rows.secondary.holdings());
     }
 
-    /** Primary still hears secondary, but nobody hears primary: the nastiest of cables. */
-    @Test
-    void afterAOneWayCutIsHealedEachGroupRunsOnce() {
-        RowCluster.play(
-                () -> RowCluster.build(Pair.underTest(), "off"),
-                rows -> {
-                    rows.coldStart();
-                    rows.primary.cut("eth0", "out");
-                    rows.awaitRuns(rows.secondary, "p1", "p2");
+    /** Primary still receives heartbeats, but its own are lost. */
+    private static void oneWayCutAndHeal(RowCluster rows) {
+        rows.primary.cut("eth0", "out");
+        rows.awaitRuns(rows.secondary, "p1", "p2");
 
-                    rows.primary.heal("eth0");
-                    rows.await("each group runs once", () -> oneOwnerEach(rows));
-                });
+        rows.primary.heal("eth0");
+        rows.await("each group runs once", () -> oneOwnerEach(rows));
     }
 
-    /** Heartbeat hears all the time, and knows no word for a hand-over that is cancelled. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aHeartbeatThatWasNotHeardInAHandOverTakesPartInTheNext(boolean itGives) {
+    /** Heartbeat 3 receives all packets meanwhile, and has no message to cancel a handover. */
+    @Test
+    void heartbeat3TakesPartInTheNextHandoverAfterACancelledOne() {
         RowCluster.play(
                 () -> RowCluster.build(Pair.JC, "off"),
                 rows -> {
                     rows.coldStart();
-                    LabHost giver = itGives ? rows.secondary : rows.primary;
-                    String slow = itGives ? "s1" : "p1";
-                    giver.order(slow, "stop", "sleep", "9");
-                    giver.command("hb_standby", "local").mustSucceed();
-                    rows.awaitBegin(giver, slow, "stop");
-                    rows.secondary.part(rows.primary, "out");
-                    rows.awaitLog(rows.primary, "Cancelling pending standby operation");
-                    giver.cancelOrder(slow, "stop", "sleep");
-
-                    rows.secondary.join(rows.primary);
-
-                    rows.awaitLog(rows.primary, "Closing the cancelled handover with secondary");
-                    rows.await("each group runs once, both agree", () -> oneOwnerEach(rows));
-                    rows.primary.command("hb_standby", "all").mustSucceed();
-                    rows.awaitHoldings("none", "all");
-                    rows.awaitRuns(rows.secondary, "p1", "p2", "s1");
+                    cancelHandoverAndRequestAnother(rows, rows.secondary, "s1");
+                    rows.failBack();
+                    cancelHandoverAndRequestAnother(rows, rows.primary, "p1");
                 });
+    }
+
+    private static void cancelHandoverAndRequestAnother(
+            RowCluster rows, LabHost releaser, String slow) {
+        int logged = rows.primary.log("ha-log").length();
+        rows.mark();
+        releaser.order(slow, "stop", "sleep", "9");
+        releaser.command("hb_standby", "local").mustSucceed();
+        rows.awaitBegin(releaser, slow, "stop");
+        rows.secondary.part(rows.primary, "out");
+        awaitPrimaryLog(rows, logged, "Cancelling pending standby operation");
+        releaser.cancelOrder(slow, "stop", "sleep");
+
+        rows.secondary.join(rows.primary);
+
+        awaitPrimaryLog(rows, logged, "Closing the cancelled handover with secondary");
+        rows.await("each group runs once, both agree", () -> oneOwnerEach(rows));
+        rows.primary.command("hb_standby", "all").mustSucceed();
+        rows.awaitHoldings("none", "all");
+        rows.awaitRuns(rows.secondary, "p1", "p2", "s1");
+    }
+
+    private static void awaitPrimaryLog(RowCluster rows, int offset, String text) {
+        rows.await(
+                "primary logs: " + text,
+                () -> rows.primary.log("ha-log").indexOf(text, offset) >= 0);
     }
 
     /** An address that is still there when its lease is over has a daemon that lives. */
