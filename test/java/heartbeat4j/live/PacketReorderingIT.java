@@ -11,7 +11,7 @@ import java.nio.file.Files;
 
 /** The channel to Heartbeat 3.0.6 when packets are duplicated, delayed, reordered or lost. */
 @LabTest
-class DisorderIT {
+class PacketReorderingIT {
     private static final String JAVA =
             ProcessHandle.current().info().command().orElse("/usr/bin/java");
     private static final String SWALLOWED = "swallowed-by-the-road";

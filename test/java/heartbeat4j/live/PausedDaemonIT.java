@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /** Each daemon of a mixed pair is paused in turn for longer than deadtime. */
 @LabTest
-class StandstillIT {
+class PausedDaemonIT {
     /** Longer than C waits before it restarts itself. */
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
 
