@@ -1,5 +1,8 @@
 package heartbeat4j.live;
 
+import heartbeat4j.cli.admin.DirectorText;
+
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -23,7 +26,7 @@ final class BalancerLab {
     static final String HARESOURCES =
             "alice 198.51.100.100/24/eth0 192.0.2.100/24/eth1 director::ldirectord.cf\n";
 
-    /** Its pages say whose they are; a large one comes slowly. */
+    /** Serves the host name, a health check page and a large, slow download. */
     static void serve(LabHost host, String health) {
         boolean runs = host.run("test", "-s", "/run/nginx.pid").exit() == 0;
         WebServer.configure(
@@ -54,7 +57,7 @@ final class BalancerLab {
         }
     }
 
-    /** Their only way to a client leads through the pair. */
+    /** Leaves a real server only its route through the load balancers. */
     static void behind(LabHost server) {
         server.run("ip", "link", "set", "eth0", "down").mustSucceed();
         server.run("ip", "route", "replace", "default", "via", "192.0.2.100").mustSucceed();
@@ -67,7 +70,7 @@ final class BalancerLab {
     /**
      * Starts both nodes.
      *
-     * @param files of load balancers, by their names
+     * @param files the load balancer configurations, by file name
      */
     static void start(Lab lab, String haresources, Map<String, String> files) {
         LabHost alice = lab.host("alice");
@@ -77,14 +80,20 @@ final class BalancerLab {
             host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-test\n");
             host.write("ha.d/haresources", READABLE, haresources);
             files.forEach((name, text) -> host.write("ha.d/" + name, READABLE, text));
-            host.command("ha", "check").mustSucceed();
         }
-        // Together: on a busy machine, a check between the starts can outlast initdead.
+        // The files of both nodes are identical.
+        alice.command("ha", "check").mustSucceed();
         alice.startDaemon();
         bob.startDaemon();
         lab.await(
                 "both nodes are active",
                 () -> alice.sees(bob).equals("active") && bob.sees(alice).equals("active"));
+    }
+
+    /** What {@code ha director} prints on a running host. */
+    static String view(Lab lab, LabHost host) {
+        long init = new HostNamespaces(lab.folder().resolve(host.name())).process().orElseThrow();
+        return DirectorText.of(Path.of("/proc/" + init + "/root/run/heartbeat/control"));
     }
 
     private BalancerLab() {}

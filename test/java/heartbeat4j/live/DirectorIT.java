@@ -5,6 +5,7 @@ import static heartbeat4j.live.BalancerLab.VIRTUAL;
 import static heartbeat4j.live.BalancerLab.behind;
 import static heartbeat4j.live.BalancerLab.serve;
 import static heartbeat4j.live.BalancerLab.start;
+import static heartbeat4j.live.BalancerLab.view;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,24 +14,27 @@ import heartbeat4j.host.netlink.TrackedConnections;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A pair of load balancers before two web servers, as a client sees them. The servers are in the
- * inner network alone, and their way out leads through the pair.
+ * A pair of load balancers in front of two web servers, as a client sees them. With NAT, the real
+ * servers are only in the internal network and route through the pair.
  */
 @LabTest
 class DirectorIT {
     private static final int MOVES = 4;
 
-    /** The marks of all connections that a load balancer passes on begin so. */
+    /** The prefix of the conntrack mark of every load-balanced connection. */
     private static final int MARKS = 0x48400000;
 
     private static final int MARKS_MASK = 0xffc00000;
     private static final String FIRST = "192.0.2.7:80";
+    private static final String SECOND_VIRTUAL = "198.51.100.101";
 
     private static final String SERVICES =
             """
@@ -53,12 +57,24 @@ class DirectorIT {
         return BalancerLab.build();
     }
 
-    /** Who has answered how many of ten requests. */
+    /** Counts the pages of ten connections; the first failure counts as "" and ends them. */
     private static Map<String, Integer> answers(Lab lab) {
+        List<String> curl =
+                new ArrayList<>(
+                        List.of(
+                                "curl",
+                                "-s",
+                                "-m",
+                                "3",
+                                "--fail-early",
+                                "-H",
+                                "Connection: close"));
+        curl.addAll(Collections.nCopies(10, "http://" + VIRTUAL));
+        Shell.Output pages = lab.client().run(curl.toArray(String[]::new));
         Map<String, Integer> answers = new TreeMap<>();
-        for (int i = 0; i < 10; i++) {
-            String page = lab.client().run("curl", "-s", "-m", "3", "http://" + VIRTUAL).line();
-            answers.merge(page, 1, Integer::sum);
+        pages.text().lines().forEach(page -> answers.merge(page, 1, Integer::sum));
+        if (pages.exit() != 0) {
+            answers.put("", 1);
         }
         return answers;
     }
@@ -67,8 +83,8 @@ class DirectorIT {
         lab.await(fact, () -> answers(lab).toString().equals(expected));
     }
 
-    /** They have the virtual address too, and nobody finds them by it. */
-    private static void beside(LabHost server) {
+    /** Gives a real server the virtual IP, for which it answers no ARP request. */
+    private static void configureDirectRouting(LabHost server) {
         server.run("sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=1").mustSucceed();
         server.run("sysctl", "-qw", "net.ipv4.conf.all.arp_announce=2").mustSucceed();
         server.run("ip", "addr", "add", VIRTUAL + "/32", "dev", "lo").mustSucceed();
@@ -97,39 +113,18 @@ class DirectorIT {
             assertLogged(alice, FIRST + " of 198.51.100.100:80 tcp is down: HTTP 500");
 
             WebServer.run(second, "-s", "stop");
-            awaitAnswers(lab, "the director is sorry", "{alice=10}");
+            awaitAnswers(lab, "the director is the fallback server", "{alice=10}");
 
             serve(first, "200 ok");
             serve(second, "200 ok");
             awaitAnswers(lab, "both are back", "{web1=5, web2=5}");
-            drained(lab, alice);
+            overridesSurviveARestartAndReachThePeer(lab, alice);
 
-            outlived(lab, alice);
+            downloadAndOverridesSurviveAFailover(lab, alice);
         }
     }
 
-    /** Nobody looks at it for an hour: its clients are enough. */
-    @Test
-    void clientsFindADeadServerBeforeTheNextCheck() {
-        try (Lab lab = build()) {
-            LabHost alice = lab.host("alice");
-            behind(lab.host("web1"));
-            behind(lab.host("web2"));
-            start(lab, "passive = yes\n" + SERVICES.replace("interval = 1", "interval = 3600"));
-            awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
-
-            WebServer.run(lab.host("web1"), "-s", "stop");
-
-            awaitAnswers(lab, "the other one serves alone", "{web2=10}");
-            assertLogged(
-                    alice,
-                    FIRST
-                            + " of 198.51.100.100:80 tcp is down: "
-                            + "3 consecutive client connections were refused");
-        }
-    }
-
-    /** As an old guide has it: the director itself is sorry, by its inner address. */
+    /** As in an old guide, the sorry server is the director itself, at its internal address. */
     private static final String KEEPALIVED =
             """
             # 「HTTP100」という名前のバーチャルサーバグループを定義。
@@ -175,91 +170,151 @@ class DirectorIT {
     }
 
     @Test
-    void keepalivedConfigurationServesAsItIs() {
+    void passiveChecksAndAnImportedKeepalivedConfigurationRemoveFailedServers() {
         try (Lab lab = build()) {
-            LabHost alice = lab.host("alice");
-            LabHost first = lab.host("web1");
-            LabHost second = lab.host("web2");
-            behind(first);
-            behind(second);
-            start(lab, imported(alice));
-            lab.await("both serve", () -> answers(lab).keySet().equals(Set.of("web1", "web2")));
+            behind(lab.host("web1"));
+            behind(lab.host("web2"));
+            start(lab, "passive = yes\n" + SERVICES.replace("interval = 1", "interval = 3600"));
 
-            serve(second, "500");
-            awaitAnswers(lab, "one that answers with errors is out", "{web1=10}");
-            assertLogged(alice, "192.0.2.8:80 of 198.51.100.100:80 tcp is down: HTTP 500");
+            clientsFindADeadServerBeforeTheNextCheck(lab);
+            serve(lab.host("web1"), "200 ok");
+            keepalivedConfigurationServesUnchanged(lab);
+        }
+    }
 
-            WebServer.run(first, "-s", "stop");
-            awaitAnswers(lab, "the director is sorry", "{alice=10}");
+    private static void clientsFindADeadServerBeforeTheNextCheck(Lab lab) {
+        awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
 
-            alice.powerCut();
-            awaitAnswers(lab, "so is the other one", "{bob=10}");
+        WebServer.run(lab.host("web1"), "-s", "stop");
 
-            serve(first, "200 ok");
-            awaitAnswers(lab, "a server is back", "{web1=10}");
+        awaitAnswers(lab, "the other one serves alone", "{web2=10}");
+        assertLogged(
+                lab.host("alice"),
+                FIRST
+                        + " of 198.51.100.100:80 tcp is down: "
+                        + "3 consecutive client connections were refused");
+    }
+
+    private static void keepalivedConfigurationServesUnchanged(Lab lab) {
+        LabHost alice = lab.host("alice");
+        LabHost first = lab.host("web1");
+        reloadBoth(lab, imported(alice), VIRTUAL + ":80 tcp lc");
+        alice.command("ha", "check").mustSucceed();
+        lab.await("both serve", () -> answers(lab).keySet().equals(Set.of("web1", "web2")));
+
+        serve(lab.host("web2"), "500");
+        awaitAnswers(lab, "one that answers with errors is out", "{web1=10}");
+        assertLogged(alice, "192.0.2.8:80 of 198.51.100.100:80 tcp is down: HTTP 500");
+
+        WebServer.run(first, "-s", "stop");
+        awaitAnswers(lab, "the director is the fallback server", "{alice=10}");
+
+        alice.powerCut();
+        awaitAnswers(lab, "the peer is the fallback server", "{bob=10}");
+
+        serve(first, "200 ok");
+        awaitAnswers(lab, "a server is back", "{web1=10}");
+    }
+
+    /** Returns when both nodes show the new service and have checked all real servers. */
+    private static void reloadBoth(Lab lab, String services, String newService) {
+        for (LabHost host : List.of(lab.host("alice"), lab.host("bob"))) {
+            reload(host, services);
+            awaitView(lab, host, newService);
+            lab.await("all are checked", () -> !view(lab, host).contains("unknown"));
+        }
+    }
+
+    private static void reload(LabHost host, String services) {
+        host.write("ha.d/ldirectord.cf", BalancerLab.READABLE, services);
+        host.command("heartbeat", "-r").mustSucceed();
+    }
+
+    @Test
+    void connectionsSurvivePlannedMovesAndAPowerCut() throws Exception {
+        try (Lab lab = build()) {
+            behind(lab.host("web1"));
+            behind(lab.host("web2"));
+            start(
+                    lab,
+                    HARESOURCES.replace(" 192.", " " + SECOND_VIRTUAL + "/24/eth0 192."),
+                    Map.of("ldirectord.cf", SERVICES));
+            awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
+
+            noRequestFailsWhileTheAddressesMove(lab);
+            connectionsOutliveTheirDirectorWhereTwoServicesHaveOneServer(lab);
         }
     }
 
     /**
-     * For a moment clients reach one director, and servers the other; and each knows connections
-     * that the other one has begun or ended.
+     * For a moment clients reach one director and real servers the other, and each director tracks
+     * connections that the other has opened or closed.
      */
-    @Test
-    void noRequestFailsWhileTheAddressesMove() throws Exception {
-        try (Lab lab = build()) {
-            behind(lab.host("web1"));
-            behind(lab.host("web2"));
-            start(lab, SERVICES);
-            awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
-            // Soon each port has been in use before, as behind a busy proxy.
-            lab.client()
-                    .run("sysctl", "-qw", "net.ipv4.ip_local_port_range=20000 23999")
-                    .mustSucceed();
-            RequestLoad load = RequestLoad.start(lab.client(), VIRTUAL);
+    private static void noRequestFailsWhileTheAddressesMove(Lab lab) throws Exception {
+        // Ports are soon reused, as behind a busy proxy.
+        setClientPorts(lab, "20000 23999");
+        RequestLoad load = RequestLoad.start(lab.client(), VIRTUAL);
 
-            LabHost owner = lab.host(lab.host("alice").holds(VIRTUAL) ? "alice" : "bob");
-            for (int i = 0; i < MOVES; i++) {
-                LabHost next = lab.host(owner == lab.host("alice") ? "bob" : "alice");
-                owner.command("hb_standby", "all").mustSucceed();
-                lab.await("all is at " + next.name(), () -> next.holdings().equals("all"));
-                LabHost former = owner;
-                lab.await(
-                        former.name() + " has forgotten its connections",
-                        () ->
-                                former.inNetwork(
-                                        () ->
-                                                TrackedConnections.count(MARKS, MARKS_MASK)
-                                                        .isEmpty()));
-                owner = next;
-            }
-            leavesTheFileAndReturns(lab, owner);
-
-            Map<String, Integer> pages = load.end();
-            assertEquals(Map.of(), load.failures(), pages::toString);
-            assertEquals(Set.of("web1", "web2"), pages.keySet());
-        }
-    }
-
-    /** Whoever is at web2 may end what has begun. */
-    private static void leavesTheFileAndReturns(Lab lab, LabHost owner) {
-        String without = SERVICES.replaceFirst(" +real = 192\\.0\\.2\\.8:80.*\n", "");
-        for (String file : List.of(without, SERVICES)) {
-            owner.write("ha.d/ldirectord.cf", BalancerLab.READABLE, file);
-            owner.command("heartbeat", "-r").mustSucceed();
+        for (int i = 0; i < MOVES; i++) {
+            LabHost former = owner(lab);
+            LabHost next = lab.host(former.name().equals("alice") ? "bob" : "alice");
+            former.command("hb_standby", "all").mustSucceed();
+            lab.await(next.name() + " holds all", () -> next.holdings().equals("all"));
             lab.await(
-                    "web2 is there again, or not",
+                    former.name() + " has flushed its connections",
                     () ->
-                            owner.command("ha", "director").text().contains("192.0.2.8:80 ")
-                                    == file.equals(SERVICES));
+                            former.inNetwork(
+                                    () -> TrackedConnections.count(MARKS, MARKS_MASK).isEmpty()));
         }
+        removeAndRestoreAServer(lab, owner(lab));
+
+        Map<String, Integer> pages = load.end();
+        assertEquals(Map.of(), load.failures(), pages::toString);
+        assertEquals(Set.of("web1", "web2"), pages.keySet());
+        setClientPorts(lab, "32768 60999");
     }
 
-    /** As most files of ldirectord have it: {@code gate}. */
+    private static void setClientPorts(Lab lab, String range) {
+        lab.client().run("sysctl", "-qw", "net.ipv4.ip_local_port_range=" + range).mustSucceed();
+    }
+
+    private static LabHost owner(Lab lab) {
+        return lab.host(lab.host("alice").holds(VIRTUAL) ? "alice" : "bob");
+    }
+
+    /** Open connections to web2 may finish. */
+    private static void removeAndRestoreAServer(Lab lab, LabHost owner) {
+        String without = SERVICES.replaceFirst(" +real = 192\\.0\\.2\\.8:80.*\n", "");
+        reload(owner, without);
+        lab.await("web2 is removed", () -> !view(lab, owner).contains("192.0.2.8:80 "));
+        awaitAnswers(lab, "web1 serves alone", "{web1=10}");
+        reload(owner, SERVICES);
+        awaitView(lab, owner, "192.0.2.8:80 ");
+        lab.await("web2 serves again", () -> answers(lab).containsKey("web2"));
+    }
+
+    /** A real server's packet does not identify the virtual service. */
+    private static void connectionsOutliveTheirDirectorWhereTwoServicesHaveOneServer(Lab lab) {
+        String second =
+                SERVICES.replace(VIRTUAL, SECOND_VIRTUAL)
+                        .replaceFirst("(?s)^.*?virtual", "virtual");
+        reloadBoth(lab, SERVICES + second, SECOND_VIRTUAL + ":80 ");
+        lab.await("the new service works", () -> page(lab, SECOND_VIRTUAL).startsWith("web"));
+        download(lab, VIRTUAL);
+        download(lab, SECOND_VIRTUAL);
+
+        owner(lab).powerCut();
+
+        awaitDownload(lab, VIRTUAL);
+        awaitDownload(lab, SECOND_VIRTUAL);
+    }
+
+    /** Direct routing ({@code gate}), which most ldirectord configurations use. */
     @Test
     void serversAnswerClientsThemselves() {
         try (Lab lab = build()) {
-            beside(lab.host("web1"));
-            beside(lab.host("web2"));
+            configureDirectRouting(lab.host("web1"));
+            configureDirectRouting(lab.host("web2"));
             String direct = SERVICES.replace("192.0.2.", "198.51.100.").replace("masq", "gate");
             start(lab, direct);
             awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
@@ -276,10 +331,9 @@ class DirectorIT {
         return lab.client().run("curl", "-s", "-m", "3", "http://" + address).line();
     }
 
-    /** Each group has its services in a file of its own, and goes where it is wanted. */
+    /** Each group has its own load balancer configuration and preferred node. */
     @Test
     void bothNodesBalanceAtTheSameTime() {
-        String other = "198.51.100.101";
         try (Lab lab = build()) {
             LabHost alice = lab.host("alice");
             LabHost bob = lab.host("bob");
@@ -290,37 +344,38 @@ class DirectorIT {
                     .mustSucceed();
             start(
                     lab,
-                    HARESOURCES + "bob " + other + "/24/eth0 192.0.2.101/24/eth1 director::b.cf\n",
+                    HARESOURCES
+                            + "bob "
+                            + SECOND_VIRTUAL
+                            + "/24/eth0 192.0.2.101/24/eth1 director::b.cf\n",
                     Map.of(
                             "ldirectord.cf",
                             SERVICES.replace("    real = 192.0.2.8:80 masq\n", ""),
                             "b.cf",
                             SERVICES.replace("    real = 192.0.2.7:80 masq\n", "")
-                                    .replace(VIRTUAL, other)));
+                                    .replace(VIRTUAL, SECOND_VIRTUAL)));
             lab.await("alice has hers", () -> alice.holds(VIRTUAL));
-            lab.await("bob has his", () -> bob.holds(other));
+            lab.await("bob has his", () -> bob.holds(SECOND_VIRTUAL));
             lab.await("web1 serves", () -> page(lab, VIRTUAL).equals("web1"));
-            lab.await("web2 serves", () -> page(lab, other).equals("web2"));
+            lab.await("web2 serves", () -> page(lab, SECOND_VIRTUAL).equals("web2"));
             String view = bob.command("ha", "director").text();
             assertTrue(view.contains("/etc/ha.d/b.cf: active here"), view);
             assertTrue(view.contains("/etc/ha.d/ldirectord.cf: standby here"), view);
 
             bob.powerCut();
 
-            lab.await("alice takes it over", () -> page(lab, other).equals("web2"));
+            lab.await("alice takes it over", () -> page(lab, SECOND_VIRTUAL).equals("web2"));
             assertEquals("web1", page(lab, VIRTUAL));
         }
     }
 
-    private static void drained(Lab lab, LabHost alice) {
+    private static void overridesSurviveARestartAndReachThePeer(Lab lab, LabHost alice) {
         alice.command("ha", "director", "drain", "192.0.2.7", "--for", "1h").mustSucceed();
         awaitAnswers(lab, "a drained server gets nothing new", "{web2=10}");
         alice.command("ha", "restart", "--within", "60").mustSucceed();
         assertEquals("{web2=10}", answers(lab).toString(), "as before, without a gap");
-        lab.await(
-                "the next daemon is the owner",
-                () -> alice.command("ha", "director").text().contains("active here"));
-        awaitAnswers(lab, "the order still counts", "{web2=10}");
+        awaitView(lab, alice, "active here");
+        awaitAnswers(lab, "the override still applies", "{web2=10}");
         String view = alice.command("ha", "director").text();
         assertTrue(view.contains("drained"), view);
         LabHost bob = lab.host("bob");
@@ -331,20 +386,17 @@ class DirectorIT {
         awaitView(lab, bob, "drained");
     }
 
-    /** What an operator has said at one node is known at the other. */
-    private static void awaitView(Lab lab, LabHost host, String words) {
-        lab.await(
-                host.name() + " shows " + words,
-                () -> host.command("ha", "director").text().contains(words));
+    private static void awaitView(Lab lab, LabHost host, String text) {
+        lab.await(host.name() + " shows " + text, () -> view(lab, host).contains(text));
     }
 
-    /** A download goes on at the other director, though nobody told that one of it. */
-    private static void outlived(Lab lab, LabHost alice) {
+    /** The peer continues a download without connection synchronization. */
+    private static void downloadAndOverridesSurviveAFailover(Lab lab, LabHost alice) {
         download(lab, VIRTUAL);
 
         alice.powerCut();
 
-        awaitAnswers(lab, "the other director obeys the same orders", "{web1=10}");
+        awaitAnswers(lab, "the other director applies the same overrides", "{web1=10}");
         LabHost bob = lab.host("bob");
         bob.command("ha", "director", "ready", "192.0.2.8").mustSucceed();
         awaitAnswers(lab, "both serve again", "{web1=5, web2=5}");
@@ -354,9 +406,9 @@ class DirectorIT {
         serve(alice, "200 ok");
         alice.startDaemon();
         lab.await(
-                "one that returns learns what was said meanwhile",
+                "a returning node receives the newer overrides",
                 () -> {
-                    String view = alice.command("ha", "director").text();
+                    String view = view(lab, alice);
                     return view.contains("standby here") && !view.contains("drained");
                 });
     }
@@ -385,34 +437,8 @@ class DirectorIT {
                 () -> lab.client().log("download-" + address).contains("6291456 bytes"));
     }
 
-    /** A packet of the server does not say whose it is; its client knows. */
-    @Test
-    void connectionsOutliveTheirDirectorWhereTwoServicesHaveOneServer() {
-        String other = "198.51.100.101";
-        try (Lab lab = build()) {
-            behind(lab.host("web1"));
-            behind(lab.host("web2"));
-            start(
-                    lab,
-                    HARESOURCES.replace(" 192.", " " + other + "/24/eth0 192."),
-                    Map.of(
-                            "ldirectord.cf",
-                            SERVICES
-                                    + SERVICES.replace(VIRTUAL, other)
-                                            .replaceFirst("(?s)^.*?virtual", "virtual")));
-            awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
-            download(lab, VIRTUAL);
-            download(lab, other);
-
-            lab.host("alice").powerCut();
-
-            awaitDownload(lab, VIRTUAL);
-            awaitDownload(lab, other);
-        }
-    }
-
-    private static void assertLogged(LabHost host, String words) {
+    private static void assertLogged(LabHost host, String text) {
         String log = host.log("ha-log");
-        assertTrue(log.contains(words), log);
+        assertTrue(log.contains(text), log);
     }
 }

@@ -1,5 +1,7 @@
 package heartbeat4j.live;
 
+import static heartbeat4j.live.BalancerLab.view;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
@@ -100,11 +102,13 @@ class LdirectordVerdictsIT {
             lab.await("ldirectord has checked all", () -> alice.has("log/checked"));
             lab.await(
                     "the daemon has checked all",
-                    () -> view(alice).contains(" in ") && !view(alice).contains(" unknown"));
+                    () ->
+                            view(lab, alice).contains(" in ")
+                                    && !view(lab, alice).contains(" unknown"));
 
             String expected = verdicts(i -> CASES.get(i).startsWith("in"));
             assertEquals(expected, verdicts(i -> inLdirectord(alice, i)), "ldirectord");
-            String view = view(alice);
+            String view = view(lab, alice);
             assertEquals(expected, verdicts(i -> inView(view, i)), view);
         }
     }
@@ -163,10 +167,6 @@ class LdirectordVerdictsIT {
         String protocol = CASES.get(index).contains("=udp") ? "UDP" : "TCP";
         return !host.read("ha.d/reference/" + protocol + "-203.0.113.1:" + (FIRST_PORT + index))
                 .isEmpty();
-    }
-
-    private static String view(LabHost host) {
-        return host.command("ha", "director").text();
     }
 
     private static boolean inView(String view, int index) {

@@ -115,14 +115,13 @@ class NftablesIT {
         shell(alice, "nft add table ip fw");
         shell(alice, chain.formatted("forward", "policy drop;"));
         shell(alice, chain.formatted("input", "ip saddr 203.0.113.9 drop;"));
-        for (String finding :
+        List<String> findings =
                 List.of(
                         "firewall chain ip fw forward drops all load-balanced traffic",
-                        "firewall chain ip fw input does not filter load-balanced clients")) {
-            awaitStatus(alice, finding);
-            String check = alice.command("ha", "check").mustSucceed().text();
-            assertTrue(check.contains(finding), check);
-        }
+                        "firewall chain ip fw input does not filter load-balanced clients");
+        findings.forEach(finding -> awaitStatus(alice, finding));
+        String check = alice.command("ha", "check").mustSucceed().text();
+        findings.forEach(finding -> assertTrue(check.contains(finding), check));
         shell(alice, "nft delete table ip fw");
         lab.await("the problem is gone", () -> alice.command("ha", "status").exit() == 0);
     }
@@ -153,20 +152,23 @@ class NftablesIT {
         reload(persistent + udp.replace("real = 192.0.2.7", "real = 192.0.2.8"));
         lab.await("it leaves a removed server", () -> ask(flow) == '2');
         lab.await("both are in", () -> count(view(alice), "weight 1") == 3);
-        String before = seats(SECOND_PORT, 0);
+        String before = serversByClient(SECOND_PORT, 0);
         assertTrue(before.matches("[12]+") && before.contains("1") && before.contains("2"), before);
 
         restart();
-        assertEquals(before, seats(SECOND_PORT, 5), "after a restart");
+        assertEquals(before, serversByClient(SECOND_PORT, 5), "after a restart");
         shell(alice, "nft flush chain inet heartbeat4j server");
         lab.await("the rules are back", () -> ask(lab.client(), VIRTUAL, SECOND_PORT) != '-');
-        assertEquals(before, seats(SECOND_PORT, 3), "after a repair");
+        assertEquals(before, serversByClient(SECOND_PORT, 3), "after a repair");
 
         first.fail();
-        lab.await("all move", () -> seats(SECOND_PORT, 0).equals("2".repeat(CLIENTS)));
+        lab.await("all move", () -> serversByClient(SECOND_PORT, 0).equals("2".repeat(CLIENTS)));
         first.recover();
         lab.await("both are in again", () -> count(view(alice), "weight 1") == 3);
-        assertEquals("2".repeat(CLIENTS), seats(SECOND_PORT, 0), "they stay at their new server");
+        assertEquals(
+                "2".repeat(CLIENTS),
+                serversByClient(SECOND_PORT, 0),
+                "they stay at their new server");
 
         // With a stateful firewall, a flow that arrives without our rules gets a conntrack entry.
         alice.freeze();
@@ -197,7 +199,7 @@ class NftablesIT {
         for (LabHost node : List.of(alice, bob)) {
             lab.await("all are in", () -> count(view(node), "weight 1") == 10);
         }
-        lab.await("both get clients", () -> seats(SECOND_PORT, 0).contains("2"));
+        lab.await("both get clients", () -> serversByClient(SECOND_PORT, 0).contains("2"));
         List<Socket> hashed = connections(SECOND_PORT);
         String hashedTo = ask(hashed);
         assertTrue(hashedTo.contains("2"), hashedTo);
@@ -303,8 +305,8 @@ class NftablesIT {
         lab.await("all are checked", () -> !view(alice).contains("unknown"));
     }
 
-    private static String view(LabHost host) {
-        return host.command("ha", "director").text();
+    private String view(LabHost host) {
+        return BalancerLab.view(lab, host);
     }
 
     private static int count(String text, String part) {
@@ -334,6 +336,7 @@ class NftablesIT {
                 () ->
                         sorted.chars()
                                 .mapToObj(_ -> "" + ask(client, address, port))
+                                .takeWhile(server -> !server.equals("-"))
                                 .sorted()
                                 .collect(Collectors.joining())
                                 .equals(sorted));
@@ -352,7 +355,7 @@ class NftablesIT {
     }
 
     /** The server of each client; the clients connect in an order that begins at {@code from}. */
-    private String seats(int port, int from) {
+    private String serversByClient(int port, int from) {
         char[] servers = new char[CLIENTS];
         for (int i = 0; i < CLIENTS; i++) {
             int client = (from + i) % CLIENTS;

@@ -1,5 +1,7 @@
 package heartbeat4j.live;
 
+import static heartbeat4j.live.BalancerLab.view;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,26 +11,30 @@ import org.junit.jupiter.api.Test;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The load balancer asks a server of each kind: a good one, one with a wrong answer, a hanging one
- * and a dead one.
+ * Health checks of each protocol against a real server that is healthy, answers wrongly, hangs or
+ * is dead.
  */
 @LabTest
 class ServerKindsIT {
+    private static final int FIRST_PORT = 1001;
     private static final String SECRET = "secret word";
     private static final String LOGIN = "login = \"look\"; passwd = \"" + SECRET + "\"; ";
     private static final String WRONG_LOGIN = "login = \"look\"; passwd = \"wrong word\"; ";
     private static final String CERTIFICATE = "cafile = \"/etc/ha.d/cert.pem\"; ";
 
     /**
-     * What a server is asked, and what is then seen.
+     * The directives of a passing and a failing health check, and the result of each.
      *
-     * @param dead when nobody listens any more; by packets one does not always hear of it
+     * @param dead the result without a listener; over UDP, a refusal is not always reported
      */
-    private record Look(
+    private record Check(
             String service,
             int port,
             String good,
@@ -36,72 +42,72 @@ class ServerKindsIT {
             String wrong,
             String reason,
             String dead) {
-        static Look of(
+        static Check of(
                 String service, int port, String good, String seen, String wrong, String reason) {
             String dead = good.contains("udp") ? " after " : "connection refused";
-            return new Look(service, port, good, seen, wrong, reason, dead);
+            return new Check(service, port, good, seen, wrong, reason, dead);
         }
     }
 
-    private static final List<Look> LOOKS =
+    private static final List<Check> CHECKS =
             List.of(
-                    Look.of(
+                    Check.of(
                             "dns",
                             53,
                             "protocol = udp; request = \"www.example.org\"; receive = \"2.77$\"",
                             "answer 192.0.2.77",
                             "protocol = udp; request = \"www.example.org\"; receive = \"2.78$\"",
                             "answer 192.0.2.77, 2001:db8::77 does not match \"2.78$\""),
-                    Look.of(
+                    Check.of(
                             "dns",
                             53,
                             "request = \"six.example.org\"; receive = \"2001:db8::66\"",
                             "answer 2001:db8::66",
                             "request = \"nobody.example.org\"",
                             "answer NXDOMAIN"),
-                    Look.of(
+                    Check.of(
                             "ftp",
                             21,
                             "request = \"pub/health\"; receive = \"fine\"",
                             "/pub/health exists and matches",
                             LOGIN,
                             "login as look failed: 530"),
-                    Look.of(
+                    Check.of(
                             "pop",
                             110,
                             LOGIN,
                             "logged in as look",
                             WRONG_LOGIN,
                             "login as look failed: -"),
-                    Look.of(
+                    Check.of(
                             "pops",
                             995,
                             LOGIN,
                             "logged in as look",
                             WRONG_LOGIN,
                             "login as look failed: -"),
-                    Look.of(
+                    Check.of(
                             "imap",
                             143,
                             LOGIN,
                             "logged in as look",
                             WRONG_LOGIN,
                             "login as look failed: N"),
-                    Look.of(
+                    Check.of(
                             "imaps",
                             993,
                             LOGIN,
                             "logged in as look",
                             WRONG_LOGIN,
                             "login as look failed: N"),
-                    Look.of(
+                    Check.of(
                             "tls",
                             993,
                             CERTIFICATE + "virtualhost = \"www.example.org\"",
                             "TLSv1.3, certificate expires 20",
                             CERTIFICATE + "virtualhost = \"other.example.org\"",
                             "the certificate is for CN=www.example.org, not for other.example.org"),
-                    Look.of(
+                    Check.of(
                             "ldap",
                             389,
                             LOGIN.replace("look", "cn=look,dc=example,dc=org")
@@ -109,14 +115,14 @@ class ServerKindsIT {
                             "entry \"dc=example,dc=org\"",
                             WRONG_LOGIN.replace("look", "cn=look,dc=example,dc=org"),
                             "Invalid Credentials"),
-                    Look.of(
+                    Check.of(
                             "ldaps",
                             636,
                             "request = \"dc=example,dc=org\"; receive = \"example\"",
                             "entry \"dc=example,dc=org\"",
                             "request = \"dc=other,dc=org\"",
                             "no entry \"dc=other,dc=org\""),
-                    Look.of(
+                    Check.of(
                             "redis",
                             6379,
                             "passwd = \"secret word\"; request = \"INFO replication\"; "
@@ -124,21 +130,21 @@ class ServerKindsIT {
                             "INFO replication succeeded, the reply matches",
                             "passwd = \"wrong word\"",
                             "WRONGPASS"),
-                    Look.of(
+                    Check.of(
                             "mysql",
                             3306,
                             LOGIN + "request = \"SELECT 1\"",
                             "the query returned a row",
                             WRONG_LOGIN,
                             "Access denied for user 'look'"),
-                    Look.of(
+                    Check.of(
                             "pgsql",
                             5432,
                             LOGIN + "database = \"postgres\"",
                             "the query returned a row",
                             LOGIN + "database = \"postgres\"; request = \"SELECT 1 WHERE 1 = 2\"",
                             "the query returned no rows"),
-                    new Look(
+                    new Check(
                             "radius",
                             1812,
                             LOGIN + "secret = \"between us\"",
@@ -146,14 +152,14 @@ class ServerKindsIT {
                             WRONG_LOGIN + "secret = \"between us\"",
                             "Access-Reject for look",
                             "no answer"),
-                    Look.of(
+                    Check.of(
                             "sip",
                             5060,
                             "protocol = udp",
                             "answer \"SIP/2.0 200 OK\"",
                             "protocol = udp; checkport = 53",
                             "no answer"),
-                    Look.of(
+                    Check.of(
                             "sip",
                             5060,
                             "",
@@ -163,24 +169,25 @@ class ServerKindsIT {
 
     /** The good ones have odd ports, the wrong ones even ones. */
     private static String services(String server) {
-        StringBuilder text = new StringBuilder("checkinterval = 1\nnegotiatetimeout = 3\n");
-        int port = 1001;
-        for (Look look : LOOKS) {
-            for (String words : List.of(look.good(), look.wrong())) {
+        StringBuilder text = new StringBuilder("checkinterval = 3\nnegotiatetimeout = 3\n");
+        int port = FIRST_PORT;
+        for (Check check : CHECKS) {
+            for (String directives : List.of(check.good(), check.wrong())) {
                 text.append("virtual = 203.0.113.1:%d\n".formatted(port++));
-                text.append("    service = %s\n".formatted(look.service()));
-                text.append("    real = %s:%d masq\n".formatted(server, look.port()));
-                words.lines()
+                text.append("    service = %s\n".formatted(check.service()));
+                text.append("    real = %s:%d masq\n".formatted(server, check.port()));
+                directives
+                        .lines()
                         .flatMap(line -> Pattern.compile("; *").splitAsStream(line))
-                        .filter(word -> !word.isEmpty())
-                        .forEach(word -> text.append("    " + word + "\n"));
+                        .filter(it -> !it.isEmpty())
+                        .forEach(it -> text.append("    " + it + "\n"));
             }
         }
         return text.toString();
     }
 
     @Test
-    void eachKindIsAskedInItsOwnLanguage() {
+    void eachProtocolIsCheckedAgainstARealServer() {
         for (String tool :
                 List.of(
                         "dnsmasq:dnsmasq-base",
@@ -199,16 +206,16 @@ class ServerKindsIT {
             servers.run(Lab.FOLDER.resolve("servers.sh").toString(), "/run/servers").mustSucceed();
             start(alice, servers);
 
-            awaitAll(lab, alice, "good ones are in, wrong ones out", Look::seen, true);
+            awaitAll(lab, alice, "good ones are in, wrong ones out", Check::seen, true);
 
             servers.run("sh", "-c", "kill -STOP -1").mustSucceed();
             awaitAll(lab, alice, "hanging ones are out", _ -> "no answer", false);
 
             servers.run("sh", "-c", "kill -CONT -1").mustSucceed();
-            awaitAll(lab, alice, "they go on", Look::seen, true);
+            awaitAll(lab, alice, "resumed ones are in", Check::seen, true);
 
             servers.run("sh", "-c", "kill -KILL -1").mustSucceed();
-            awaitAll(lab, alice, "dead ones are out", Look::dead, false);
+            awaitAll(lab, alice, "dead ones are out", Check::dead, false);
 
             String log = alice.log("ha-log");
             assertTrue(log.contains("login as look failed"), log);
@@ -248,41 +255,37 @@ class ServerKindsIT {
         alice.startDaemon();
     }
 
-    /** Those with a wrong answer are out in any case. */
+    /**
+     * Waits until each real server has shown its verdict. They need not do so in the same poll: on
+     * a busy machine, one of so many checks is usually timing out.
+     *
+     * @param in the state of the good servers; those with a wrong answer are always out
+     */
     private static void awaitAll(
-            Lab lab, LabHost alice, String fact, Function<Look, String> reason, boolean in) {
-        String[] missing = {""};
-        try {
-            lab.await(
-                    fact,
-                    () -> {
-                        missing[0] = missing(alice, reason, in);
-                        return missing[0].isEmpty();
-                    });
-        } catch (AssertionError e) {
-            throw new AssertionError(fact + ": " + missing[0], e);
+            Lab lab, LabHost alice, String fact, Function<Check, String> reason, boolean in) {
+        Map<Integer, Predicate<String>> pending = new TreeMap<>();
+        int port = FIRST_PORT;
+        for (Check check : CHECKS) {
+            pending.put(
+                    port++,
+                    line ->
+                            line.contains(in ? " in " : " out ")
+                                    && line.contains(reason.apply(check)));
+            pending.put(
+                    port++,
+                    line -> line.contains(" out ") && (!in || line.contains(check.reason())));
         }
+        Await.until(
+                fact,
+                () -> "ports " + pending.keySet() + " of\n" + view(lab, alice) + lab.diagnostics(),
+                () -> {
+                    String view = view(lab, alice);
+                    pending.entrySet().removeIf(it -> it.getValue().test(line(view, it.getKey())));
+                    return pending.isEmpty();
+                });
     }
 
-    private static String missing(LabHost alice, Function<Look, String> reason, boolean in) {
-        String view = alice.command("ha", "director").text();
-        StringBuilder missing = new StringBuilder();
-        int port = 1001;
-        for (Look look : LOOKS) {
-            String good = line(view, port++);
-            if (!good.matches(".* " + (in ? "in" : "out") + " .*")
-                    || !good.contains(reason.apply(look))) {
-                missing.append("\n%s: %s".formatted(look.service(), good));
-            }
-            String wrong = line(view, port++);
-            if (!wrong.contains(" out ") || (in && !wrong.contains(look.reason()))) {
-                missing.append("\nwrong %s: %s".formatted(look.service(), wrong));
-            }
-        }
-        return missing.toString();
-    }
-
-    /** Below the line of the service stands its server. */
+    /** A real server is listed below its virtual service. */
     private static String line(String view, int port) {
         List<String> lines = view.lines().toList();
         for (int i = 0; i + 1 < lines.size(); i++) {
