@@ -16,13 +16,13 @@ class SystemdIT {
     private static final String FOLDER = "/etc/systemd/system/";
     private static final String UNIT = "heartbeat.service";
 
-    /** More than systemd allows a daemon that breaks. */
+    /** More than the unit's StartLimitBurst. */
     private static final int STARTS = 6;
 
-    /** So that only the unit judges a daemon, and no other node. */
+    /** So that only systemd reacts to a failed daemon, and not the peer. */
     private static final String LONG_TIMES = "initdead 120\ndeadtime 90\naddress_lease 70";
 
-    /** Has the host's systemd know the unit, with further lines for its service. */
+    /** Installs the unit, with these lines in a drop-in for its service section. */
     static void install(LabHost host, String... lines) {
         String home = host.program().command("ha").replaceAll("/bin/ha$", "");
         String edit = "sed s,/usr/sbin/,%s/bin/, %s/share/heartbeat.service >" + FOLDER + UNIT;
@@ -50,43 +50,52 @@ class SystemdIT {
     }
 
     @Test
-    void restartsByHandAreNeverRefusedAndMoveNothingAndAStopMovesAll() {
-        try (Cluster cluster = Cluster.withSystemd("off", "initdead 120\ndeadtime 10")) {
+    void manualRestartsAreNeverRefusedAndMoveNothingAndAStopMovesAll() {
+        try (Cluster cluster =
+                Cluster.withSystemd(
+                        "off", "initdead 120\ndeadtime 10", "resource_timeout Svc::p stop=1h")) {
             cluster.lab.hosts().forEach(SystemdIT::install);
             cluster.lab.hosts().forEach(host -> systemctl(host, "start").mustSucceed());
             cluster.awaitHoldings("local", "local");
             try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
                 watch.awaitOwners("primary");
-                for (int i = 0; i < STARTS; i++) {
+                withinAppliesToOneOfTwoRestarts(cluster);
+                for (int restarts = 2; restarts < STARTS; restarts++) {
                     systemctl(cluster.primary, "restart").mustSucceed();
                     cluster.awaitHoldings("local", "local");
                 }
                 assertNothingMoved(cluster, watch);
             }
-            systemctl(cluster.primary, "stop").mustSucceed();
+
+            systemdWaitsBeyondItsStopTimeoutForAResourceWithARaisedOne(cluster.primary);
 
             cluster.awaitOwner("p", cluster.secondary);
             assertEquals(1, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
         }
     }
 
-    @Test
-    void withinAppliesToOneRestartThroughSystemd() {
-        try (Cluster cluster = Cluster.withSystemd("off", "initdead 120\ndeadtime 10")) {
-            LabHost host = cluster.primary;
-            cluster.lab.hosts().forEach(SystemdIT::install);
-            cluster.lab.hosts().forEach(each -> systemctl(each, "start").mustSucceed());
-            cluster.awaitHoldings("local", "local");
+    private static void withinAppliesToOneOfTwoRestarts(Cluster cluster) {
+        LabHost host = cluster.primary;
+        host.command("ha", "restart", "--within", "70s").mustSucceed();
+        cluster.awaitHoldings("local", "local");
+        String first = host.log("ha-log");
+        systemctl(host, "restart").mustSucceed();
+        cluster.awaitHoldings("local", "local");
+        String second = host.log("ha-log").substring(first.length());
 
-            host.command("ha", "restart", "--within", "70s").mustSucceed();
-            cluster.awaitHoldings("local", "local");
-            String first = host.log("ha-log");
-            systemctl(host, "restart").mustSucceed();
-            String second = host.log("ha-log").substring(first.length());
+        assertTrue(first.contains("it may take up to 70 s"), first);
+        assertTrue(second.contains("it may take up to 30 s"), second);
+    }
 
-            assertTrue(first.contains("it may take up to 70 s"), first);
-            assertTrue(second.contains("it may take up to 30 s"), second);
-        }
+    private static void systemdWaitsBeyondItsStopTimeoutForAResourceWithARaisedOne(LabHost host) {
+        install(host, "TimeoutStopSec=8");
+        assertEquals("8s", property(host, "TimeoutStopUSec"));
+        host.order("p", "stop", "sleep", "9");
+
+        systemctl(host, "stop").mustSucceed();
+
+        assertEquals("success", property(host, "Result"));
+        assertFalse(host.serves("p"));
     }
 
     @Test
@@ -119,118 +128,101 @@ class SystemdIT {
     }
 
     @Test
-    void aDaemonThatHangsIsStartedAgainAndGoesOnWithWhatRuns() {
+    void aFailedDaemonIsRestartedUntilTheStartLimit() {
         try (Cluster cluster = Cluster.withSystemd("off", LONG_TIMES)) {
             install(cluster.primary, "WatchdogSec=5");
             install(cluster.secondary);
             cluster.lab.hosts().forEach(host -> systemctl(host, "start").mustSucceed());
             cluster.awaitHoldings("local", "local");
-            try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
-                watch.awaitOwners("primary");
-                String hung = property(cluster.primary, "MainPID");
-                cluster.primary.run("kill", "-STOP", hung).mustSucceed();
 
-                cluster.lab.await(
-                        "systemd has started another daemon",
-                        () ->
-                                property(cluster.primary, "NRestarts").equals("1")
-                                        && property(cluster.primary, "SubState").equals("running"));
-                assertNotEquals(hung, property(cluster.primary, "MainPID"));
-                assertNothingMoved(cluster, watch);
-            }
+            aHungDaemonIsReplacedAndNothingMoves(cluster);
+            repeatedCrashesReachTheStartLimitAndAManualStartWorks(cluster.lab, cluster.primary);
         }
     }
 
-    @Test
-    void aDaemonThatBreaksEachTimeIsGivenUpAndAFreshStartByHandIsPossible() {
-        try (Cluster cluster = Cluster.withSystemd("off")) {
-            LabHost host = cluster.primary;
-            install(host);
-            systemctl(host, "start").mustSucceed();
-            cluster.lab.await(
-                    "systemd gives it up",
-                    () -> {
-                        kill(host, property(host, "MainPID"));
-                        return property(host, "ActiveState").equals("failed");
-                    });
-            assertTrue(Integer.parseInt(property(host, "NRestarts")) <= STARTS);
+    private static void aHungDaemonIsReplacedAndNothingMoves(Cluster cluster) {
+        try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
+            watch.awaitOwners("primary");
+            String hung = property(cluster.primary, "MainPID");
+            cluster.primary.run("kill", "-STOP", hung).mustSucceed();
 
-            host.run("systemctl", "reset-failed", UNIT).mustSucceed();
-            systemctl(host, "start").mustSucceed();
+            cluster.lab.await(
+                    "systemd has started another daemon",
+                    () ->
+                            property(cluster.primary, "NRestarts").equals("1")
+                                    && property(cluster.primary, "SubState").equals("running"));
+            assertNotEquals(hung, property(cluster.primary, "MainPID"));
+            assertNothingMoved(cluster, watch);
         }
+    }
+
+    private static void repeatedCrashesReachTheStartLimitAndAManualStartWorks(
+            Lab lab, LabHost host) {
+        lab.await(
+                "systemd gives up",
+                () -> {
+                    kill(host, property(host, "MainPID"));
+                    return property(host, "ActiveState").equals("failed");
+                });
+        int restarts = Integer.parseInt(property(host, "NRestarts"));
+        assertTrue(1 < restarts && restarts <= STARTS, restarts + " restarts");
+
+        host.run("systemctl", "reset-failed", UNIT).mustSucceed();
+        systemctl(host, "start").mustSucceed();
     }
 
     private static void kill(LabHost host, String pid) {
-        // 0 while none runs; to kill(1) that is everybody who has to do with this test.
+        // MainPID is 0 while no daemon runs, which kill(1) takes for its own process group.
         if (!pid.equals("0")) {
             host.run("kill", "-9", pid);
         }
     }
 
     @Test
-    void whatAnOperatorHasToCorrectIsSaidAndDoesNotCountAsBreaking() {
-        try (Cluster cluster = Cluster.withSystemd("off")) {
-            LabHost host = cluster.primary;
-            install(host);
-            String good = host.read("ha.d/ha.cf");
-            host.write("ha.d/ha.cf", "rw-r--r--", good + "rubbish\n");
-            for (int i = 0; i < STARTS; i++) {
-                assertEquals(1, systemctl(host, "start").exit());
-                assertEquals("exit-code", property(host, "Result"));
-            }
-            assertTrue(property(host, "StatusText").startsWith("Configuration error"));
-            host.write("ha.d/ha.cf", "rw-r--r--", good);
-
-            host.command("heartbeat").mustSucceed();
-            assertEquals(1, systemctl(host, "start").exit());
-            String said = property(host, "StatusText");
-            assertTrue(
-                    said.contains("already running") && said.contains("ha restart --stop"), said);
-            assertEquals("0", property(host, "NRestarts"));
-
-            host.command("ha", "restart", "--stop").mustSucceed();
-            systemctl(host, "start").mustSucceed();
-        }
-    }
-
-    @Test
-    void systemdKnowsOfAStopByHandWhileTheGroupsStop() {
+    void operatorErrorsAndAManualStopAreReportedAndCauseNoRestart() {
         try (Cluster cluster = Cluster.withSystemd("off", "initdead 6")) {
             LabHost host = cluster.primary;
+            install(host);
+            aConfigurationErrorNeverReachesTheStartLimit(host);
+            aDaemonOutsideTheUnitIsReported(host);
+
             install(host, "WatchdogSec=2");
-            host.order("p", "stop", "sleep", "8");
             systemctl(host, "start").mustSucceed();
-            cluster.lab.await("the service runs", () -> host.serves("p"));
-            host.runBehind("stop", host.program().command("heartbeat"), "-k");
-
-            cluster.lab.await(
-                    "it is deactivating",
-                    () -> property(host, "ActiveState").equals("deactivating"));
-            assertTrue(host.serves("p"));
-            cluster.lab.await(
-                    "it has ended", () -> property(host, "ActiveState").equals("inactive"));
-            assertEquals(List.of("success", "0"), result(host));
+            cluster.awaitAll(host);
+            theUnitIsDeactivatingWhileAManualStopStopsTheGroups(cluster.lab, host);
         }
     }
 
-    private static List<String> result(LabHost host) {
-        return List.of(property(host, "Result"), property(host, "NRestarts"));
+    private static void aConfigurationErrorNeverReachesTheStartLimit(LabHost host) {
+        String good = host.read("ha.d/ha.cf");
+        host.write("ha.d/ha.cf", "rw-r--r--", good + "rubbish\n");
+        for (int i = 0; i < STARTS; i++) {
+            assertEquals(1, systemctl(host, "start").exit());
+            assertEquals("exit-code", property(host, "Result"));
+        }
+        assertTrue(property(host, "StatusText").startsWith("Configuration error"));
+        host.write("ha.d/ha.cf", "rw-r--r--", good);
     }
 
-    @Test
-    void systemdWaitsBeyondItsStopTimeoutForAResourceWithARaisedOne() {
-        try (Cluster cluster =
-                Cluster.withSystemd(
-                        "off", "initdead 120\ndeadtime 10", "resource_timeout Svc::p stop=1h")) {
-            cluster.lab.hosts().forEach(host -> install(host, "TimeoutStopSec=8"));
-            cluster.lab.hosts().forEach(host -> systemctl(host, "start").mustSucceed());
-            cluster.awaitOwner("p", cluster.primary);
-            cluster.primary.order("p", "stop", "sleep", "9");
+    private static void aDaemonOutsideTheUnitIsReported(LabHost host) {
+        host.command("heartbeat").mustSucceed();
+        assertEquals(1, systemctl(host, "start").exit());
+        String status = property(host, "StatusText");
+        assertTrue(
+                status.contains("already running") && status.contains("ha restart --stop"), status);
+        assertEquals("0", property(host, "NRestarts"));
 
-            systemctl(cluster.primary, "stop").mustSucceed();
+        host.command("ha", "restart", "--stop").mustSucceed();
+    }
 
-            assertEquals("success", property(cluster.primary, "Result"));
-            assertFalse(cluster.primary.serves("p"));
-        }
+    private static void theUnitIsDeactivatingWhileAManualStopStopsTheGroups(Lab lab, LabHost host) {
+        host.order("p", "stop", "sleep", "8");
+        host.runBehind("stop", host.program().command("heartbeat"), "-k");
+
+        lab.await("it is deactivating", () -> property(host, "ActiveState").equals("deactivating"));
+        assertTrue(host.serves("p"));
+        lab.await("it has ended", () -> property(host, "ActiveState").equals("inactive"));
+        assertEquals("success", property(host, "Result"));
+        assertEquals("0", property(host, "NRestarts"));
     }
 }

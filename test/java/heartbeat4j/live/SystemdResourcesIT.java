@@ -23,25 +23,90 @@ class SystemdResourcesIT {
 
     private static final String REDIRECTING_SCRIPT = "#!/bin/sh\n. /lib/lsb/init-functions\n";
 
-    private static Cluster running(String... lines) {
-        Cluster cluster = Cluster.withSystemd("off", lines);
-        try {
-            for (LabHost host : cluster.lab.hosts()) {
-                // systemd's own order contradicts that of haresources.
-                unit(host, "db@.service", SERVICE.formatted(0) + "[Unit]\nAfter=cache.service\n");
-                unit(host, "cache.service", SERVICE.formatted(1));
-                unit(host, "app.service", SERVICE.formatted(2));
-                host.write("init.d/cache", "rwxr-xr-x", REDIRECTING_SCRIPT);
-                host.write("ha.d/haresources", "rw-r--r--", "primary db@main.service cache app\n");
-                SystemdIT.install(host);
-                host.run("systemctl", "start", "heartbeat").mustSucceed();
-            }
+    @Test
+    void unitsAreMonitoredAndAlwaysStopFromRightToLeft() {
+        try (Cluster cluster = Cluster.withSystemd("off", "monitor app interval=500ms")) {
+            cluster.lab.hosts().forEach(SystemdResourcesIT::install);
+            aUnitIsStoppedOnlyWhenItsMembersAre(cluster.secondary);
+            cluster.secondary.remove("log/units");
+
+            cluster.lab.hosts().forEach(SystemdResourcesIT::startDaemon);
             awaitActive(cluster, cluster.primary);
-            return cluster;
-        } catch (Throwable e) {
-            cluster.close();
-            throw e;
+            assertEquals(List.of("db@main", "cache", "app"), events(cluster.primary, "start"));
+
+            aMonitorRestartsAUnitThatWasKilled(cluster);
+            cluster.primary.remove("log/units");
+            stoppingTheDaemonAloneMovesItsUnits(cluster);
+
+            startDaemon(cluster.primary);
+            cluster.lab.await(
+                    "primary has rejoined",
+                    () ->
+                            cluster.secondary.sees(cluster.primary).equals("active")
+                                    && cluster.primary.holdings().matches("none|foreign"));
+            atShutdownUnitsStopFromRightToLeft(cluster);
         }
+    }
+
+    private static void install(LabHost host) {
+        // systemd's own order contradicts that of haresources.
+        unit(host, "db@.service", SERVICE.formatted(0) + "[Unit]\nAfter=cache.service\n");
+        unit(host, "cache.service", SERVICE.formatted(1));
+        unit(host, "app.service", SERVICE.formatted(2));
+        unit(host, "all.target", "[Unit]\nWants=member.service\n");
+        unit(
+                host,
+                "member.service",
+                SERVICE.formatted(1) + "[Unit]\nPartOf=all.target\nBefore=all.target\n");
+        host.write("init.d/cache", "rwxr-xr-x", REDIRECTING_SCRIPT);
+        host.write("ha.d/haresources", "rw-r--r--", "primary db@main.service cache app\n");
+        SystemdIT.install(host);
+    }
+
+    private static void startDaemon(LabHost host) {
+        host.run("systemctl", "start", "heartbeat").mustSucceed();
+    }
+
+    private static void aUnitIsStoppedOnlyWhenItsMembersAre(LabHost host) {
+        String script = Program.HOME.toAbsolutePath() + "/share/heartbeat/systemd-resource";
+
+        host.run(script, "all.target", "start").mustSucceed();
+        assertEquals("running", host.run(script, "all.target", "status").line());
+        host.run(script, "all.target", "stop").mustSucceed();
+
+        assertEquals(List.of("member"), events(host, "stop"));
+        assertEquals(3, host.run(script, "all.target", "status").exit());
+        assertEquals(0, host.run(script, "missing.service", "stop").exit());
+        assertEquals(1, host.run(script, "missing.service", "start").exit());
+    }
+
+    private static void aMonitorRestartsAUnitThatWasKilled(Cluster cluster) {
+        LabHost host = cluster.primary;
+
+        host.run("systemctl", "kill", "--signal=KILL", "app").mustSucceed();
+
+        cluster.lab.await("app starts again", () -> events(host, "start").size() == 4);
+        assertEquals(List.of("db@main", "cache", "app", "app"), events(host, "start"));
+        awaitActive(cluster, host);
+        String findings = host.command("ha", "check").text();
+        assertTrue(findings.contains("0 errors, 0 warnings"), findings);
+    }
+
+    private static void stoppingTheDaemonAloneMovesItsUnits(Cluster cluster) {
+        cluster.primary.run("systemctl", "stop", "heartbeat").mustSucceed();
+
+        awaitActive(cluster, cluster.secondary);
+        assertEquals(List.of("app", "cache", "db@main"), events(cluster.primary, "stop"));
+    }
+
+    private static void atShutdownUnitsStopFromRightToLeft(Cluster cluster) {
+        assertEquals(List.of(), events(cluster.secondary, "stop"));
+
+        // As at shutdown: one transaction stops every service.
+        cluster.secondary.run("systemctl", "--no-block", "start", "shutdown.target").mustSucceed();
+
+        awaitActive(cluster, cluster.primary);
+        assertEquals(List.of("app", "cache", "db@main"), events(cluster.secondary, "stop"));
     }
 
     private static void unit(LabHost host, String name, String text) {
@@ -65,67 +130,5 @@ class SystemdResourcesIT {
                 .filter(line -> line.startsWith(verb + " "))
                 .map(line -> line.substring(verb.length() + 1))
                 .toList();
-    }
-
-    @Test
-    void atShutdownUnitsStopFromRightToLeft() {
-        try (Cluster cluster = running()) {
-            assertEquals(List.of("db@main", "cache", "app"), events(cluster.primary, "start"));
-
-            // As at shutdown: one transaction stops every service.
-            cluster.primary
-                    .run("systemctl", "--no-block", "start", "shutdown.target")
-                    .mustSucceed();
-
-            awaitActive(cluster, cluster.secondary);
-            assertEquals(List.of("app", "cache", "db@main"), events(cluster.primary, "stop"));
-        }
-    }
-
-    @Test
-    void stoppingTheDaemonAloneMovesItsUnits() {
-        try (Cluster cluster = running()) {
-            cluster.primary.run("systemctl", "stop", "heartbeat").mustSucceed();
-
-            awaitActive(cluster, cluster.secondary);
-            assertEquals(List.of("app", "cache", "db@main"), events(cluster.primary, "stop"));
-        }
-    }
-
-    @Test
-    void aUnitIsStoppedOnlyWhenItsMembersAre() {
-        try (Cluster cluster = Cluster.withSystemd("off")) {
-            LabHost host = cluster.primary;
-            unit(host, "all.target", "[Unit]\nWants=app.service\n");
-            unit(
-                    host,
-                    "app.service",
-                    SERVICE.formatted(1) + "[Unit]\nPartOf=all.target\nBefore=all.target\n");
-            SystemdIT.install(host);
-            String script = Program.HOME.toAbsolutePath() + "/share/heartbeat/systemd-resource";
-
-            host.run(script, "all.target", "start").mustSucceed();
-            assertEquals("running", host.run(script, "all.target", "status").line());
-            host.run(script, "all.target", "stop").mustSucceed();
-
-            assertEquals(List.of("app"), events(host, "stop"));
-            assertEquals(3, host.run(script, "all.target", "status").exit());
-            assertEquals(0, host.run(script, "missing.service", "stop").exit());
-            assertEquals(1, host.run(script, "missing.service", "start").exit());
-        }
-    }
-
-    @Test
-    void aMonitorRestartsAUnitThatWasKilled() {
-        try (Cluster cluster = running("monitor app interval=500ms")) {
-            LabHost host = cluster.primary;
-
-            host.run("systemctl", "kill", "--signal=KILL", "app").mustSucceed();
-
-            cluster.lab.await("app starts again", () -> events(host, "start").size() == 4);
-            assertEquals(List.of("db@main", "cache", "app", "app"), events(host, "start"));
-            String findings = host.command("ha", "check").text();
-            assertTrue(findings.contains("0 errors, 0 warnings"), findings);
-        }
     }
 }
