@@ -22,13 +22,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What worked with a release goes on working: its files, its peers, what it stored. */
+/** The configuration files, peers and stored state of each release keep working. */
 @LabTest
 class ReleaseIT {
     private static final Path TODAY = Program.HOME.toAbsolutePath();
 
     /** A busy machine may take long to start a daemon. */
-    private static final String PATIENT = "initdead 120\ndeadtime 10";
+    private static final String LONG_TIMEOUTS = "initdead 120\ndeadtime 10";
 
     private static final String GROUPS =
             """
@@ -59,60 +59,72 @@ class ReleaseIT {
 
     @ParameterizedTest
     @EnumSource
-    void aPairChangesNodeByNodeThereAndBackAndOnlyOrdersMoveAnything(Release release) {
+    void aPairIsUpgradedAndDowngradedAndFailsOverWhileMixed(Release release) {
         try (Cluster cluster = released(release.home())) {
-            LabHost primary = cluster.primary;
-            LabHost secondary = cluster.secondary;
-            byte[] uuid = primary.bytes("lib/hb_uuid");
-            long generation = generation(primary);
-            Set<String> keys = statusKeys(primary);
-            List<String> started = SvcLog.of(cluster.lab).done();
+            rollingUpgradeAndDowngradeMoveNothing(cluster, release);
 
-            for (Path program : List.of(TODAY, release.home())) {
-                for (LabHost host : cluster.lab.hosts()) {
-                    change(host, program);
-                    cluster.awaitHoldings("local", "local");
-                }
-                Set<String> missing = new TreeSet<>(keys);
-                missing.removeAll(statusKeys(primary));
-                assertEquals(Set.of(), missing, "keys of ha status --json");
-            }
-
-            assertEquals(started, SvcLog.of(cluster.lab).done(), cluster.lab::diagnostics);
-            assertArrayEquals(uuid, primary.bytes("lib/hb_uuid"));
-            assertEquals(generation + 2, generation(primary));
-            cluster.assertAddressOn(primary);
-            assertFalse(secondary.log("ha-log").contains(": is dead"), cluster.lab::diagnostics);
+            change(cluster.secondary, TODAY);
+            cluster.awaitHoldings("local", "local");
+            theOldPeerIsReportedAndPreventsMaintenance(cluster.secondary);
+            aManualMoveSurvivesUpgradeAndDowngrade(cluster, release);
+            theUpgradedNodeHandsOverAndTakesOver(cluster);
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aMixedPairHandsOverAndTakesOverAndAnOrderOutlivesTheChange(Release release) {
-        try (Cluster cluster = released(release.home())) {
-            change(cluster.secondary, TODAY);
-            cluster.awaitHoldings("local", "local");
-            Shell.Output refused = cluster.secondary.command("ha", "maintenance");
-            assertEquals(1, refused.exit(), refused.text());
-            assertTrue(refused.text().contains("upgrade that node first"), refused.text());
-            String peer = command(cluster.secondary, "ha", "explain", "primary");
-            assertTrue(peer.contains("4.0.0-SNAPSHOT"), peer);
-            command(cluster.primary, "hb_standby", "all");
-            cluster.awaitHoldings("none", "all");
+    private void rollingUpgradeAndDowngradeMoveNothing(Cluster cluster, Release release) {
+        LabHost primary = cluster.primary;
+        byte[] uuid = primary.bytes("lib/hb_uuid");
+        long generation = generation(primary);
+        Set<String> keys = statusKeys(primary);
+        List<String> started = SvcLog.of(cluster.lab).done();
 
-            for (Path program : List.of(TODAY, release.home())) {
-                change(cluster.primary, program);
-                cluster.awaitHoldings("none", "all");
+        for (Path program : List.of(TODAY, release.home())) {
+            for (LabHost host : cluster.lab.hosts()) {
+                change(host, program);
+                cluster.awaitHoldings("local", "local");
             }
-            assertEquals(0, SvcLog.of(cluster.lab).count("secondary", "p", "stop"));
-
-            command(cluster.secondary, "hb_standby", "all");
-            cluster.awaitHoldings("all", "none");
-            SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
-            cluster.primary.powerCut();
-            cluster.awaitOwner("p", cluster.secondary);
-            cluster.assertAddressOn(cluster.secondary);
+            Set<String> missing = new TreeSet<>(keys);
+            missing.removeAll(statusKeys(primary));
+            assertEquals(Set.of(), missing, "keys of ha status --json");
         }
+
+        assertEquals(started, SvcLog.of(cluster.lab).done(), cluster.lab::diagnostics);
+        assertArrayEquals(uuid, primary.bytes("lib/hb_uuid"));
+        assertEquals(generation + 2, generation(primary));
+        cluster.assertAddressOn(primary);
+        assertFalse(
+                cluster.secondary.log("ha-log").contains(": is dead"), cluster.lab::diagnostics);
+    }
+
+    private void theOldPeerIsReportedAndPreventsMaintenance(LabHost upgraded) {
+        Shell.Output refused = upgraded.command("ha", "maintenance");
+        assertEquals(1, refused.exit(), refused.text());
+        assertTrue(refused.text().contains("upgrade that node first"), refused.text());
+        String peer = command(upgraded, "ha", "explain", "primary");
+        assertTrue(peer.contains("4.0.0-SNAPSHOT"), peer);
+    }
+
+    private void aManualMoveSurvivesUpgradeAndDowngrade(Cluster cluster, Release release) {
+        command(cluster.primary, "hb_standby", "all");
+        cluster.awaitHoldings("none", "all");
+
+        for (Path program : List.of(TODAY, release.home())) {
+            change(cluster.primary, program);
+            cluster.awaitHoldings("none", "all");
+        }
+
+        assertEquals(0, SvcLog.of(cluster.lab).count("secondary", "p", "stop"));
+    }
+
+    private void theUpgradedNodeHandsOverAndTakesOver(Cluster cluster) {
+        command(cluster.secondary, "hb_standby", "all");
+        cluster.awaitHoldings("all", "none");
+        SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
+
+        cluster.primary.powerCut();
+
+        cluster.awaitOwner("p", cluster.secondary);
+        cluster.assertAddressOn(cluster.secondary);
     }
 
     @ParameterizedTest
@@ -130,11 +142,12 @@ class ReleaseIT {
 
             upgradeWithoutAMove(lab, gamma);
             // The upgraded node needs the vote of an old one, and hands back to an old one.
-            alpha.cut("eth0", "both");
+            // Alpha keeps receiving: otherwise its local health would be degraded, and failback
+            // would wait five deadtimes for it to recover.
+            alpha.cut("eth0", "out");
             ThreeNodesIT.awaitOwner(lab, "a", "gamma");
             alpha.heal("eth0");
-            // The cut degrades alpha's local health, and so does a busy machine. Failback waits
-            // until it has recovered, which takes five deadtimes for each of up to four levels.
+            // A busy machine can still degrade it, by up to four levels.
             Await.until(
                     "a has failed back",
                     Duration.ofMinutes(5),
@@ -225,7 +238,7 @@ class ReleaseIT {
     }
 
     private Cluster released(Path release) {
-        Cluster cluster = Cluster.build(Pair.JJ, "on", 1, PATIENT);
+        Cluster cluster = Cluster.build(Pair.JJ, "on", 1, LONG_TIMEOUTS);
         for (LabHost host : cluster.lab.hosts()) {
             host.write("ha.d/haresources", "rw-r--r--", GROUPS);
             install(host, release);
@@ -245,9 +258,9 @@ class ReleaseIT {
         host.startDaemon();
     }
 
-    private String command(LabHost host, String... words) {
-        words[0] = installed.get(host.name()) + "/bin/" + words[0];
-        return host.run(words).mustSucceed().text();
+    private String command(LabHost host, String... arguments) {
+        arguments[0] = installed.get(host.name()) + "/bin/" + arguments[0];
+        return host.run(arguments).mustSucceed().text();
     }
 
     private static long generation(LabHost host) {
