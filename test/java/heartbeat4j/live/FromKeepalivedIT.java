@@ -1,5 +1,6 @@
 package heartbeat4j.live;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.live.WebPair.Origin;
@@ -9,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What people run with keepalived runs here: by files of their own, and by imported ones. The
- * checks have a long timeout: the default, one interval, is too short for a busy machine.
+ * Common keepalived setups, with handwritten and with imported configuration files. The checks have
+ * a long timeout: the default, one interval, is too short for a busy machine.
  */
 @LabTest
 class FromKeepalivedIT {
@@ -26,9 +27,7 @@ class FromKeepalivedIT {
             deadtime 3700ms
             """;
 
-    /**
-     * The provider moves the address; a script asks it to, and the stumbling API is asked again.
-     */
+    /** A script has the cloud provider move the address, and retries when the API fails. */
     @ParameterizedTest
     @EnumSource
     void aReservedAddressFollowsTheWebServer(Origin origin) {
@@ -48,8 +47,12 @@ class FromKeepalivedIT {
             pair.serve(pair.alice);
             pair.awaitPageOf(LabCloud.RESERVED, pair.alice);
 
+            cloud.failNext(2);
             pair.alice.powerCut();
             pair.awaitPageOf(LabCloud.RESERVED, pair.bob);
+            if (origin == Origin.BY_HAND) {
+                floatipReportsItsStatusAndLogsNoToken(pair);
+            }
             pair.alice.powerOn();
             cloud.addAnchor(pair.alice);
             pair.serve(pair.alice);
@@ -60,19 +63,36 @@ class FromKeepalivedIT {
 
     private static void floatip(WebPair pair) {
         pair.install(
-                UNICAST + "auto_failback on\ntrack_script chk_nginx timeout=30s pidof nginx\n",
+                UNICAST
+                        + "auto_failback on\ndebugfile /var/log/ha-debug\n"
+                        + "track_script chk_nginx timeout=30s pidof nginx\n",
                 "alice floatip\n");
         for (LabHost host : pair.lab.hosts()) {
             host.write("ha.d/floatip.token", "rw-------", LabCloud.TOKEN + "\n");
             host.write(
                     "ha.d/floatip.conf",
                     "rw-------",
-                    "api_url=%s\nip_address=%s\ntoken_file=/etc/ha.d/floatip.token\n"
+                    """
+                    api_url=%s
+                    ip_address=%s
+                    token_file=/etc/ha.d/floatip.token
+                    retry_delay=1
+                    """
                             .formatted(LabCloud.API, LabCloud.RESERVED));
         }
     }
 
-    /** Ten tries, three seconds apart, as such scripts usually have it. */
+    private static void floatipReportsItsStatusAndLogsNoToken(WebPair pair) {
+        String script = "/etc/ha.d/resource.d/floatip";
+        pair.lab.await(
+                "the group runs on bob",
+                () -> pair.bob.run(script, "status").text().contains("running"));
+        for (LabHost host : pair.lab.hosts()) {
+            assertFalse(host.log("ha-debug").contains(LabCloud.TOKEN), "the token is in a log");
+        }
+    }
+
+    /** Retries ten times, as such scripts usually do. */
     private static void masterScript(WebPair pair) {
         String script =
                 """
@@ -82,7 +102,7 @@ class FromKeepalivedIT {
                     curl -sf -H 'Authorization: Bearer %s' \\
                         -d "{\\"type\\":\\"assign\\",\\"droplet_id\\":$id}" \\
                         %s/v2/reserved_ips/%s/actions && exit 0
-                    sleep 3
+                    sleep 1
                 done
                 exit 1
                 """
@@ -108,7 +128,7 @@ class FromKeepalivedIT {
      */
     @ParameterizedTest
     @EnumSource
-    void eachFaultMovesOneAddressAndItsEndBringsItBack(Origin origin) {
+    void eachFaultMovesOneAddressAndRecoveryFailsItBack(Origin origin) {
         try (WebPair pair = WebPair.up()) {
             switch (origin) {
                 case BY_HAND ->
@@ -133,25 +153,25 @@ class FromKeepalivedIT {
                                 "interval 3\n    timeout 30");
             }
             pair.start();
-            awaitEachAtHome(pair);
+            awaitEachOnItsPreferredNode(pair);
             try (ArpWatch watch = ArpWatch.start(pair.lab, FIRST)) {
                 watch.awaitOwners("alice");
 
                 pair.alice.run("ip", "link", "set", "eth0", "down").mustSucceed();
                 pair.awaitPageOf(FIRST, pair.bob);
                 pair.alice.run("ip", "link", "set", "eth0", "up").mustSucceed();
-                awaitEachAtHome(pair);
+                awaitEachOnItsPreferredNode(pair);
 
                 pair.alice.run("ip", "link", "set", "eth1", "down").mustSucceed();
                 pair.awaitPageOf(FIRST, pair.bob);
                 pair.awaitPageOf(SECOND, pair.bob);
                 pair.alice.run("ip", "link", "set", "eth1", "up").mustSucceed();
-                awaitEachAtHome(pair);
+                awaitEachOnItsPreferredNode(pair);
 
                 pair.stopServing(pair.alice);
                 pair.awaitPageOf(FIRST, pair.bob);
                 pair.serve(pair.alice);
-                awaitEachAtHome(pair);
+                awaitEachOnItsPreferredNode(pair);
 
                 assertTrue(
                         watch.announcements().stream().anyMatch(it -> it.owner().equals("bob")),
@@ -162,40 +182,30 @@ class FromKeepalivedIT {
         }
     }
 
-    private static void awaitEachAtHome(WebPair pair) {
+    private static void awaitEachOnItsPreferredNode(WebPair pair) {
         pair.awaitPageOf(FIRST, pair.alice);
         pair.awaitPageOf(SECOND, pair.bob);
     }
 
-    /** One address by multicast, and a mail at each change. */
-    @ParameterizedTest
-    @EnumSource
-    void aMailTellsWhereTheAddressIs(Origin origin) {
+    /** One address, multicast heartbeats, and a mail at each change. */
+    @Test
+    void importedSmtpAlertMailsEachNewOwner() {
         try (WebPair pair = WebPair.up()) {
             pair.lab.hosts().forEach(FromKeepalivedIT::recordMails);
-            switch (origin) {
-                case BY_HAND ->
-                        pair.install(
-                                """
-                                node alice bob
-                                mcast eth0 239.192.0.51 694 1 0
-                                keepalive 500ms
-                                deadtime 3700ms
-                                auto_failback on
-                                notify_master /etc/ha.d/resource.d/MailTo ops@example.org web start
-                                """,
-                                "alice %s/24/eth0\n".formatted(FIRST));
-                case IMPORTED -> pair.importFrom("mail", "192.0.2.233", FIRST + "/24");
-            }
+            pair.importFrom("mail", "192.0.2.233", FIRST + "/24");
             pair.start();
             pair.awaitPageOf(FIRST, pair.alice);
             awaitMail(pair, pair.alice);
 
-            pair.alice.powerCut();
-
-            pair.awaitPageOf(FIRST, pair.bob);
-            awaitMail(pair, pair.bob);
+            aFailoverIsMailed(pair);
         }
+    }
+
+    private static void aFailoverIsMailed(WebPair pair) {
+        pair.alice.powerCut();
+
+        pair.awaitPageOf(FIRST, pair.bob);
+        awaitMail(pair, pair.bob);
     }
 
     /** What would go out by sendmail is kept in a file. */
@@ -209,59 +219,58 @@ class FromKeepalivedIT {
                 "a mail of " + from.name(), () -> from.log("mails").contains("ops@example.org"));
     }
 
-    /** nopreempt: the address stays where it serves. */
     @Test
-    void withFailbackOffTheAddressStaysWhenTheOldOwnerIsWellAgain() {
+    void withFailbackOffOnlyFailuresMoveTheAddressAndEachNewOwnerSendsMail() {
         try (WebPair pair = WebPair.up()) {
+            pair.lab.hosts().forEach(FromKeepalivedIT::recordMails);
             pair.install(
-                    UNICAST
-                            + "auto_failback off\n"
-                            + "track_script chk interval=1s timeout=30s pidof nginx\n",
+                    """
+                    node alice bob
+                    mcast eth0 239.192.0.51 694 1 0
+                    keepalive 500ms
+                    deadtime 3700ms
+                    auto_failback off
+                    track_script chk interval=1s timeout=30s pidof nginx
+                    notify_master /etc/ha.d/resource.d/MailTo ops@example.org web start
+                    notify_backup /etc/ha.d/resource.d/MailTo ops@example.org web stop
+                    notify_fault /etc/ha.d/resource.d/MailTo ops@example.org web stop
+                    """,
                     "alice %s/24/eth0\n".formatted(FIRST));
             pair.start();
             pair.awaitPageOf(FIRST, pair.alice);
-            pair.stopServing(pair.alice);
-            pair.awaitPageOf(FIRST, pair.bob);
+            awaitMail(pair, pair.alice);
 
-            pair.serve(pair.alice);
+            theAddressStaysWhenTheOldOwnerRecovers(pair);
+
+            recover(pair, pair.bob);
             pair.lab.await(
-                    "alice is well again",
-                    () -> pair.alice.log("ha-log").contains("chk has recovered"));
-            pair.stopServing(pair.bob);
-
-            // Only now there is a reason.
-            pair.awaitPageOf(FIRST, pair.alice);
+                    "bob's last mail", () -> pair.bob.log("mails").contains("web: leaves bob"));
+            pair.bob.remove("log/mails");
+            aFailoverIsMailed(pair);
         }
     }
 
-    /** A service that comes and goes does not take the address with it for ever. */
-    @Test
-    void aFlappingServiceLeavesTheAddressOnTheGoodHost() {
-        try (WebPair pair = WebPair.up()) {
-            pair.install(
-                    UNICAST
-                            + "auto_failback on\nflap_damping 3 2m\n"
-                            + "track_script chk interval=1s fall=1 timeout=30s pidof nginx\n",
-                    "alice %s/24/eth0\n".formatted(FIRST));
-            pair.start();
-            pair.awaitPageOf(FIRST, pair.alice);
-            pair.stopServing(pair.alice);
-            pair.awaitPageOf(FIRST, pair.bob);
-            pair.serve(pair.alice);
-            pair.awaitPageOf(FIRST, pair.alice);
-            pair.stopServing(pair.alice);
-            pair.awaitPageOf(FIRST, pair.bob);
+    /** Keepalived's nopreempt. */
+    private static void theAddressStaysWhenTheOldOwnerRecovers(WebPair pair) {
+        pair.stopServing(pair.alice);
+        pair.awaitPageOf(FIRST, pair.bob);
 
-            pair.serve(pair.alice);
+        recover(pair, pair.alice);
+        pair.awaitPageOf(FIRST, pair.bob);
 
-            pair.lab.await("it is held on bob", () -> pair.shows(pair.bob, "3 moves in 2 min"));
-            pair.awaitPageOf(FIRST, pair.bob);
-        }
+        pair.stopServing(pair.bob);
+        pair.awaitPageOf(FIRST, pair.alice);
     }
 
-    /** A check that hangs is as bad as one that says no, and leaves nothing behind. */
+    private static void recover(WebPair pair, LabHost host) {
+        pair.serve(host);
+        pair.lab.await(
+                host.name() + " has recovered",
+                () -> host.log("ha-log").contains("chk has recovered"));
+    }
+
     @Test
-    void aCheckThatHangsIsKilledWithItsChildrenAndCountsAsBad() {
+    void aHangingCheckFailsAndFlapDampingDefersTheSecondFailback() {
         try (WebPair pair = WebPair.up()) {
             for (LabHost host : pair.lab.hosts()) {
                 host.write(
@@ -271,20 +280,39 @@ class FromKeepalivedIT {
             }
             pair.install(
                     UNICAST
-                            + "auto_failback on\n"
-                            + "track_script chk interval=1s timeout=1s /etc/ha.d/check\n",
+                            + """
+                            auto_failback on
+                            flap_damping 3 2m
+                            track_script hang interval=1s fall=1 timeout=5s /etc/ha.d/check
+                            track_script chk interval=1s fall=1 timeout=30s pidof nginx
+                            """,
                     "alice %s/24/eth0\n".formatted(FIRST));
             pair.start();
             pair.awaitPageOf(FIRST, pair.alice);
 
-            pair.alice.run("touch", "/run/hang").mustSucceed();
-            pair.awaitPageOf(FIRST, pair.bob);
-            pair.alice.run("rm", "/run/hang").mustSucceed();
-            pair.awaitPageOf(FIRST, pair.alice);
-
-            pair.lab.await(
-                    "nothing of it is left",
-                    () -> pair.alice.run("pgrep", "-f", "sleep 4567").exit() == 1);
+            aHangingCheckFailsAndIsKilledWithItsChildren(pair);
+            afterTheThirdMoveTheAddressStaysOnTheStableHost(pair);
         }
+    }
+
+    private static void aHangingCheckFailsAndIsKilledWithItsChildren(WebPair pair) {
+        pair.alice.run("touch", "/run/hang").mustSucceed();
+        pair.awaitPageOf(FIRST, pair.bob);
+        pair.alice.run("rm", "/run/hang").mustSucceed();
+        pair.awaitPageOf(FIRST, pair.alice);
+
+        pair.lab.await(
+                "no process of the check is left",
+                () -> pair.alice.run("pgrep", "-f", "sleep 4567").exit() == 1);
+    }
+
+    private static void afterTheThirdMoveTheAddressStaysOnTheStableHost(WebPair pair) {
+        pair.stopServing(pair.alice);
+        pair.awaitPageOf(FIRST, pair.bob);
+
+        pair.serve(pair.alice);
+
+        pair.lab.await("it is held on bob", () -> pair.shows(pair.bob, "3 moves in 2 min"));
+        pair.awaitPageOf(FIRST, pair.bob);
     }
 }
