@@ -42,11 +42,17 @@ class DemoIT {
         return Shell.run(Map.of(), command);
     }
 
+    /** A minimal Debian installation has neither tool. */
     @Test
-    void demoTellsTheTakeoverAndTheReturnAndLeavesNothing() throws IOException {
+    void demoShowsFailoverAndFailbackWithoutPingOrSysctlAndLeavesNothing() throws IOException {
+        String hide =
+                "for tool in ping arping sysctl; do"
+                        + "  for at in $(type -ap $tool | xargs -r readlink -f | sort -u); do"
+                        + "    mount --bind /dev/null $at || exit 9; done; done;"
+                        + "! ping -c1 127.0.0.1 && exec \"$@\"";
         long before = demoFolders();
 
-        String text = demo().mustSucceed().text();
+        String text = demo("unshare", "-m", "bash", "-c", hide, "bash").mustSucceed().text();
 
         assertTrue(text.contains("POWER CUT"), text);
         assertTrue(text.contains("client: answered by secondary"), text);
@@ -57,20 +63,6 @@ class DemoIT {
         assertEquals(before, demoFolders());
     }
 
-    /** Debian's smallest installation has neither; the demo is the first thing that is tried. */
-    @Test
-    void demoNeedsNeitherPingNorSysctl() {
-        String hide =
-                "for tool in ping arping sysctl; do"
-                        + "  for at in $(type -ap $tool | xargs -r readlink -f | sort -u); do"
-                        + "    mount --bind /dev/null $at || exit 9; done; done;"
-                        + "! ping -c1 127.0.0.1 && exec \"$@\"";
-
-        String text = demo("unshare", "-m", "bash", "-c", hide, "bash").mustSucceed().text();
-
-        assertTrue(text.contains("client: answered by secondary"), text);
-    }
-
     private static long demoFolders() throws IOException {
         try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
             return files.filter(f -> f.getFileName().toString().startsWith("heartbeat-demo-"))
@@ -79,7 +71,7 @@ class DemoIT {
         }
     }
 
-    /** Either it works without root too, or it says which setting stands in the way. */
+    /** It either works without root or explains what prevents that. */
     @Test
     void ordinaryUserSeesTheDemoOrTheReasonWhyNot(@TempDir Path directory) {
         String[] nobody = {"setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"};

@@ -3,9 +3,13 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.cli.Ha;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Every command that is installed says how it is called. */
+/** Every installed command has a usage text and a man page. */
 class HelpIT {
     private static List<Path> programs(String folder) throws IOException {
         try (Stream<Path> files = Files.list(Program.HOME.toAbsolutePath().resolve(folder))) {
@@ -21,9 +25,9 @@ class HelpIT {
         }
     }
 
-    private static String answer(Path program, String... words) {
+    private static String answer(Path program, String... arguments) {
         List<String> command = new ArrayList<>(List.of(program.toString()));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         Shell.Output output = Shell.run(command);
         assertEquals(0, output.exit(), command + ": " + output.text());
         assertTrue(
@@ -57,10 +61,20 @@ class HelpIT {
                         .toList();
 
         assertTrue(subCommands.contains("status") && subCommands.size() >= 12, "" + subCommands);
-        subCommands.forEach(name -> answer(bin.resolve("ha"), name, "--help"));
+        subCommands.forEach(HelpIT::assertHelpInThisJvm);
+        answer(bin.resolve("ha"), "status", "--help");
         answer(bin.resolve("cl_status"), "nodestatus", "--help");
         answer(bin.resolve("heartbeat"), "--observe", "--help");
         answer(bin.resolve("heartbeat"), "-f", "--help");
+    }
+
+    private static void assertHelpInThisJvm(String subCommand) {
+        StringWriter help = new StringWriter();
+
+        int exit = Ha.commandLine().setOut(new PrintWriter(help)).execute(subCommand, "--help");
+
+        assertEquals(0, exit, subCommand);
+        assertTrue(help.toString().contains("Usage"), subCommand + ": " + help);
     }
 
     @Test

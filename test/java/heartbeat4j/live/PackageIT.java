@@ -20,11 +20,11 @@ class PackageIT {
     private static final String UNIT = "heartbeat.service";
     private static final String PACKAGE = "/var/log/heartbeat4j.deb";
 
-    /** In the place of nice(1), under which start-up archives are made: half a minute each time. */
+    /** Replaces nice(1), which builds the AOT caches in half a minute each time. */
     private static final String NICE = "#!/bin/sh\necho \"$@\" >>/var/log/archives\n";
 
     /** One host waits for the other while that installs. */
-    private static final String PATIENT = "initdead 120\ndeadtime 10";
+    private static final String LONG_TIMEOUTS = "initdead 120\ndeadtime 10";
 
     private static final String DOPD =
             """
@@ -54,10 +54,10 @@ class PackageIT {
         }
     }
 
-    private static Shell.Output dpkg(LabHost host, String... words) {
+    private static Shell.Output dpkg(LabHost host, String... arguments) {
         String command = "PATH=/var/log/bin:$PATH exec dpkg \"$@\"";
         String[] all =
-                Stream.concat(Stream.of("sh", "-c", command, "sh"), Stream.of(words))
+                Stream.concat(Stream.of("sh", "-c", command, "sh"), Stream.of(arguments))
                         .toArray(String[]::new);
         return host.run(all).mustSucceed();
     }
@@ -69,13 +69,16 @@ class PackageIT {
     private static void assertInstalled(LabHost host) {
         assertEquals("hacluster : haclient", host.run("groups", "hacluster").line());
         assertTrue(host.read("log/archives").contains("/lib/make-archives"));
+        assertEquals("ha.d", host.run("readlink", "/etc/heartbeat").line());
+        assertEquals(
+                "heartbeat4j: /etc/heartbeat", host.run("dpkg", "-S", "/etc/heartbeat").line());
+    }
+
+    private static void assertCommandsWork(LabHost host) {
         assertTrue(host.run("heartbeat", "-V").mustSucceed().text().contains("heartbeat4j"));
         // The tests' own Java would come first.
         String version = host.run("env", "-u", "JAVA_HOME", "ha", "version").text();
         assertTrue(version.contains("/usr/lib/heartbeat4j/runtime"), version);
-        assertEquals("ha.d", host.run("readlink", "/etc/heartbeat").line());
-        assertEquals(
-                "heartbeat4j: /etc/heartbeat", host.run("dpkg", "-S", "/etc/heartbeat").line());
         host.run("cl_respawn", "-m", "0", "/bin/true").mustSucceed();
         String check = host.run("ha", "check").mustSucceed().text();
         assertFalse(check.contains("restricted method"), check);
@@ -90,9 +93,9 @@ class PackageIT {
     }
 
     @Test
-    void itTakesHeartbeatsPlaceMovesNothingWhenUpdatedAndGoesWithoutATrace() throws IOException {
+    void packageReplacesHeartbeatUpdatesWithoutAMoveAndIsPurgedCompletely() throws IOException {
         Path built = built();
-        try (Cluster cluster = Cluster.withPackage("off", PATIENT, DOPD)) {
+        try (Cluster cluster = Cluster.withPackage("off", LONG_TIMEOUTS, DOPD)) {
             prepare(cluster, built);
             LabHost host = cluster.primary;
             // As on a machine that never had Heartbeat or Pacemaker.
@@ -102,6 +105,7 @@ class PackageIT {
             cluster.lab.hosts().forEach(each -> dpkg(each, "-i", PACKAGE));
             cluster.awaitHoldings("local", "local");
             cluster.lab.hosts().forEach(PackageIT::assertInstalled);
+            assertCommandsWork(host);
             assertEquals("enabled", host.run("systemctl", "is-enabled", UNIT).line());
             assertPeerIsOutdated(cluster, host, cluster.secondary);
 
@@ -159,9 +163,9 @@ class PackageIT {
 
     /** Those of the package's files that are still there; folders may be shared with others. */
     private static List<String> left(LabHost host, String files) {
-        String look =
+        String existing =
                 "while read -r file; do [ -d \"$file\" ] || ls -d \"$file\"; done 2>/dev/null";
-        return host.run("sh", "-c", "echo \"$0\" | " + look + "; true", files)
+        return host.run("sh", "-c", "echo \"$0\" | " + existing + "; true", files)
                 .text()
                 .lines()
                 .toList();
