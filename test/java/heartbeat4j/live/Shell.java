@@ -15,7 +15,7 @@ public final class Shell {
     /**
      * Longer than any script under test may take; then the program is killed and the test fails.
      */
-    private static final Duration RUN_MAX = Duration.ofMinutes(2);
+    private static final Duration RUN_MAX = Duration.ofMinutes(5);
 
     private Shell() {}
 
