@@ -41,7 +41,7 @@ class ManualIT {
     void everyCommandAndFileOfTheFirstPagesWorks() throws IOException {
         Path built = PackageIT.built();
         LabCondition.need("nginx", "nginx");
-        try (Lab lab = Lab.withOwnSystem(Pair.CC, "alice", "bob")) {
+        try (Lab lab = Lab.withProductionJvm(Pair.CC, "alice", "bob")) {
             for (LabHost host : lab.hosts()) {
                 prepare(lab, host, built);
             }

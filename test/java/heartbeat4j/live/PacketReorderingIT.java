@@ -12,8 +12,6 @@ import java.nio.file.Files;
 /** The channel to Heartbeat 3.0.6 when packets are duplicated, delayed, reordered or lost. */
 @LabTest
 class PacketReorderingIT {
-    private static final String JAVA =
-            ProcessHandle.current().info().command().orElse("/usr/bin/java");
     private static final String SWALLOWED = "swallowed-by-the-road";
 
     /** The number of packets that both programs keep for retransmission. */
@@ -39,12 +37,11 @@ class PacketReorderingIT {
                 .client()
                 .runBehind(
                         "relay.log",
-                        JAVA,
-                        Lab.FOLDER.resolve("Relay.java").toString(),
-                        cluster.primary.address(),
-                        cluster.secondary.address(),
-                        SWALLOWED,
-                        cluster.lab.folder().resolve("bad").toString());
+                        LabTool.RELAY.command(
+                                cluster.primary.address(),
+                                cluster.secondary.address(),
+                                SWALLOWED,
+                                cluster.lab.folder().resolve("bad").toString()));
         cluster.lab.await(
                 "the relay runs", () -> cluster.lab.client().log("relay.log").contains("ready"));
         return cluster;
