@@ -19,12 +19,20 @@ class FailoverSafeguardsIT {
     void aNodeThatReachesNeitherItsPeerNorTheTieBreakerRunsNothing() {
         try (Cluster cluster = Cluster.running(Pair.JJ, "off", TIEBREAKER)) {
             anIsolatedOwnerStopsBeforeTheTakeover(cluster);
-
-            cluster.primary.command("hb_takeover", "local").mustSucceed();
-            cluster.awaitOwner("p", cluster.primary);
-            cluster.awaitHoldings("local", "local");
+            restorePrimary(cluster);
             bothNodesStopUntilTheTieBreakerAnswers(cluster);
         }
+    }
+
+    /** Repeats the request, which is refused until the primary has rejoined and is healthy. */
+    private static void restorePrimary(Cluster cluster) {
+        cluster.lab.await(
+                "the primary has taken its group back",
+                () ->
+                        cluster.primary.command("hb_takeover", "local").exit() == 0
+                                && cluster.primary.serves("p"));
+        cluster.awaitOwner("p", cluster.primary);
+        cluster.awaitHoldings("local", "local");
     }
 
     private static void anIsolatedOwnerStopsBeforeTheTakeover(Cluster cluster) {

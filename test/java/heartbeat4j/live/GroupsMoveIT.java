@@ -31,41 +31,28 @@ class GroupsMoveIT {
     }
 
     @Test
-    void groupsMoveSeparatelyUnlessConfiguredOtherwise() {
+    void aCommandAndAHealthCheckMoveOneGroup() {
         try (Cluster cluster = cluster(CHECK)) {
-            aCommandAndAHealthCheckMoveOneGroup(cluster);
+            cluster.secondary.command("ha", "move", MOVED, "secondary").mustSucceed();
+            cluster.awaitOwner("q", cluster.secondary);
+            assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
 
-            for (LabHost host : cluster.lab.hosts()) {
-                host.write(
-                        "ha.d/ha.cf",
-                        "rw-r--r--",
-                        host.read("ha.d/ha.cf").replace(CHECK, "groups_move together"));
-                host.command("heartbeat", "-r").mustSucceed();
-            }
+            cluster.secondary.command("ha", "move", MOVED, "primary").mustSucceed();
+            cluster.awaitOwner("q", cluster.primary);
+            cluster.primary.write("ha.d/broken", "rw-r--r--", "");
+            cluster.awaitOwner("q", cluster.secondary);
+            cluster.awaitHoldings("local", "all");
+            assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
+
+            String why = cluster.secondary.command("ha", "explain", MOVED).text();
+            assertTrue(
+                    why.contains("wanted on     secondary: preferred node primary is unhealthy"),
+                    why);
+
+            cluster.primary.run("rm", "/etc/ha.d/broken").mustSucceed();
+            cluster.awaitOwner("q", cluster.primary);
             cluster.awaitHoldings("local", "local");
-            groupsMoveTogetherRefusesToMoveOne(cluster);
         }
-    }
-
-    private static void aCommandAndAHealthCheckMoveOneGroup(Cluster cluster) {
-        cluster.secondary.command("ha", "move", MOVED, "secondary").mustSucceed();
-        cluster.awaitOwner("q", cluster.secondary);
-        assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
-
-        cluster.secondary.command("ha", "move", MOVED, "primary").mustSucceed();
-        cluster.awaitOwner("q", cluster.primary);
-        cluster.primary.write("ha.d/broken", "rw-r--r--", "");
-        cluster.awaitOwner("q", cluster.secondary);
-        cluster.awaitHoldings("local", "all");
-        assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
-
-        String why = cluster.secondary.command("ha", "explain", MOVED).text();
-        assertTrue(
-                why.contains("wanted on     secondary: preferred node primary is unhealthy"), why);
-
-        cluster.primary.run("rm", "/etc/ha.d/broken").mustSucceed();
-        cluster.awaitOwner("q", cluster.primary);
-        cluster.awaitHoldings("local", "local");
     }
 
     @Test
@@ -117,14 +104,18 @@ class GroupsMoveIT {
         cluster.awaitOwner("q", owner);
     }
 
-    private static void groupsMoveTogetherRefusesToMoveOne(Cluster cluster) {
-        Shell.Output refused = cluster.primary.command("ha", "move", MOVED, "secondary");
+    @Test
+    void groupsMoveTogetherRefusesToMoveOne() {
+        try (Cluster cluster = cluster("groups_move together")) {
+            Shell.Output refused = cluster.primary.command("ha", "move", MOVED, "secondary");
 
-        assertEquals(1, refused.exit(), refused::text);
-        assertTrue(refused.text().contains("the groups of a node move together"), refused::text);
-        cluster.primary.command("hb_standby", "all").mustSucceed();
-        cluster.awaitHoldings("none", "all");
-        cluster.awaitOwner("p", cluster.secondary);
-        cluster.awaitOwner("q", cluster.secondary);
+            assertEquals(1, refused.exit(), refused::text);
+            assertTrue(
+                    refused.text().contains("the groups of a node move together"), refused::text);
+            cluster.primary.command("hb_standby", "all").mustSucceed();
+            cluster.awaitHoldings("none", "all");
+            cluster.awaitOwner("p", cluster.secondary);
+            cluster.awaitOwner("q", cluster.secondary);
+        }
     }
 }

@@ -52,9 +52,10 @@ class InheritanceIT {
             cluster.secondary.setDaemon(List.of("choom", "-n", "300", "--", daemon));
             cluster.lab.hosts().forEach(LabHost::startDaemon);
 
+            // First, because the next step reloads the daemon.
+            noThreadOfTheDaemonWaitsForBusyPrograms(cluster, cluster.primary);
             scriptsInheritNothingOfTheDaemonsStart(cluster, cluster.primary);
             onlyTheDaemonIsProtectedFromTheOomKiller(cluster, cluster.secondary);
-            noThreadOfTheDaemonWaitsForBusyPrograms(cluster, cluster.primary);
         }
     }
 

@@ -3,6 +3,8 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A network interface that appears after the daemon has started, as at boot, or is renamed. */
 @LabTest
@@ -49,23 +51,28 @@ class LateInterfaceIT {
         }
     }
 
-    /**
-     * The primary's interface is absent; the secondary's has no address or carrier, like a bond.
-     */
-    @Test
-    void aNodeJoinsWhenItsOnlyInterfaceBecomesUsable() {
+    /** The interface is absent or, like a bond, has no address or carrier; the peer's works. */
+    @ParameterizedTest
+    @ValueSource(strings = {"absent", "bare"})
+    void aNodeJoinsWhenItsOnlyInterfaceBecomesUsable(String state) {
         try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
-            LabHost absent = cluster.primary;
-            LabHost bare = cluster.secondary;
-            absent.removeCard("eth0");
-            ip(bare, "addr", "flush", "dev", "eth0");
-            ip(bare, "link", "set", "eth0", "down");
-            cluster.lab.hosts().forEach(LabHost::startDaemon);
-            absent.run("sleep", SECONDS);
+            LabHost late = cluster.primary;
+            if (state.equals("absent")) {
+                late.removeCard("eth0");
+            } else {
+                ip(late, "addr", "flush", "dev", "eth0");
+                ip(late, "link", "set", "eth0", "down");
+            }
+            late.startDaemon();
+            cluster.secondary.startDaemon();
+            late.run("sleep", SECONDS);
 
-            ip(bare, "link", "set", "eth0", "up");
-            ip(bare, "addr", "add", bare.address() + "/24", "brd", "+", "dev", "eth0");
-            absent.insertCard("eth0");
+            if (state.equals("absent")) {
+                late.insertCard("eth0");
+            } else {
+                ip(late, "link", "set", "eth0", "up");
+                ip(late, "addr", "add", late.address() + "/24", "brd", "+", "dev", "eth0");
+            }
 
             cluster.awaitHoldings("local", "local");
             cluster.awaitOwner("p", cluster.primary);

@@ -144,6 +144,9 @@ class ThreeNodesIT {
         // The lease must outlast the stalls of a busy machine.
         try (Lab lab = running("deadtime 10")) {
             eachDaemonIsRestartedAndNothingMoves(lab);
+            lab.await(
+                    "all nodes have rejoined",
+                    () -> lab.hosts().stream().allMatch(host -> host.holdings().equals("local")));
             anOperatorMovesOneGroupAndItStays(lab);
         }
     }
