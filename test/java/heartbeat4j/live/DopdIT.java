@@ -167,6 +167,7 @@ class DopdIT {
         try (Cluster cluster = start(Pair.JJ, "classic")) {
             theOnlyCurrentCopyIsNeverOutdated(cluster);
             invalidNamesAreRejected(cluster);
+            lateReplyDoesNotAnswerTheNextRequest(cluster, Pair.JJ);
             successWaitsForEveryVolume(cluster);
             deadPeerAndMissingDopdAreFailures(cluster);
         }
