@@ -23,50 +23,69 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
+import java.util.List;
+
 /** {@code ha}: the cluster administration command. */
 @Command(
         name = "ha",
         description = "Inspect and manage a high availability cluster.",
         mixinStandardHelpOptions = true,
         versionProvider = Ha.VersionText.class,
-        // The one list of sub-commands.
-        subcommands = {
-            StatusCommand.class,
-            ExplainCommand.class,
-            HistoryCommand.class,
-            PlanCommand.class,
-            CheckCommand.class,
-            DecodeCommand.class,
-            DemoCommand.class,
-            DirectorCommand.class,
-            ImportCommand.class,
-            MoveCommand.class,
-            SettingCommands.Maintenance.class,
-            SettingCommands.Standby.class,
-            SettingCommands.Online.class,
-            SettingCommands.Disable.class,
-            SettingCommands.Enable.class,
-            ClearCommand.class,
-            ReloadCommand.class,
-            RestartCommand.class,
-            FenceCommand.class,
-            FenceConfirmCommand.class,
-            VersionCommand.class
-        },
         footer = {
             "",
             "Directories: HA_DIR (default /etc/ha.d), HA_RUN_DIR (/run/heartbeat), HA_LIB_DIR"
                     + " (/var/lib/heartbeat)."
         })
 public final class Ha implements Runnable {
+    /** In the order of the help text. */
+    private static final List<Class<?>> SUBCOMMANDS =
+            List.of(
+                    StatusCommand.class,
+                    ExplainCommand.class,
+                    HistoryCommand.class,
+                    PlanCommand.class,
+                    CheckCommand.class,
+                    DecodeCommand.class,
+                    DemoCommand.class,
+                    DirectorCommand.class,
+                    ImportCommand.class,
+                    MoveCommand.class,
+                    SettingCommands.Maintenance.class,
+                    SettingCommands.Standby.class,
+                    SettingCommands.Online.class,
+                    SettingCommands.Disable.class,
+                    SettingCommands.Enable.class,
+                    ClearCommand.class,
+                    ReloadCommand.class,
+                    RestartCommand.class,
+                    FenceCommand.class,
+                    FenceConfirmCommand.class,
+                    VersionCommand.class);
+
     @Spec private CommandSpec spec;
 
     public static void main(String[] arguments) {
-        System.exit(commandLine().execute(arguments));
+        System.exit(execute(arguments));
+    }
+
+    /** Builds the model of the named subcommand only; building all takes longer than most run. */
+    static int execute(String... arguments) {
+        String name = arguments.length == 0 ? "" : arguments[0];
+        for (Class<?> subcommand : SUBCOMMANDS) {
+            if (subcommand.getAnnotation(Command.class).name().equals(name)) {
+                return commandLine(List.of(subcommand)).execute(arguments);
+            }
+        }
+        return commandLine().execute(arguments);
     }
 
     public static CommandLine commandLine() {
+        return commandLine(SUBCOMMANDS);
+    }
+
+    private static CommandLine commandLine(List<Class<?>> subcommands) {
         CommandLine command = new CommandLine(new Ha());
+        subcommands.forEach(command::addSubcommand);
         boolean coloured = Terminal.coloured();
         command.setColorScheme(
                 CommandLine.Help.defaultColorScheme(

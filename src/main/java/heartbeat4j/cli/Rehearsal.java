@@ -15,11 +15,13 @@ final class Rehearsal {
 
     public static void main(String[] arguments) {
         RuntimePaths paths = RuntimePaths.of(System.getenv());
-        for (String command : List.of("status", "explain", "history", "check", "version")) {
-            Ha.commandLine().execute(command);
+        for (String command :
+                List.of("status", "explain", "history", "check", "director", "version")) {
+            Ha.execute(command);
         }
-        Ha.commandLine().execute("status", "--verbose");
-        Ha.commandLine().execute("status", "--nagios");
+        Ha.execute("--version"); // Loads every subcommand.
+        Ha.execute("status", "--verbose");
+        Ha.execute("status", "--nagios");
         ClStatus status = new ClStatus(paths.clientSocket(), System.out, System.err);
         for (String question : List.of("hbstatus", "rscstatus", "listnodes")) {
             status.run(List.of(question));
