@@ -56,22 +56,6 @@ class MachineTest {
         assertEquals(Integer.parseInt(line.split("\\s+")[2]), Libc.userId());
     }
 
-    @Test
-    void umaskTakesEffectAndTellsTheOneBefore() throws Exception {
-        int before = Libc.umask(027);
-        try {
-            Path file = folder.resolve("file");
-            new ProcessBuilder("touch", file.toString()).start().waitFor();
-
-            assertEquals(
-                    "rw-r-----",
-                    java.nio.file.attribute.PosixFilePermissions.toString(
-                            Files.getPosixFilePermissions(file)));
-        } finally {
-            assertEquals(027, Libc.umask(before));
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"", "an_interface_name_too_long", "none0"})
     void bindingToAnInterfaceThatIsNotThereIsExplained(String device) throws Exception {
@@ -126,12 +110,12 @@ class MachineTest {
 
     @Test
     void facilitiesHaveTheNumbersOfSyslog() {
-        assertEquals(Optional.of(3), NativeSyslog.facility("daemon"));
-        assertEquals(Optional.of(16), NativeSyslog.facility("local0"));
-        assertEquals(Optional.of(23), NativeSyslog.facility("LOCAL7"));
-        assertEquals(Optional.of(10), NativeSyslog.facility("authpriv"));
-        assertEquals(Optional.empty(), NativeSyslog.facility("none"));
-        assertEquals(Optional.empty(), NativeSyslog.facility("local8"));
+        assertEquals(Optional.of(3), SyslogFacility.code("daemon"));
+        assertEquals(Optional.of(16), SyslogFacility.code("local0"));
+        assertEquals(Optional.of(23), SyslogFacility.code("LOCAL7"));
+        assertEquals(Optional.of(10), SyslogFacility.code("authpriv"));
+        assertEquals(Optional.empty(), SyslogFacility.code("none"));
+        assertEquals(Optional.empty(), SyslogFacility.code("local8"));
     }
 
     @Test

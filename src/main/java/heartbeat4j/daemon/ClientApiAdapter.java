@@ -20,8 +20,8 @@ import heartbeat4j.core.Notice;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.host.Libc;
-import heartbeat4j.host.NativeSyslog;
 import heartbeat4j.host.PeerCredentials;
+import heartbeat4j.host.SyslogFacility;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.wire.Encoding;
@@ -175,11 +175,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     public Greeting greeting() {
         Configuration now = context.configuration();
         int facility =
-                now.logging()
-                        .facility()
-                        .flatMap(NativeSyslog::facility)
-                        .map(n -> n << 3)
-                        .orElse(-1);
+                now.logging().facility().flatMap(SyslogFacility::code).map(n -> n << 3).orElse(-1);
         return new Greeting(
                 now.self().text(),
                 Version.text(),

@@ -5,6 +5,7 @@ import heartbeat4j.core.Notice;
 import heartbeat4j.daemon.config.HostName;
 import heartbeat4j.host.JournalStream;
 import heartbeat4j.host.NativeSyslog;
+import heartbeat4j.host.SyslogFacility;
 import heartbeat4j.log.Journal;
 import heartbeat4j.log.JournalSettings;
 import heartbeat4j.log.Log;
@@ -78,7 +79,7 @@ public final class LogSetup {
                         && logging.logfile().isEmpty()
                         && logging.debugfile().isEmpty();
         String facility = nothingSaid ? "daemon" : logging.facility().orElse("none");
-        return NativeSyslog.facility(facility)
+        return SyslogFacility.code(facility)
                 .map(number -> NativeSyslog.open(program, number))
                 .map(log -> (severity, text) -> log.log(severityOf(severity), text));
     }

@@ -41,10 +41,6 @@ public final class Libc {
 
     private static final MethodHandle KILL =
             NativeCalls.capturing("kill", NativeCalls.intOfTwoInts());
-    private static final MethodHandle GETEUID =
-            NativeCalls.plain("geteuid", FunctionDescriptor.of(JAVA_INT));
-    private static final MethodHandle UMASK =
-            NativeCalls.plain("umask", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle MLOCKALL =
             NativeCalls.capturing("mlockall", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle SCHED_SETSCHEDULER =
@@ -52,7 +48,7 @@ public final class Libc {
                     "sched_setscheduler",
                     FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
     private static final MethodHandle SCHED_GETSCHEDULER =
-            NativeCalls.plain("sched_getscheduler", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+            NativeCalls.capturing("sched_getscheduler", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle SETPRIORITY =
             NativeCalls.capturing(
                     "setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
@@ -65,17 +61,9 @@ public final class Libc {
 
     /** Returns the effective user ID; 0 is root. */
     public static int userId() {
+        MethodHandle geteuid = NativeCalls.plain("geteuid", FunctionDescriptor.of(JAVA_INT));
         try {
-            return (int) GETEUID.invokeExact();
-        } catch (Throwable e) {
-            throw NativeCalls.impossible(e);
-        }
-    }
-
-    /** Sets the file mode creation mask of this process and returns the previous one. */
-    public static int umask(int mask) {
-        try {
-            return (int) UMASK.invokeExact(mask);
+            return (int) geteuid.invokeExact();
         } catch (Throwable e) {
             throw NativeCalls.impossible(e);
         }
@@ -162,9 +150,11 @@ public final class Libc {
 
     private static boolean hasDefaultPolicy(int thread) {
         try {
-            return (int) SCHED_GETSCHEDULER.invokeExact(thread) == SCHED_OTHER;
-        } catch (Throwable e) {
-            throw NativeCalls.impossible(e);
+            return NativeCalls.checked(errno -> (int) SCHED_GETSCHEDULER.invokeExact(errno, thread))
+                    == SCHED_OTHER;
+        } catch (NativeCallException _) {
+            // The thread has just exited.
+            return false;
         }
     }
 

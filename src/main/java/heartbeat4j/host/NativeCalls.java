@@ -13,7 +13,10 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
-/** Binds C library functions through the foreign function API. */
+/**
+ * Binds C library functions through the foreign function API. The JDK generates classes for each
+ * distinct signature and set of options, so a handle that is never called still slows the startup.
+ */
 public final class NativeCalls {
     private static final Linker LINKER = Linker.nativeLinker();
     private static final VarHandle ERRNO =

@@ -55,6 +55,10 @@ public final class NativeSocket implements AutoCloseable {
             NativeCalls.capturing(
                     "ppoll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, ADDRESS, ADDRESS));
 
+    /** Not {@link Libc#close}: a command that only needs a socket would link all of Libc. */
+    private static final MethodHandle CLOSE =
+            NativeCalls.capturing("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+
     private final int descriptor;
 
     private NativeSocket(int descriptor) {
@@ -189,7 +193,7 @@ public final class NativeSocket implements AutoCloseable {
     @Override
     public void close() {
         try {
-            Libc.close(descriptor);
+            NativeCalls.checked(errno -> (int) CLOSE.invokeExact(errno, descriptor));
         } catch (NativeCallException _) {
             // The descriptor is released even on failure, and no data was pending.
         }

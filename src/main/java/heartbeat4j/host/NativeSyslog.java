@@ -8,9 +8,6 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 
 /** Sends lines to the system log, by syslog(3). */
 public final class NativeSyslog implements AutoCloseable {
@@ -30,21 +27,6 @@ public final class NativeSyslog implements AutoCloseable {
         }
     }
 
-    private static final List<String> FACILITIES =
-            List.of(
-                    "kern",
-                    "user",
-                    "mail",
-                    "daemon",
-                    "auth",
-                    "syslog",
-                    "lpr",
-                    "news",
-                    "uucp",
-                    "cron",
-                    "authpriv",
-                    "ftp");
-    private static final int LOCAL0 = 16;
     private static final int OPTION_PROCESS_ID = 1;
 
     private static final MethodHandle OPENLOG =
@@ -62,16 +44,6 @@ public final class NativeSyslog implements AutoCloseable {
 
     private NativeSyslog(int facility) {
         this.facility = facility;
-    }
-
-    /** Returns the code of a logfacility name from ha.cf; empty if the name is unknown. */
-    public static Optional<Integer> facility(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        if (lower.matches("local[0-7]")) {
-            return Optional.of(LOCAL0 + lower.charAt(5) - '0');
-        }
-        int number = FACILITIES.indexOf(lower.equals("security") ? "auth" : lower);
-        return number < 0 ? Optional.empty() : Optional.of(number);
     }
 
     /** Opens the log for the whole process; a second call changes its name and facility. */

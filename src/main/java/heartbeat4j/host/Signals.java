@@ -48,18 +48,24 @@ public final class Signals {
     public static Outcome resetIgnored() {
         try {
             long ignored = ignored();
-            // A handler, unlike SIG_IGN, does not survive exec. abs() serves as a no-op.
-            MemorySegment nothing = NativeCalls.function("abs");
-            MethodHandle signal =
-                    NativeCalls.plain("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS));
             for (int number = 1; number <= NUMBER_MAX; number++) {
                 if ((ignored >>> (number - 1) & 1) != 0 && !JOB_CONTROL.contains(number)) {
-                    MemorySegment unused = (MemorySegment) signal.invokeExact(number, nothing);
+                    reset(number);
                 }
             }
             return new Outcome.Done();
         } catch (IOException e) {
             return new Outcome.Failed("cannot read the signal mask: " + e.getMessage());
+        }
+    }
+
+    private static void reset(int number) {
+        // A handler, unlike SIG_IGN, does not survive exec. abs() serves as a no-op.
+        MemorySegment nothing = NativeCalls.function("abs");
+        MethodHandle signal =
+                NativeCalls.plain("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS));
+        try {
+            MemorySegment unused = (MemorySegment) signal.invokeExact(number, nothing);
         } catch (Throwable e) {
             throw NativeCalls.impossible(e);
         }
