@@ -103,9 +103,19 @@ final class ClassPreloader {
 
     static boolean wanted(String entry) {
         return isClass(entry)
-                && WANTED.stream().anyMatch(entry::startsWith)
-                && UNWANTED.stream().noneMatch(entry::startsWith)
+                && startsWithAny(entry, WANTED)
+                && !startsWithAny(entry, UNWANTED)
                 && !MONITORING.matcher(entry).lookingAt();
+    }
+
+    /** A loop, because a stream for each of thousands of entries is slow in the interpreter. */
+    private static boolean startsWithAny(String entry, List<String> prefixes) {
+        for (String prefix : prefixes) {
+            if (entry.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isClass(String entry) {

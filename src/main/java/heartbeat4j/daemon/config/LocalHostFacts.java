@@ -226,7 +226,7 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public OptionalInt servicePort(String service) {
-        return udpServices()
+        return udpServices(service)
                 .filter(line -> Arrays.asList(line).indexOf(service) >= 0)
                 .filter(line -> !line[1].equals(service))
                 .mapToInt(LocalHostFacts::port)
@@ -235,14 +235,18 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public Optional<String> serviceOf(int port) {
-        return udpServices().filter(line -> port(line) == port).map(line -> line[0]).findFirst();
+        return udpServices(port + "/udp")
+                .filter(line -> port(line) == port)
+                .map(line -> line[0])
+                .findFirst();
     }
 
-    /** Lines of /etc/services without comments: name, port/udp, aliases. */
-    private static Stream<String[]> udpServices() {
+    /** The lines of /etc/services that contain the text, split into name, port/udp and aliases. */
+    private static Stream<String[]> udpServices(String text) {
         return read(Path.of("/etc/services"))
                 .orElse("")
                 .lines()
+                .filter(line -> line.contains(text))
                 .map(line -> line.replaceFirst("#.*", "").strip().split("\\s+"))
                 .filter(line -> line.length > 1 && line[1].matches("\\d{1,5}/udp"));
     }

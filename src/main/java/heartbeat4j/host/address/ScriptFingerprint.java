@@ -73,8 +73,9 @@ record ScriptFingerprint(String fingerprint, boolean supportsVariables) {
         String text = new String(file.readNBytes(BYTES_MAX), StandardCharsets.ISO_8859_1);
         String code =
                 text.lines()
-                        .map(line -> SPACE.matcher(line.strip()).replaceAll(" "))
+                        .map(String::strip)
                         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .map(line -> SPACE.matcher(line).replaceAll(" "))
                         .collect(Collectors.joining("\n", "", "\n"));
         return new ScriptFingerprint(fingerprint(code), text.contains(AddressResource.VARIABLES));
     }
