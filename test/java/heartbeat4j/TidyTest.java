@@ -375,6 +375,13 @@ class TidyTest {
         assertEquals(List.of(), found(virtual, _ -> true));
     }
 
+    /** The first call initialises BigDecimal, which would delay the event loop; see Durations. */
+    @Test
+    void durationArithmeticAvoidsBigDecimal() {
+        Pattern slow = Pattern.compile("multipliedBy|dividedBy|\\.(negated|abs)\\(\\)");
+        assertEquals(List.of(), found(slow, _ -> true));
+    }
+
     private static List<String> found(Pattern banned, Predicate<Source> where) {
         List<String> wrong = new ArrayList<>();
         for (Source source : SOURCES) {

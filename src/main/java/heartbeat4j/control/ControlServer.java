@@ -1,5 +1,7 @@
 package heartbeat4j.control;
 
+import heartbeat4j.core.Durations;
+
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -121,7 +123,7 @@ public final class ControlServer implements AutoCloseable {
     }
 
     private void disconnectIdleClients() {
-        Duration step = limits.beforeFirstRequest().dividedBy(4);
+        Duration step = Durations.part(limits.beforeFirstRequest(), 4);
         while (listener.isOpen()) {
             UnixListener.pause(step);
             sessions.forEach(ControlSession::closeIfIdle);

@@ -2,7 +2,10 @@ package heartbeat4j.core;
 
 import java.time.Duration;
 
-/** Duration comparisons, and arithmetic that avoids the BigDecimal use of {@link Duration}. */
+/**
+ * Duration comparisons, and arithmetic that avoids the BigDecimal use of {@link Duration}:
+ * initialising that class takes tens of milliseconds.
+ */
 public final class Durations {
     private Durations() {}
 
@@ -15,10 +18,13 @@ public final class Durations {
     }
 
     public static Duration times(Duration one, long factor) {
-        return Duration.ofNanos(one.toNanos() * factor);
+        return Duration.ofSeconds(
+                Math.multiplyExact(one.toSeconds(), factor),
+                Math.multiplyExact(factor, one.toNanosPart()));
     }
 
     public static Duration part(Duration whole, long divisor) {
-        return Duration.ofNanos(whole.toNanos() / divisor);
+        Duration rest = Duration.ofSeconds(whole.toSeconds() % divisor, whole.toNanosPart());
+        return Duration.ofSeconds(whole.toSeconds() / divisor, rest.toNanos() / divisor);
     }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.director.DirectorView;
 import heartbeat4j.engine.Engine;
@@ -44,7 +45,7 @@ final class DaemonStatusSource implements StatusSource {
      */
     private void read(Engine engine, CompletableFuture<NodeState> answer) {
         // A takeover needs a stall of at least half of deadtime.
-        Duration overdueMax = context.configuration().timing().deadtime().dividedBy(4);
+        Duration overdueMax = Durations.part(context.configuration().timing().deadtime(), 4);
         if (now().reached(engine.wakeAt().plus(overdueMax))) {
             context.loop().later(later -> read(later, answer));
             return;

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.host.Libc;
 import heartbeat4j.host.NativeCallException;
 import heartbeat4j.host.NativeCalls;
@@ -129,7 +130,8 @@ public final class Watchdog {
     public static int secondsFor(Duration keepalive, Duration deadtime) {
         long leastMillis = Math.max(keepalive.toMillis() * 3, deadtime.toMillis()) / 2;
         for (int missed = 1; missed >= 0; missed--) {
-            long seconds = deadtime.minus(keepalive.multipliedBy(missed)).minus(MARGIN).toSeconds();
+            long seconds =
+                    deadtime.minus(Durations.times(keepalive, missed)).minus(MARGIN).toSeconds();
             if (seconds * 1000 >= leastMillis) {
                 return Math.toIntExact(seconds);
             }

@@ -2,6 +2,7 @@ package heartbeat4j.fencing;
 
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Notice.Level;
@@ -167,7 +168,7 @@ public final class WatchdogManager {
     private void reported(Event.WatchdogReport report) {
         switch (report) {
             case Event.WatchdogFed(_, int seconds) -> {
-                feedOverdueAt = context.now().plus(Duration.ofSeconds(seconds).dividedBy(2));
+                feedOverdueAt = context.now().plus(Durations.part(Duration.ofSeconds(seconds), 2));
                 if (seconds != timeoutSeconds) {
                     timeoutSet(seconds);
                 }

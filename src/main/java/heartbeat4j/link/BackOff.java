@@ -13,7 +13,7 @@ final class BackOff {
 
     Duration next() {
         Duration pause = next;
-        Duration doubled = next.multipliedBy(2);
+        Duration doubled = next.plus(next);
         next = doubled.compareTo(MAX) > 0 ? MAX : doubled;
         return pause;
     }

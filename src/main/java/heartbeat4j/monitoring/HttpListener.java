@@ -1,5 +1,6 @@
 package heartbeat4j.monitoring;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.log.Log;
@@ -139,7 +140,7 @@ final class HttpListener implements AutoCloseable {
                 .filter(connection -> now.reached(connection.wait.deadline()))
                 .forEach(connection -> closeQuietly(connection.socket));
         if (connections.size() >= CONNECTIONS_MAX) {
-            Moment slowSince = now.plus(CROWDED_TIME_MAX.negated());
+            Moment slowSince = now.plus(Durations.times(CROWDED_TIME_MAX, -1));
             connections.stream()
                     .min(Comparator.comparing(connection -> connection.wait.since()))
                     .filter(connection -> slowSince.reached(connection.wait.since()))

@@ -1,5 +1,6 @@
 package heartbeat4j.monitoring;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 
 import java.time.Duration;
@@ -72,7 +73,7 @@ final class SharedSnapshot<S, T> {
                 var _ = awaitAnswer();
             } finally {
                 Moment now = clock.get();
-                Moment pauseEnd = now.plus(now.since(requestedAt).multipliedBy(PAUSE_FACTOR));
+                Moment pauseEnd = now.plus(Durations.times(now.since(requestedAt), PAUSE_FACTOR));
                 nextRequestAt = Moment.earlier(pauseEnd, now.plus(PAUSE_MAX));
             }
         }

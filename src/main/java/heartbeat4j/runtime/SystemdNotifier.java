@@ -132,7 +132,7 @@ public final class SystemdNotifier {
         Duration wanted = deadtime.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : deadtime;
         Duration allowed = wanted.compareTo(longest.get()) < 0 ? wanted : longest.get();
         // The last notification may be a third of the limit old, which leaves two timeouts.
-        allowed = Durations.longer(allowed, deviceTimeout.multipliedBy(PINGS_PER_INTERVAL));
+        allowed = Durations.longer(allowed, Durations.times(deviceTimeout, PINGS_PER_INTERVAL));
         if (!allowed.equals(limit)) {
             limit = allowed;
             next = new Moment(Long.MIN_VALUE);
@@ -158,7 +158,7 @@ public final class SystemdNotifier {
             failing = true;
         } else {
             failing = false;
-            next = now.plus(limit.dividedBy(PINGS_PER_INTERVAL));
+            next = now.plus(Durations.part(limit, PINGS_PER_INTERVAL));
         }
     }
 }

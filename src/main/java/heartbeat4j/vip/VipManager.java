@@ -3,6 +3,7 @@ package heartbeat4j.vip;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.address.AddressAction;
 import heartbeat4j.core.address.AddressStatus;
@@ -316,7 +317,7 @@ public final class VipManager implements AutoCloseable {
      */
     private boolean believedAlive() {
         Moment last = lastHeartbeat;
-        Duration half = configuration.timing().deadtime().dividedBy(2);
+        Duration half = Durations.part(configuration.timing().deadtime(), 2);
         return !last.equals(Moment.NEVER) && !context.now().reached(last.plus(half));
     }
 

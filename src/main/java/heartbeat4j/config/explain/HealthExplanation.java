@@ -7,6 +7,7 @@ import heartbeat4j.config.model.HealthConfig.Notify;
 import heartbeat4j.config.model.HealthConfig.Watch;
 import heartbeat4j.config.model.Probe;
 import heartbeat4j.config.syntax.ValueParser;
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.AddressArgument;
@@ -61,7 +62,8 @@ public final class HealthExplanation {
                 monitor.resource()
                         .map(resource -> shown(resource.text()) + " is")
                         .orElse("all of " + group + " is");
-        Duration hanging = monitor.interval().plus(monitor.timeout()).multipliedBy(monitor.fall());
+        Duration hanging =
+                Durations.times(monitor.interval().plus(monitor.timeout()), monitor.fall());
         String moves = monitor.resource().isPresent() ? group + " moves" : "the group moves";
         return "%s checked every %s; after %s %s%s"
                 .formatted(
@@ -87,8 +89,8 @@ public final class HealthExplanation {
 
     /** The detection time: for a failure just before a check, just after one, and for a hang. */
     private static String failures(int fall, Duration interval, Duration hanging) {
-        String latest = time(interval.multipliedBy(fall));
-        String soonest = time(interval.multipliedBy(fall - 1L));
+        String latest = time(Durations.times(interval, fall));
+        String soonest = time(Durations.times(interval, fall - 1L));
         boolean seconds = soonest.endsWith(" s") && latest.endsWith(" s");
         return "%s (%s to %s, %s if the check hangs)"
                 .formatted(
@@ -138,7 +140,7 @@ public final class HealthExplanation {
                 script.interval().compareTo(script.timeout()) > 0
                         ? script.interval()
                         : script.timeout();
-        return script.interval().plus(longer.multipliedBy(fall - 1L)).plus(script.timeout());
+        return script.interval().plus(Durations.times(longer, fall - 1L)).plus(script.timeout());
     }
 
     private static String groups(List<GroupName> groups) {

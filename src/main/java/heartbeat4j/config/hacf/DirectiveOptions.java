@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.FormatString;
 import heartbeat4j.config.explain.HealthExplanation;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.ValueParser;
+import heartbeat4j.core.Durations;
 import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
@@ -213,7 +214,7 @@ final class DirectiveOptions {
 
     /** Warns if the timeout makes a hang take longer to detect than a failure. */
     void checkTimeout(Duration interval, Duration timeout, int fall) {
-        Duration fallback = interval.multipliedBy(fall);
+        Duration fallback = Durations.times(interval, fall);
         if (values.containsKey("timeout") && timeout.compareTo(fallback) > 0) {
             warn(
                     "timeout %s is longer than interval x fall (%s): a hung check is detected"

@@ -2,6 +2,8 @@ package heartbeat4j.config.model;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.Durations;
+
 import java.time.Duration;
 import java.util.Optional;
 
@@ -35,7 +37,7 @@ public record AddressRules(
 
     /** The default probe duration, which fits into the second half of deadtime. */
     public static Duration defaultProbe(Duration deadtime) {
-        Duration part = deadtime.multipliedBy(2).dividedBy(5);
+        Duration part = Durations.part(Durations.times(deadtime, 2), 5);
         return part.compareTo(PROBE_DEFAULT) < 0 ? part : PROBE_DEFAULT;
     }
 

@@ -1,5 +1,6 @@
 package heartbeat4j.control.status;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.GroupPlacement;
@@ -37,7 +38,7 @@ public final class GroupAges {
             current.put(placement.group(), unchanged ? before : new Entry(placement, now));
         }
         entries = current;
-        nextSample = now.plus(PAUSE_PER_GROUP.multipliedBy(placements.size()));
+        nextSample = now.plus(Durations.times(PAUSE_PER_GROUP, placements.size()));
     }
 
     /** Absent for a group that has not been sampled. */

@@ -1,5 +1,6 @@
 package heartbeat4j.core.address;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.resource.GroupName;
@@ -44,7 +45,9 @@ final class ProbeCache {
     /** Has results for the group ready by that moment. */
     void prefetch(GroupName group, Moment needed) {
         if (context.rules.probe().isPresent() && !context.toAdd(group).isEmpty()) {
-            prefetchAt.put(group, needed.plus(context.rules.probe().get().plus(MARGIN).negated()));
+            prefetchAt.put(
+                    group,
+                    needed.plus(Durations.times(context.rules.probe().get().plus(MARGIN), -1)));
         }
     }
 

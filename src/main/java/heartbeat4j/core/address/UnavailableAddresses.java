@@ -3,6 +3,7 @@ package heartbeat4j.core.address;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.ScriptResult;
@@ -79,7 +80,7 @@ final class UnavailableAddresses {
                 result.errorLine().isEmpty()
                         ? "its script exited with code " + result.exitCode()
                         : result.errorLine();
-        it.nextProbe = now.plus(PAUSE.multipliedBy(1L << it.failures));
+        it.nextProbe = now.plus(Durations.times(PAUSE, 1L << it.failures));
         it.failures = Math.min(it.failures + 1, DOUBLINGS_MAX);
         it.available = false;
         String line = "group %s continues without its address %s (ha.cf: dual_stack any): %s";

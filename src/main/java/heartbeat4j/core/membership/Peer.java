@@ -1,5 +1,6 @@
 package heartbeat4j.core.membership;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
@@ -262,8 +263,7 @@ public final class Peer {
 
     /** When it becomes suspect: half of its deadtime after its last heartbeat. */
     Moment suspectFrom() {
-        // Called constantly, and Duration.dividedBy uses BigDecimal.
-        return lastStatus.plus(Duration.ofNanos(deadtime.toNanos() / 2));
+        return lastStatus.plus(Durations.part(deadtime, 2));
     }
 
     /** Whether it is alive and has been silent for less than half of its deadtime. */

@@ -81,7 +81,7 @@ final class Overlaps {
     private static Status.Overlap leased(
             String when, Policy policy, Duration gone, Duration deadtime) {
         Duration wait = Durations.longer(deadtime, gone);
-        long lost = wait.minus(gone).dividedBy(policy.timing().keepalive());
+        long lost = wait.minus(gone).toNanos() / policy.timing().keepalive().toNanos();
         return new Status.Overlap(
                 when,
                 Optional.of(Duration.ZERO),

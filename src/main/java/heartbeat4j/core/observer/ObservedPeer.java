@@ -1,5 +1,6 @@
 package heartbeat4j.core.observer;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
@@ -94,7 +95,7 @@ final class ObservedPeer {
     }
 
     boolean recentlySeen(Moment now) {
-        Duration half = peer.deadtime().dividedBy(2);
+        Duration half = Durations.part(peer.deadtime(), 2);
         return peer.heard()
                 && presence != Presence.UNHEARD
                 && !now.reached(peer.lastStatus().plus(half));

@@ -173,7 +173,7 @@ public final class Fence {
 
     /** 5, 10, 20, 40 seconds, then a minute each time. */
     public static Duration pauseAfter(long failures) {
-        return Durations.shorter(RETRY.multipliedBy(1L << Math.min(failures, 4)), RETRY_MAX);
+        return Durations.shorter(Durations.times(RETRY, 1L << Math.min(failures, 4)), RETRY_MAX);
     }
 
     /**

@@ -77,7 +77,7 @@ final class FenceDelay {
         if (rank == 0 || device.delay().isZero()) {
             return Duration.ZERO;
         }
-        return device.delay().multipliedBy(rank).plus(behind(other, rank));
+        return Durations.times(device.delay(), rank).plus(behind(other, rank));
     }
 
     /** With incomplete knowledge, both count from the latest time either could declare a death. */

@@ -362,7 +362,7 @@ public final class Ipfail {
     }
 
     private void awaitPeerCount() {
-        failbackFrom = now.plus(delay()).plus(ANSWER_TIME.multipliedBy(2));
+        failbackFrom = now.plus(delay()).plus(Durations.times(ANSWER_TIME, 2));
     }
 
     /**

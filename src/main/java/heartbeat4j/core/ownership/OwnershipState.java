@@ -1,5 +1,6 @@
 package heartbeat4j.core.ownership;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -72,7 +73,7 @@ public final class OwnershipState {
             claims.add(claim(now, candidacy, obstacles));
         }
         addProgressObstacles(now, obstacles);
-        Moment recently = now.plus(policy.tiebreakHold().negated());
+        Moment recently = now.plus(Durations.times(policy.tiebreakHold(), -1));
         return new ClusterSnapshot(
                 policy,
                 members,

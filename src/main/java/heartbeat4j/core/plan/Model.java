@@ -225,7 +225,7 @@ final class Model {
     /** An upper bound for the time between one script or fencing operation and the next. */
     private Duration longestWait(Policy policy) {
         Timing timing = policy.timing();
-        Duration wait = timing.deadtime().plus(VoteLease.waitOf(policy).multipliedBy(2));
+        Duration wait = timing.deadtime().plus(Durations.times(VoteLease.waitOf(policy), 2));
         wait = wait.plus(AddressLease.expiredAfter(policy.lease().seconds(timing, true).orElse(0)));
         wait = wait.plus(policy.fence().map(FenceDevice::delay).orElse(Duration.ZERO));
         if (policy.quorum().selfFence()) {

@@ -2,6 +2,8 @@ package heartbeat4j.core.policy;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.Durations;
+
 import java.time.Duration;
 
 /**
@@ -30,11 +32,11 @@ public record FlapLimit(int moves, Duration period) {
 
     /** A penalty halves in this time. */
     public Duration halfLife() {
-        return period.dividedBy(2);
+        return Durations.part(period, 2);
     }
 
     /** The longest time for which a group is held after its last move. */
     public Duration holdMax() {
-        return halfLife().multipliedBy(Integer.numberOfTrailingZeros(MOVES_MAX));
+        return Durations.times(halfLife(), Integer.numberOfTrailingZeros(MOVES_MAX));
     }
 }

@@ -25,7 +25,7 @@ public record Timing(
         check(keepalive.isPositive(), "keepalive %s is not positive", keepalive);
         check(warntime.isPositive(), "warntime %s is not positive", warntime);
         check(
-                deadtime.compareTo(keepalive.multipliedBy(2)) > 0,
+                deadtime.compareTo(Durations.times(keepalive, 2)) > 0,
                 "deadtime %s <= 2 x keepalive %s",
                 deadtime,
                 keepalive);

@@ -1,5 +1,6 @@
 package heartbeat4j.director.health;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.DirectorFile;
@@ -96,7 +97,7 @@ public final class CheckSchedule {
         }
         checks.keySet().retainAll(wanted.keySet());
         Moment next = now;
-        Duration gap = FIRST_MAX.dividedBy(Math.max(1, wanted.size()));
+        Duration gap = Durations.part(FIRST_MAX, Math.max(1, wanted.size()));
         gap = gap.compareTo(FIRST_GAP) < 0 ? gap : FIRST_GAP;
         int place = 0;
         for (var check : wanted.entrySet()) {
@@ -105,7 +106,7 @@ public final class CheckSchedule {
             place++;
             if (scheduled == null) {
                 scheduled = new ScheduledCheck(check.getKey(), interval, next);
-                scheduled.offset = interval.multipliedBy(place).dividedBy(wanted.size());
+                scheduled.offset = Durations.part(Durations.times(interval, place), wanted.size());
                 checks.put(check.getKey(), scheduled);
                 next = next.plus(gap);
             }

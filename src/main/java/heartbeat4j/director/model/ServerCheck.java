@@ -2,6 +2,8 @@ package heartbeat4j.director.model;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.Durations;
+
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -17,7 +19,7 @@ public sealed interface ServerCheck {
     default Duration limit() {
         return switch (this) {
             case Fixed _ -> Duration.ofSeconds(1);
-            case Ping p -> p.timeout().multipliedBy(p.attempts());
+            case Ping p -> Durations.times(p.timeout(), p.attempts());
             case Connect c -> c.timeout();
             case Program p -> p.timeout();
             case Http p -> p.timeout();

@@ -1,5 +1,6 @@
 package heartbeat4j.director.nft;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 
 import java.time.Duration;
@@ -74,8 +75,8 @@ public final class PassiveHealthCheck {
 
     /** The timeout grows at once after a slow reply and shrinks gradually after fast ones. */
     private static Duration timeout(Duration took, Duration before) {
-        Duration wanted = took.multipliedBy(TIMEOUT_FACTOR);
-        Duration slowly = before.multipliedBy(7).dividedBy(8);
+        Duration wanted = Durations.times(took, TIMEOUT_FACTOR);
+        Duration slowly = Durations.part(Durations.times(before, 7), 8);
         Duration next = wanted.compareTo(slowly) > 0 ? wanted : slowly;
         return next.compareTo(TIMEOUT_MIN) < 0
                 ? TIMEOUT_MIN

@@ -1,5 +1,6 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.ServerCheck;
 import heartbeat4j.director.runtime.DirectorLog;
@@ -189,7 +190,7 @@ public final class CheckSupervisor implements AutoCloseable {
             silentTicks = child.active() ? 0 : silentTicks + 1;
             int limit = child.ready() ? SILENT_TICKS_MAX : START_TICKS_MAX;
             if (silentTicks >= limit) {
-                child.kill("no response for " + tick.multipliedBy(limit).toSeconds() + " s");
+                child.kill("no response for " + Durations.times(tick, limit).toSeconds() + " s");
             } else if (this == isolated && running.isEmpty() && waiting.isEmpty()) {
                 failures = 0;
                 stop();

@@ -1,5 +1,6 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ServerCheck;
@@ -193,7 +194,7 @@ public final class ProbeRunner implements AutoCloseable {
             } else if (!waitLeft.isPositive() && sockets.budget().waiting()) {
                 if (task.cancel(true)) {
                     sockets.close();
-                    run(check, then, slotWaitMax.multipliedBy(2));
+                    run(check, then, Durations.times(slotWaitMax, 2));
                 }
             } else if (!answered.get()) {
                 long millis =

@@ -1,5 +1,6 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.director.model.ServerCheck.Credentials;
 import heartbeat4j.director.model.ServerCheck.Exchange;
 import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
@@ -40,7 +41,7 @@ final class RadiusProbe {
                         .secret(bytes(account.secret()))
                         .retransmissionStrategy(
                                 new IntervalRetransmissionStrategy(
-                                        TRIES, check.timeout().dividedBy(TRIES)))
+                                        TRIES, Durations.part(check.timeout(), TRIES)))
                         .build()) {
             Packet answer =
                     client.send(

@@ -2,6 +2,7 @@ package heartbeat4j.host.address;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.MacAddress;
 import heartbeat4j.host.packet.ArpPacket;
@@ -56,7 +57,7 @@ public final class AddressProbe {
 
     /** Returns the wait after each probe, given the total time. */
     static Duration perProbe(Duration all) {
-        return all.dividedBy(PROBES);
+        return Durations.part(all, PROBES);
     }
 
     /**

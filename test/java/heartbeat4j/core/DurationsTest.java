@@ -1,0 +1,30 @@
+package heartbeat4j.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+
+/** Compares the arithmetic with that of {@link Duration}. */
+class DurationsTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"PT0S", "PT0.000000001S", "PT0.2S", "PT7.999999999S", "P999999DT0.5S"})
+    void resultsEqualThoseOfTheJdk(Duration time) {
+        for (long number : new long[] {1, 2, 3, 7, 40_000}) {
+            assertEquals(time.multipliedBy(number), Durations.times(time, number));
+            assertEquals(time.dividedBy(number), Durations.part(time, number));
+        }
+        assertEquals(time.negated(), Durations.times(time, -1));
+    }
+
+    @Test
+    void overflowThrows() {
+        Duration longest = Duration.ofSeconds(Long.MAX_VALUE);
+
+        assertThrows(ArithmeticException.class, () -> Durations.times(longest, 2));
+    }
+}
