@@ -96,8 +96,9 @@ run_tool() {
     terminal_err=false
     [ -t 1 ] && terminal_out=true
     [ -t 2 ] && terminal_err=true
+    # -AOTReplayTraining: one command needs few of the methods that the training run of all compiled.
     # shellcheck disable=SC2086 # Several options.
-    exec "$java" $portable_archive "$archive" -Xlog:disable "$jvm_log" \
+    exec "$java" $portable_archive "$archive" -XX:-AOTReplayTraining -Xlog:disable "$jvm_log" \
         -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "-Xmx${tool_heap}m" --enable-native-access=ALL-UNNAMED \
         -Dheartbeat.command="$0" -Dheartbeat.home="$home" \
         -Dheartbeat.terminal="$terminal_out" -Dheartbeat.terminal.err="$terminal_err" \
