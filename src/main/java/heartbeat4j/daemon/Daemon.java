@@ -171,19 +171,14 @@ public final class Daemon {
             Engine engine,
             Configuration configuration)
             throws InterruptedException {
-        try {
-            context.loop()
-                    .run(
-                            engine,
-                            components.services().watchdog()::feed,
-                            () -> {
-                                notifyWatchdog(context);
-                                components.sampleGroups(engine);
-                            });
-        } catch (RuntimeException e) {
-            LogSetup.crashed(e);
-            return EXIT_INTERNAL_ERROR;
-        }
+        context.loop()
+                .run(
+                        engine,
+                        components.services().watchdog()::feed,
+                        () -> {
+                            notifyWatchdog(context);
+                            components.sampleGroups(engine);
+                        });
         components.services().watchdog().disarm();
         process.systemd().stopping();
         process.log(INFO, configuration.self() + " Heartbeat shutdown complete.");

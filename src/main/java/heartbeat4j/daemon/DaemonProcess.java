@@ -45,7 +45,7 @@ public final class DaemonProcess {
     /** Runs the work, closes its resources in reverse order and returns the exit code. */
     public static int run(DaemonOptions options, Work work) {
         DaemonProcess process = new DaemonProcess(options);
-        // Log any thread that dies; the event loop reports its own failure.
+        // Log any other thread that dies.
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, e) -> LogSetup.crashed(thread.getName(), e));
         if (Signals.resetIgnored() instanceof Outcome.Failed(String reason)) {
@@ -60,6 +60,10 @@ public final class DaemonProcess {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Daemon.EXIT_FAILED;
+        } catch (RuntimeException | Error e) {
+            // The handler for uncaught exceptions would run after the log has been closed.
+            LogSetup.crashed(e);
+            return Daemon.EXIT_INTERNAL_ERROR;
         } finally {
             process.close();
         }
