@@ -17,10 +17,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Floods one node with packets that it must drop, as fast as one thread can, from the switch of a
- * lab with {@code bcast}. First it records what the pair says; a quarter each of what it sends is
- * random bytes, recorded packets, recorded packets with damage, and packets with a right signature
- * around contents on which Heartbeat 3.0.6 dies. Then it ends: COUNT bounds it.
+ * Floods one node with COUNT packets that it must drop, as fast as one thread can, from the switch
+ * of a lab with {@code bcast}. It first records the pair's traffic, then sends equal shares of
+ * random bytes, replayed packets, corrupted packets, and correctly signed packets that crash
+ * Heartbeat 3.0.6.
  *
  * <pre>
  * java Flood.java ADDRESS PORT SHA1-KEY COUNT [SEED]
@@ -59,8 +59,7 @@ final class Flood {
         int count = Integer.parseInt(arguments[3]);
         long seed = arguments.length > 4 ? Long.parseLong(arguments[4]) : 1;
         InetAddress address = InetAddress.getByName(arguments[0]);
-        InetSocketAddress target =
-                new InetSocketAddress(address, Integer.parseInt(arguments[1]));
+        InetSocketAddress target = new InetSocketAddress(address, Integer.parseInt(arguments[1]));
         new Flood(target, arguments[2], seed).run(count);
     }
 
@@ -109,7 +108,7 @@ final class Flood {
         return bytes;
     }
 
-    /** What is said meanwhile is replayed, too. */
+    /** Keeps recording during the flood, so that recent packets are replayed too. */
     private void listen() {
         ByteBuffer buffer = ByteBuffer.allocate(65_536);
         longestSilence = 0;
@@ -153,7 +152,7 @@ final class Flood {
         return bytes;
     }
 
-    /** Always differs from the original: what is left of the signature cannot fit. */
+    /** The result always differs from the original, so its signature is invalid. */
     private byte[] damaged(byte[] original) {
         byte[] bytes = original.clone();
         int at = random.nextInt(Math.max(1, bytes.length - 50));

@@ -1,7 +1,8 @@
 #!/bin/bash
-# A pair at rest, beside one of keepalived: false deaths and memory. A beat of 0 means default times.
+# Measures false failure detections and memory of an idle pair, beside a keepalived pair. BEAT-MS is
+# the heartbeat interval; 0 selects the default timing.
 #
-#   usage: calm.sh [MINUTES [BEAT-MS [BUSY-PROCESSES]]]     10, 10 and 8 when left out; as root
+#   usage: calm.sh [MINUTES [BEAT-MS [BUSY-PROCESSES]]]     10, 10 and 8 by default; as root
 #
 # Result: target/bench/calm.txt.
 set -u

@@ -11,12 +11,12 @@ results=$project/target/bench
 hosts=$here/../lab/hosts.sh
 floating=198.51.100.100
 # How long any awaited state may take, in seconds.
-# shellcheck disable=SC2034  # It is for those that include this file.
+# shellcheck disable=SC2034  # Used by the scripts that source this file.
 patience=40
 
 KEEPALIVE=${KEEPALIVE:-100ms}
 DEADTIME=${DEADTIME:-500ms}
-# Only a node that is alone waits so long; less would let a slow start pass for a death.
+# Only a node without a peer waits this long; with less, a slow start would count as a failure.
 INITDEAD=${INITDEAD:-10}
 
 die() {
@@ -32,7 +32,7 @@ check_machine() {
     command -v arping >/dev/null || [ -x /usr/libexec/heartbeat/send_arp ] ||
         die "nothing to announce an address with: apt-get install iputils-arping"
     mkdir -p "$results"
-    # Two at once would measure each other.
+    # Concurrent benchmarks would distort each other's results.
     exec 9>"$results/lock"
     flock -n 9 || die "another benchmark of this folder is running"
 }

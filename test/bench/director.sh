@@ -1,8 +1,7 @@
 #!/bin/bash
-# What clients and operators see of the load balancer: how requests are shared by weight, how many
-# fail while a server is drained, the file is read anew or the addresses move, how long a dead server
-# gets connections, how long 1,000 services with 10,000 servers take to load, and requests per second
-# compared with HAProxy in TCP mode.
+# Measures the load balancer: distribution by weight; failed requests during a drain, a reload and a
+# handover; how long a dead real server gets connections; the load time of 1,000 services with
+# 10,000 real servers; and requests per second compared with HAProxy in TCP mode.
 #
 #   usage: director.sh              everything: about six minutes, as root
 #          director.sh scale        only loads the many services
@@ -10,9 +9,9 @@
 #
 # ROUND_SECONDS (default 3) is the length of each throughput round.
 #
-# keepalived and ldirectord balance by IPVS alone. Without it keepalived does not even look at servers;
-# ldirectord does, and gives its orders to a stand-in for ipvsadm. LDIRECTORD is the command that runs
-# it where it is not installed.
+# keepalived and ldirectord need IPVS to balance. Without it, keepalived runs no health checks;
+# ldirectord does, against a stub of ipvsadm. LDIRECTORD is the command that runs ldirectord where
+# it is not installed.
 # Results: target/bench/director.txt
 set -u
 # shellcheck source-path=SCRIPTDIR source=common.sh

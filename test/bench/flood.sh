@@ -1,9 +1,9 @@
 #!/bin/bash
-# What a flood costs: a node of heartbeat4j beside one of Heartbeat 3.0.6 gets COUNT packets that it
-# must drop - random, replayed, damaged, and well signed but deadly for Heartbeat 3.0.6 - as fast as
-# one thread can send them.
+# Measures the effect of a packet flood on a heartbeat4j node whose peer runs Heartbeat 3.0.6. One
+# thread sends COUNT packets that the node must drop: random, replayed, corrupted, and correctly
+# signed ones that crash Heartbeat 3.0.6.
 #
-#   usage: flood.sh [COUNT]    1000000 when left out; as root
+#   usage: flood.sh [COUNT]    1000000 by default; as root
 #
 # Results: target/bench/flood.txt, with the node's memory before and after, what it dropped by
 # reason, the lines it logged, and the complaints of either node.

@@ -2,7 +2,7 @@
 # How long a pair takes to add many addresses, at a cold start and after a power cut of their owner:
 # each in a group of its own ("lines"), and all in one group ("line").
 #
-#   usage: many.sh [ADDRESSES [ROUNDS]]     500 and 3 when left out, about five minutes; as root
+#   usage: many.sh [ADDRESSES [ROUNDS]]     500 and 3 by default, about five minutes; as root
 #
 # Result: target/bench/many.txt.
 set -u

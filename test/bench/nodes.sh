@@ -1,8 +1,8 @@
 #!/bin/bash
-# Many nodes on this machine: their start, what they cost at rest, and a power cut of one.
+# Measures a cluster of many nodes: startup time, idle cost, and failover after one loses power.
 # They run with keepalive 500ms and deadtime 5.
 #
-#   usage: nodes.sh [NODES [GROUPS [ADDRESSES-IN-EACH]]]     16, 250 and 4 when left out; as root
+#   usage: nodes.sh [NODES [GROUPS [ADDRESSES-IN-EACH]]]     16, 250 and 4 by default; as root
 #
 # Result: target/bench/nodes.txt.
 set -u

@@ -2,15 +2,15 @@
 # How long an address is on two hosts, and how long on none, when its owner is stopped, killed, cut
 # off or loses power: heartbeat4j, Heartbeat 3.0.6 and keepalived side by side.
 #
-#   usage: ownership.sh [TIMES|FAULT]...     all when left out, about a quarter of an hour; as root
+#   usage: ownership.sh [TIMES|FAULT]...     all by default, about a quarter of an hour; as root
 #
 #   TIMES   fast second default
 #   FAULT   stall freeze kill power parted cluster-cut service-cut all-cut mute deaf down
 #
-# Each program has two hosts of its own, which all suffer the same at the same time: eth0 leads to the
-# clients and carries the address, eth1 is for the cluster alone. A listener at the switch of eth0
-# asks by ARP every 10 ms who has the address. Counted is from the fault to the end of the return to
-# the first host, planned moves included. "± s": so long the listener itself did not look.
+# Each product has its own two hosts, and the products are measured in parallel. eth0 serves clients
+# and carries the virtual IP; eth1 carries only cluster traffic. A listener at the switch of eth0
+# sends an ARP probe every 10 ms. The measurement runs from the fault until failback is complete,
+# including planned moves. "± s" is the longest pause of the listener itself.
 #
 # The first host is preferred, and the count ends when it has been the only owner for eight seconds.
 # Heartbeat 3.0.6 and heartbeat4j use the same files and address script; no program fences or is

@@ -1,11 +1,11 @@
 #!/bin/bash
-# How long a client finds no page after the web server of the address's owner was stopped:
+# Measures the client's outage after the web server on the owner of the virtual IP is stopped:
 # heartbeat4j with track_script and keepalived, in turn, in one run.
 #
-#   usage: service.sh [ROUNDS]     10 when left out, about five minutes; as root
+#   usage: service.sh [ROUNDS]     10 by default, about five minutes; as root
 #
-# Both look every second (pgrep -x nginx) and believe the second bad answer (fall 2). A client at the
-# switch asks for the page every 10 ms. Result: target/bench/service.txt.
+# Both run a health check every second (pgrep -x nginx) and act on the second failure (fall 2). A
+# client at the switch requests the page every 10 ms. Result: target/bench/service.txt.
 set -u
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "$(dirname "$0")/common.sh"

@@ -1,7 +1,7 @@
 #!/bin/bash
-# A pair of Heartbeat 3.0.6 and heartbeat4j on a bad network for a long time.
+# Soak test: runs a mixed pair of Heartbeat 3.0.6 and heartbeat4j with packet loss.
 #
-#   usage: soak.sh [MINUTES]      10 minutes when left out; fractions such as 0.4 are fine; as root
+#   usage: soak.sh [MINUTES]      10 minutes by default; fractions such as 0.4 are fine; as root
 #
 # Primary is Heartbeat 3.0.6, secondary is heartbeat4j; each owns an address. Every packet is lost
 # with a chance of LOSS percent (10), separately each way, with keepalive 100ms and deadtime 2. Fails
@@ -70,7 +70,7 @@ memory() {
     pair run "$1" ps -eo rss=,comm= | awk '$2 ~ /^(heartbeat|java)/ { sum += $1 } END { print sum + 0 }'
 }
 
-# What was said on the wire before any of it was lost, one line of figures for each node.
+# Prints one line of statistics per node, from the packets as captured before any were dropped.
 figures() {
     tcpdump -Anttr "$capture" 2>/dev/null | awk '
         function hex(text,    i, value) {

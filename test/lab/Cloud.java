@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A small cloud for the lab, run on its switch: a metadata service that tells each host its droplet
- * id, and an API that assigns a reserved address to a droplet, which really moves the route.
+ * A mock cloud that runs on the lab's switch: a metadata service that returns each host's droplet
+ * id, and an API that assigns a reserved IP to a droplet by changing the route.
  *
  * <pre>
  * java Cloud.java cloud TOKEN RESERVED_IP HOST_IP...   droplet ids 1001, 1002, ... in this order
@@ -75,8 +75,7 @@ final class Cloud {
                 80,
                 request -> {
                     String address = request.getLocalAddress().getAddress().getHostAddress();
-                    return new Answer(
-                            200, "Server: " + name + ", IP Address: " + address + "\n");
+                    return new Answer(200, "Server: " + name + ", IP Address: " + address + "\n");
                 });
     }
 
@@ -172,7 +171,8 @@ final class Cloud {
         int droplet = Integer.parseInt(request.group(1));
         String host = droplets.get(droplet);
         if (host == null) {
-            return new Answer(422, "{\"id\":\"unprocessable_entity\",\"message\":\"no droplet\"}\n");
+            return new Answer(
+                    422, "{\"id\":\"unprocessable_entity\",\"message\":\"no droplet\"}\n");
         }
         try {
             ip("route", "replace", reserved + "/32", "via", host);

@@ -12,9 +12,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A stretch of road between two hosts that both send to the switch, where this program runs. Once
- * the file BAD exists it passes on each packet twice, the second time late, and holds some back, so
- * that others overtake them. What holds the given text never passes.
+ * A UDP relay on the switch that simulates an unreliable network between two hosts. Once the file
+ * BAD exists, it duplicates each packet and adds random delays, which reorders them. Packets that
+ * contain TEXT are always dropped.
  *
  * <pre>
  * java Relay.java HOST_IP HOST_IP TEXT BAD      both hosts with "ucast eth0 198.51.100.254"
@@ -77,7 +77,7 @@ final class Relay {
         try {
             socket.send(packet);
         } catch (IOException e) {
-            // The host is off; whoever speaks UDP copes with that.
+            // The host is off; UDP senders must tolerate the loss.
             System.err.println("not passed on: " + e.getMessage());
         }
     }

@@ -11,38 +11,38 @@ usage() {
 usage: [LAB=name] hosts.sh COMMAND ...
   up HOST...               one switch, and a host each at 198.51.100.5, .6, ... (eth0);
                            with LAB_LINKS=2 a second switch at 192.0.2.5, .6, ... (eth1)
-  run HOST CMD...          run CMD on the host and wait for it; HOST "switch" is the client's seat
+  run HOST CMD...          run CMD on the host and wait for it; HOST "switch" is the client
   start HOST CMD...        run CMD in the background as the host's daemon; output: /var/log/console
   daemon HOST              print the daemon's process id as the host sees it (exit 1: not running)
-  kill HOST                kill -9 of the daemon alone: what it had set up stays
+  kill HOST                kill -9 of the daemon only; its resources stay active
   pause HOST | resume HOST stop and continue the daemon's processes
-  freeze HOST | thaw HOST  the same by the kernel's freezer, which no process can notice
+  freeze HOST | thaw HOST  the same with the cgroup freezer, which sends no signal
   power_cut HOST           power loss: every process, address and route is gone, the disk stays
   power_on HOST            boot it again (nothing is started)
-  cut HOST [LINK] [WAY]    pull the cable of eth0 or eth1; WAY out: what the host sends is lost,
-                           in: what it should hear is lost (the carrier stays)
+  cut HOST [LINK] [WAY]    pull the cable of eth0 or eth1; WAY out: drop only outbound packets,
+                           in: only inbound packets (the carrier stays up)
   heal HOST [LINK]         plug it in again
-  part HOST OTHER [WAY]    lose what HOST sends to OTHER (WAY out), what it should hear of it (in), or
-                           both; everybody else hears them
-  join HOST OTHER          end that
-  card HOST [LINK]         give the host its network card again, after "ip link del eth0" there
-  seat [LINK]              give a listener a port of the switch, and print its interface there
-  lose PERCENT             lose that share of the heartbeat packets on the switch, at random; 0 ends it
-  lost                     print how many packets that has cost since it began
+  part HOST OTHER [WAY]    drop packets from HOST to OTHER (WAY out), from OTHER to HOST (in), or
+                           both; other hosts are not affected
+  join HOST OTHER          undo part
+  card HOST [LINK]         recreate the host's network interface, after "ip link del eth0" there
+  seat [LINK]              create an interface for a listener on the switch, and print its name
+  lose PERCENT             drop that share of the heartbeat packets at random; 0 stops dropping
+  lost                     print how many packets the command lose has dropped
   state HOST               print "on" or "off"
-  dir [HOST]               print the folder of the lab or of a host (ha.d, init.d, lib, log inside)
+  dir [HOST]               print the directory of the lab or of a host (ha.d, init.d, lib, log inside)
   down                     remove the lab; safe to repeat
-LAB names the lab, so that several run side by side. LAB_ROOT is the parent folder of all labs.
-LAB_ETC, but for authkeys, is copied to each host's /etc/ha.d; LAB_PATH comes first in its PATH.
+LAB names the lab, so that several run side by side. LAB_ROOT is the parent directory of all labs.
+LAB_ETC, except authkeys, is copied to each host's /etc/ha.d; LAB_PATH comes first in its PATH.
 With LAB_PACKAGES, only the files of those Debian packages are copied from the machine's /etc/ha.d and /etc/init.d.
 With LAB_INIT=systemd each host has a systemd of its own as process 1 (systemd.sh).
 HEARTBEAT_LAZY_JIT is passed to the hosts' commands and to the services of their systemd.
-With LAB_SYSTEM=own a host may change all files and harms none of the machine's (system.sh).
-Exit codes: 0 done, 1 failed, 2 wrong call, 4 this machine does not allow it.
+With LAB_SYSTEM=own a host has a private overlay of the root file system (system.sh).
+Exit codes: 0 success, 1 failure, 2 usage error, 4 not possible on this machine.
 TEXT
 }
 
-# An ordinary user's PATH lacks the folders in which ip and nft live.
+# An unprivileged user's PATH lacks the directories of ip and nft.
 PATH=$PATH:/usr/sbin:/sbin
 LAB=${LAB:-lab}
 LAB_ROOT=${LAB_ROOT:-${TMPDIR:-/tmp}/heartbeat-lab-$EUID}
@@ -105,7 +105,7 @@ boot() { # boot HOST: makes the namespaces and waits until process 1 has arrange
     fi
     read -r -t $boot_seconds_max _ < <(
         exec </dev/null 2>"$lab/$host/boot.error"
-        # systemd manages the group that it starts in.
+        # systemd manages the cgroup that it starts in.
         if [ -n "$group" ]; then echo "$BASHPID" >"$group/cgroup.procs"; fi
         exec setsid unshare --net --uts --mount --ipc --pid --fork --kill-child \
             --propagation private ${group:+--cgroup} bash "$self" process-one "$host"
@@ -129,7 +129,7 @@ boot_failure() {
         "and kernel.apparmor_restrict_unprivileged_userns."
 }
 
-# How a daemon of a host reboots it: written down, and nowhere else than in such a host.
+# The hosts' reboot command: it logs the reason, and reboots only inside a lab host.
 reboot='echo "$HA_REASON" >>/var/log/reboots
     grep -q process-one /proc/1/cmdline && exec /sbin/reboot -n -f -f'
 
@@ -155,7 +155,7 @@ net_of() { # net_of HOST CMD...: the network only; used for wiring
 
 process_one() {
     local host=$1 pid started
-    # The old /proc is still mounted, so this is our id as the outside sees it.
+    # The old /proc is still mounted, so this is the pid as seen from outside.
     read -r pid _ </proc/self/stat
     set -e
     [ "$host" = switch ] || arrange_disk "$host"
@@ -165,7 +165,7 @@ process_one() {
         own_system "$host"
     fi
     mount -t proc proc /proc
-    # What a fencing program would write there must not reach the machine below.
+    # A fence agent's write to sysrq-trigger must not reach the real machine.
     if [ -e /proc/sysrq-trigger ]; then mount --bind /dev/null /proc/sysrq-trigger; fi
     hostname "$host"
     set_sysctls "$host"
@@ -179,7 +179,7 @@ process_one() {
     fi
     exec >/dev/null 2>&1
     set +e
-    # Bash collects the orphans that a process 1 inherits, while it waits.
+    # While it waits, bash reaps the orphans that process 1 inherits.
     while :; do sleep 86400 & wait $!; done
 }
 
@@ -218,7 +218,7 @@ arrange_disk() {
     fi
     mount --bind "$disk/lib" /var/lib/heartbeat
     mount --bind "$disk/log" /var/log
-    # As after every boot: empty. No syslog or init system of the machine below is reachable.
+    # /run is empty after every boot, so the real machine's syslog and init system are unreachable.
     mount -t tmpfs -o mode=755 tmpfs /run
     mkdir -p /run/lock /run/heartbeat/rsctmp /run/heartbeat/ccm /run/heartbeat/dopd /run/resource-agents
     chown -R hacluster:haclient /run/heartbeat 2>/dev/null || true
@@ -333,7 +333,8 @@ on_ports() { # on_ports PROGRAM FORMAT HOST LINK...
 
 unplug() { on_ports ip 'link del PORT' "$@"; } # unplug HOST LINK...
 
-# The kernel tells a switch of a new cable with a delay; without the wait, first packets are lost.
+# A bridge starts forwarding on a new port after a delay; without the wait, the first packets are
+# lost.
 await_cable() { wait_until forwarding "$1" || fail "the switch does not use the cable $1"; }
 
 forwarding() {
@@ -353,7 +354,7 @@ up() {
     # Twice: another lab's "down" may remove the empty parent in between.
     (umask 077 && mkdir -p "$lab" 2>/dev/null || mkdir -p "$lab") && [ -O "$LAB_ROOT" ] ||
         fail "$LAB_ROOT cannot be used (another user's?); set LAB_ROOT to a folder of your own" 4
-    # A lab that came up by half is of no use.
+    # Remove a partly built lab on failure.
     trap down EXIT
     printf '#!/bin/sh\n' >"$lab/try" && chmod +x "$lab/try" && "$lab/try" 2>/dev/null ||
         fail "$LAB_ROOT does not let programs run (noexec); set LAB_ROOT to another folder" 4
@@ -382,7 +383,7 @@ up() {
 seed() {
     local disk=$lab/$1 packaged=init
     mkdir -p "$lab/switch" "$disk"/{ha.d,init.d,lib/cores/root,log,etc}
-    # Without its authkeys, which only their owner can read: each lab brings its own.
+    # Without authkeys, which only its owner can read; each lab writes its own.
     if [ -n "${LAB_PACKAGES:-}" ] && [ "${LAB_ETC:-}" = /etc/ha.d ]; then
         packaged+='|ha'
     elif [ -n "${LAB_ETC:-}" ]; then
@@ -415,9 +416,9 @@ power_cut() {
     find_pid "$1" || return 0
     [ "$1" = switch ] || find_cards
     echo "$EPOCHREALTIME" >"$lab/$1/power_cut"
-    # The kernel of a dead host answers for no address: its ports are silent before its processes end.
+    # A host without power answers nothing, so disable its ports before its processes end.
     on_ports bridge 'link set dev PORT state 0' "$1" "${cards[@]}"
-    # Process 1 takes all processes of the host with it, none gets a last word.
+    # Killing process 1 kills all processes of the host; none can clean up.
     kill -9 "$pid" 2>/dev/null
     unplug "$1" "${cards[@]}"
     await_off "$1"
@@ -461,7 +462,7 @@ heal_cable() {
     return 0
 }
 
-# Between two hosts, on all links.
+# Drops packets between two hosts, on all links.
 part_hosts() {
     local first second index link links rules='' way=${3:-both}
     case $way in both | in | out) ;; *) fail "part: which way is \"$way\"? both, in or out" 2 ;; esac
@@ -486,7 +487,7 @@ join_hosts() {
         fail "$1 and ${2:-} are not parted"
 }
 
-# In the bridge's way, so that each host hears or misses a packet by its own luck.
+# Drops packets in the bridge's forward hook, so that each receiver loses them independently.
 lose() {
     local share=${1:-}
     [[ $share =~ ^[0-9]{1,2}$ ]] || fail "lose needs a percentage of 0 to 99" 2
@@ -503,12 +504,13 @@ lost() {
         awk '$1 == "packets" { print $2; found = 1 } END { if (!found) print 0 }'
 }
 
-# An interface of the switch that has no address and answers nobody: what it sends and hears goes
-# over its own cable, as if it were another host's.
+# Creates an interface on the switch for a listener. It has no address, answers no ARP, and is
+# connected through its own bridge port, like another host.
 seat() {
     local link=${1:-eth0} number
     number=${link#eth}
-    # The highest MAC for its port: the switch itself takes the lowest, and must not change its own.
+    # Its port gets a high MAC address: the bridge adopts the lowest one and must not change its
+    # own.
     # It may be there already, or be made by another caller right now.
     net_of switch ip link add "port$number" address fe:ff:ff:ff:ff:f0 \
         type veth peer name "seat$number" address "02:00:00:00:0$number:fe" 2>/dev/null
@@ -528,8 +530,7 @@ start() {
         echo $! >/run/lab-daemon.pid' _ "$@"
 }
 
-# A group of processes that the kernel does not run; only the second kind of control groups is
-# asked for, because what is frozen by the first kind cannot be killed.
+# The host's cgroup. Only cgroup v2 is used, because processes frozen by v1 cannot be killed.
 find_group() {
     local top root=${LAB_ROOT%/}
     for top in /sys/fs/cgroup /sys/fs/cgroup/unified; do
@@ -587,7 +588,7 @@ signal_daemon() { # signal_daemon SIGNAL HOST
     inside "$2" bash -c "$family"'; kill -'"$1"' $*' || fail "no daemon runs on $2"
 }
 
-# Stopped first, so that none sees another one die and says or undoes something.
+# Stop all processes first, so that none reacts to the death of another.
 kill_daemon() {
     inside "$1" bash -c "$family"'; kill -STOP $* && kill -KILL $*' || fail "no daemon runs on $1"
 }

@@ -1,17 +1,18 @@
 #!/bin/sh
-# Checks that a resource script keeps the LSB contract that a cluster relies on: starting what runs
-# and stopping what is stopped both succeed, and status tells the truth by text and by exit code.
+# Checks that a resource script follows the LSB rules that a cluster relies on: start and stop are
+# idempotent, and status reports the state correctly in both its output and its exit code.
 #
 #   lsb-test.sh /etc/ha.d/resource.d/IPaddr2 192.0.2.10/24/eth0
 #
-# It really starts and stops the resource. Exit 0: all six steps are right.
+# It really starts and stops the resource. Exits with 0 if all six steps pass.
 
 [ $# -ge 1 ] || { echo "usage: $0 SCRIPT [argument...]" >&2; exit 2; }
 [ -x "$1" ] || { echo "$0: $1 is not executable; run: chmod +x $1" >&2; exit 2; }
 
 wrong=0
 
-# The rule by which Heartbeat reads the text: "not ... running" is stopped, "running" or "OK" is not.
+# Heartbeat's rule for status output: "not ... running" means stopped; otherwise "running" or "OK"
+# means running.
 reads_as() {
     case $1 in
         *[Nn][Oo][Tt]\ *[Rr]unning*) echo stopped ;;

@@ -1,8 +1,8 @@
 #!/bin/bash
-# Starts, in the network in which it is called, a server of each kind that the load balancer can ask, and returns
-# when all have been started. Their files are below the folder $1, in which nothing else may be.
+# Starts a real server for each protocol that the load balancer can check, in the current network
+# namespace, and returns when all have been started. Their files go into the empty directory $1.
 #
-# All know the user "look" with the password "secret word".
+# The test account is the user "look" with the password "secret word".
 set -eu
 folder=$1
 umask 022

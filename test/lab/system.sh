@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Read by process 1 of a host (hosts.sh) with LAB_SYSTEM=own: the host gets a system of its own, on which packages can be
-# installed. It begins as the machine's; what the host writes or deletes, wherever that is, stays in its memory.
+# Gives a lab host a private overlay of the root file system, so that it can install packages. All
+# changes stay in memory. Sourced by the host's process 1 (hosts.sh) with LAB_SYSTEM=own.
 own_system() {
     local memory=/run/system root=/run/system/root folder
     mkdir -p $memory/{upper,work,root}
     mount -t overlay overlay -o lowerdir=/,upperdir=$memory/upper,workdir=$memory/work $root
-    # The disk that the host has already, and the script that goes on here. What is not named is not reachable any more.
+    # Keep the host's existing mounts and the lab scripts; other mounts become unreachable.
     # shellcheck disable=SC2154 # lab and self are those of hosts.sh.
     for folder in /etc /var/lib/heartbeat /var/log /dev /sys "$lab/$1" "${self%/*}"; do
         mkdir -p "$root$folder"
@@ -17,7 +17,7 @@ own_system() {
     cp -a /run/lock /run/heartbeat /run/resource-agents $root/run/
     pivot_root $root $root/run/before
     cd /
-    # Still there for the mount of /proc that follows.
+    # The kernel allows the later mount of /proc only while one is still mounted.
     mount -t proc proc /proc
     umount -l /run/before
     rmdir /run/before

@@ -1,12 +1,11 @@
 #!/bin/bash
-# Process 1 of a host of the lab that runs a systemd of its own (LAB_INIT=systemd): the real program,
-# with no unit but that of the package heartbeat and those a test puts into /etc/systemd/system.
-# It sees the host's processes, mounts and control group alone, and may not change the machine's clock,
-# modules and settings.
+# Starts systemd as process 1 of a lab host (LAB_INIT=systemd). Its only services are that of the
+# heartbeat package and those that a test puts into /etc/systemd/system. It sees only the host's
+# processes, mounts and cgroup, and cannot change the machine's clock, modules or kernel settings.
 set -eu
 
 units=/usr/lib/systemd/system
-# Those of the machine below would start here.
+# Hide the real machine's generators and units, which would otherwise start here.
 mount -t tmpfs tmpfs /usr/lib/systemd/system-generators
 heartbeat=$(cat "$units/heartbeat.service" 2>/dev/null || true)
 mount -t tmpfs tmpfs "$units"

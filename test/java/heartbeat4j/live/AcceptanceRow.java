@@ -2,7 +2,7 @@ package heartbeat4j.live;
 
 import java.util.List;
 
-/** What a haresources pair has to do, one line a row; the rows are known by their number. */
+/** The acceptance criteria for a haresources pair. Tests refer to a row by its number, from 1. */
 final class AcceptanceRow {
     static final List<String> ALL =
             List.of(

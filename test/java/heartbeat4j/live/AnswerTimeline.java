@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Who answered for one address, and when. Filled look by look; what a look has found is taken to
- * hold until the next one.
+ * Records which hosts answered for one address, and when. Each sample is assumed to hold until the
+ * next one.
  */
 final class AnswerTimeline {
-    /** More changes than any test makes: then the timeline is of no use. */
+    /** More changes than any test causes; beyond that the timeline is useless. */
     private static final int STRETCHES_MAX = 100_000;
 
     private final List<Stretch> stretches = new ArrayList<>();
@@ -25,7 +25,7 @@ final class AnswerTimeline {
     private Set<String> lastOwners = Set.of();
 
     /**
-     * A time in which the answers did not change.
+     * An interval in which the same hosts answered.
      *
      * @param from in nanoseconds of any one clock
      * @param owners the hosts that answered
@@ -50,13 +50,15 @@ final class AnswerTimeline {
     }
 
     /**
-     * @param pauseMax a longer time between two looks is noted: nobody knows what was in it
+     * Creates an empty timeline.
+     *
+     * @param pauseMax a longer gap between two samples is recorded, since its owners are unknown
      */
     AnswerTimeline(Duration pauseMax) {
         this.pauseMax = pauseMax;
     }
 
-    /** Notes what a look has found that began at that time. */
+    /** Records the result of a sample that began at the given time. */
     synchronized void note(long now, Set<String> owners) {
         if (!stretches.isEmpty()) {
             check(last <= now, "a look at %d after one at %d", now, last);
@@ -78,7 +80,7 @@ final class AnswerTimeline {
         stretches.add(new Stretch(open.from(), now, open.owners()));
     }
 
-    /** What was between these times, as far as it was looked at. */
+    /** The sampled part of the timeline between these times. */
     synchronized Part between(long since, long until) {
         return new Part(
                 since,
@@ -99,7 +101,7 @@ final class AnswerTimeline {
                 : between(stretches.getFirst().from(), last);
     }
 
-    /** Whom the last look has found. */
+    /** The hosts that answered in the latest sample. */
     synchronized Set<String> now() {
         return lastOwners;
     }
@@ -107,8 +109,8 @@ final class AnswerTimeline {
     /**
      * A part of a timeline.
      *
-     * @param zero from which its text counts
-     * @param longestPause between two looks, zero where none was too long
+     * @param zero the origin of the times in {@link #toString}
+     * @param longestPause the longest gap between two samples; zero if none exceeded the limit
      */
     record Part(long zero, List<Stretch> stretches, Duration longestPause) {
         /** How long two or more hosts answered. */
@@ -126,13 +128,13 @@ final class AnswerTimeline {
             return sum(s -> s.owners().contains(owner));
         }
 
-        /** Whether that host answered, alone, whenever it was looked. */
+        /** Whether that host, and no other, answered in every sample. */
         boolean only(String owner) {
             return !stretches.isEmpty()
                     && stretches.stream().allMatch(s -> s.owners().equals(Set.of(owner)));
         }
 
-        /** Whether no other host ever answered, nor nobody for longer than that. */
+        /** Whether only that host answered, with no gap longer than {@code missed}. */
         boolean only(String owner, Duration missed) {
             return of(owner).isPositive()
                     && longestNobody().compareTo(missed) <= 0

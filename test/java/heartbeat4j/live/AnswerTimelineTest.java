@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.Set;
 
-/** The arithmetic of who answered when; a look is made every 10 ms unless a test says otherwise. */
+/** Tests the sums of {@link AnswerTimeline}, by default with a sample every 10 ms. */
 class AnswerTimelineTest {
     private static final long START = 5_000_000_000L;
 
@@ -30,7 +30,7 @@ class AnswerTimelineTest {
         }
     }
 
-    /** alice until 100, both until 130, nobody until 200, bob until 300 (and the look at 300). */
+    /** alice until 100, both until 130, nobody until 200, bob until 300 inclusive. */
     private void aTakeover() {
         looks(0, 100, "alice");
         looks(100, 130, "alice", "bob");

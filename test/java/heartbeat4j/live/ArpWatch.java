@@ -17,24 +17,24 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * A listener at the switch that asks all the time, by ARP or neighbour solicitation, who has an
- * address, and records every moment in which two hosts answer, or none.
+ * Probes an address continuously from the switch, by ARP or neighbour solicitation, and records
+ * when two hosts answer or none does.
  */
 final class ArpWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(10);
 
-    /** On a busy machine a few answers may come after the next look. */
+    /** The tolerated gap: on a busy machine, replies may arrive after the next probe. */
     static final Duration MISSED = INTERVAL.multipliedBy(10);
 
-    /** Above that it is said that the watcher itself did not look. */
+    /** A longer gap between two probes is reported as a pause of the watcher itself. */
     private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
-    /** Addresses that no host of a lab has. */
+    /** Source addresses of the probes; no lab host uses them. */
     private static final InetAddress FROM_V4 = Ip.of("198.51.100.253");
 
     private static final InetAddress FROM_V6 = Ip.of("fe80::fe");
 
-    /** More than any test needs; further ones are not kept. */
+    /** More than any test needs; further announcements are dropped. */
     private static final int ANNOUNCEMENTS_MAX = 10_000;
 
     private final AnswerTimeline timeline = new AnswerTimeline(PAUSE_MAX);
@@ -44,7 +44,7 @@ final class ArpWatch implements AutoCloseable {
     private volatile boolean closing;
     private volatile Throwable failure;
 
-    /** Somebody told everybody that he has the address. */
+    /** A gratuitous ARP or unsolicited neighbour advertisement for the address. */
     record Announcement(long at, String owner) {}
 
     private ArpWatch(AddressQuestions questions, Function<MacAddress, String> names) {
@@ -53,7 +53,7 @@ final class ArpWatch implements AutoCloseable {
                 Thread.ofPlatform().name("arp watch").daemon().unstarted(() -> run(questions));
     }
 
-    /** Watches an address of eth0's network; owners are called by the names of their hosts. */
+    /** Watches an address on the network of eth0. Owners are identified by host name. */
     static ArpWatch start(Lab lab, String address) {
         String seat = lab.script("seat").mustSucceed().line();
         ArpWatch watch =
@@ -79,9 +79,7 @@ final class ArpWatch implements AutoCloseable {
         }
     }
 
-    /**
-     * The MACs of a lab end with the host's number, see hosts.sh; a stranger's is shown as it is.
-     */
+    /** A lab MAC address ends with the host's number (see hosts.sh); any other is shown as is. */
     private static String name(Lab lab, MacAddress mac) {
         List<LabHost> hosts = lab.hosts();
         int number = (int) (mac.value() & 0xff);
@@ -99,7 +97,7 @@ final class ArpWatch implements AutoCloseable {
         }
     }
 
-    /** Answers come within a fraction of the interval, before the next question. */
+    /** Takes one sample. Replies normally arrive well within the interval. */
     private void look(AddressQuestions questions) throws IOException {
         long begin = System.nanoTime();
         Set<String> owners = new TreeSet<>();
@@ -159,14 +157,14 @@ final class ArpWatch implements AutoCloseable {
         return timeline.between(mark, end);
     }
 
-    /** The host that alone has answered for so long up to now. */
+    /** The host, if any, that was the only one to answer during the last {@code time}. */
     Optional<String> soleOwner(Duration time) {
         long now = System.nanoTime();
         AnswerTimeline.Part part = between(now - time.toNanos(), now);
         return timeline.now().stream().findFirst().filter(part::only);
     }
 
-    /** Of all hosts, since the watch began. */
+    /** The announcements of all hosts since the watch began. */
     List<Announcement> announcements() {
         check();
         synchronized (announcements) {
@@ -185,7 +183,7 @@ final class ArpWatch implements AutoCloseable {
                 });
     }
 
-    /** A watch that has ended by itself must not pass for one that saw nothing wrong. */
+    /** A watch that has failed must not be mistaken for one that saw no violation. */
     private void check() {
         if (failure != null) {
             throw new AssertionError("the watch has failed", failure);

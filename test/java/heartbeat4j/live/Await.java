@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waits for a state with a generous limit, and tells everything it can when it does not come. */
+/** Polls for a condition with a generous timeout, and fails with diagnostics when it expires. */
 public final class Await {
     /** Far above what any tested transition needs, also on a machine busy with other work. */
     static final Duration GENEROUS = Duration.ofSeconds(90);
@@ -17,7 +17,7 @@ public final class Await {
     /** The pause is this many times the last poll: waiting tests must not keep the machine busy. */
     private static final int PAUSE_PER_POLL = 3;
 
-    /** The state did not come in time. */
+    /** Thrown when the wait times out. */
     static final class Never extends AssertionError {
         private static final long serialVersionUID = 1L;
 

@@ -10,22 +10,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Connects to a virtual address every few milliseconds, whether the connections before have been
- * answered or not, and so sees how long new ones go to a dead server.
+ * Measures how long new connections go to a dead real server. It connects to the virtual IP every
+ * few milliseconds, without waiting for earlier connections.
  */
 final class BalancerProbe {
     private static final long PERIOD_MILLIS = 5;
 
-    /** A repeated first packet comes after a second. */
+    /** The connect timeout; well below the second after which a SYN is retransmitted. */
     private static final Duration PROMPT_MAX = Duration.ofMillis(300);
 
-    /** Then it ends by itself. */
+    /** The probe stops by itself after this time. */
     private static final Duration LIFE_MAX = Duration.ofMinutes(1);
 
     private final InetSocketAddress server;
     private final Selector selector;
 
-    /** When connections have begun that were refused or had no prompt answer. */
+    /** The start times of the connections that were refused or timed out. */
     private final List<Long> lost = new ArrayList<>();
 
     private final Thread thread = Thread.ofPlatform().daemon().name("probe").unstarted(this::run);
@@ -85,7 +85,7 @@ final class BalancerProbe {
         }
     }
 
-    /** Between the first connection that was lost and the last one. */
+    /** Stops the probe and returns the time from the first to the last failed connection. */
     Duration end() throws InterruptedException {
         Thread.sleep(PROMPT_MAX.plusMillis(200));
         ends = true;

@@ -3,11 +3,11 @@ package heartbeat4j.live;
 import java.util.Optional;
 
 /**
- * ldirectord's own looks at servers, on a kernel without IPVS: it gives its orders to a stand-in
- * for ipvsadm, which notes which servers are in.
+ * Runs ldirectord's health checks for comparison, on a kernel without IPVS. A stub of ipvsadm
+ * records which real servers ldirectord has enabled.
  */
 final class BalancerRivals {
-    /** The command that runs it, where it is not simply installed. */
+    /** The command that runs ldirectord; LDIRECTORD overrides it where it is not installed. */
     private static final String COMMAND =
             Optional.ofNullable(System.getenv("LDIRECTORD")).orElse("ldirectord");
 
@@ -39,12 +39,12 @@ final class BalancerRivals {
         return host.run("sh", "-c", COMMAND + " --version").text().contains("ldirectord");
     }
 
-    /** Starts it with a file that the load balancer could have too. */
+    /** Starts ldirectord with a configuration that heartbeat4j accepts too. */
     static BalancerRivals start(LabHost host, String services) {
         host.write("ha.d/rival/ldirectord.cf", BalancerLab.READABLE, services);
         host.write("ha.d/rival/ipvsadm", "rwxr-xr-x", IPVSADM);
         host.write("ha.d/rival/servers", BalancerLab.READABLE, "");
-        // In the foreground it takes the ipvsadm of its folder.
+        // In debug mode, ldirectord uses the ipvsadm in its working directory.
         host.runBehind(
                 "rival",
                 "sh",

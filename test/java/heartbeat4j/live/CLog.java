@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the log of Heartbeat 3.0.6 as its operator would: whatever it says there against the other
- * node's packets or words is our fault, unless it says the same about a node of its own kind.
+ * Checks the log of a Heartbeat 3.0.6 node (C). Every complaint about the peer's packets or
+ * messages counts as a defect of heartbeat4j, unless C logs the same with a C peer.
  */
 final class CLog {
     private static final Pattern COMPLAINT =
@@ -17,21 +17,21 @@ final class CLog {
                             + "|Both machines own|malformed|invalid|not authenticated",
                     Pattern.CASE_INSENSITIVE);
 
-    /** What happened to the cluster, and what C then says about any node, its own kind included. */
+    /** Events of a test, each with the complaints that C then logs even with a C peer. */
     enum Tolerated {
-        /** A cable was cut, or packets were lost on purpose: C counts what it missed. */
+        /** A link was cut, or packets were dropped on purpose: C counts the lost packets. */
         LOSS("WARN: \\d+ lost packet\\(s\\) for \\["),
-        /** Both were taken for dead and heard again. */
+        /** The nodes declared each other dead and then became reachable again. */
         PARTITION(
                 "CRIT: Late heartbeat: Node \\S+: interval \\d+ ms \\(> deadtime\\)",
                 "CRIT: Cluster node \\S+ returning after partition",
                 "ERROR: Both machines own (our|foreign) resources!",
                 "ERROR: No one owns (our|foreign) resources!"),
-        /** It was told to take nothing, so that it does not wait for a hand-over that is off. */
+        /** C was told to acquire nothing, so that it does not wait for a cancelled handover. */
         CANCELLED("ERROR: no resources to acquire"),
-        /** A ping node answers again after deadping: C takes that for a late heartbeat. */
+        /** A ping node answers again after deadping, which C treats as a late heartbeat. */
         PING_NODE_BACK("CRIT: Late heartbeat: Node [0-9.]+: interval"),
-        /** Its operator gave it a file that is not right. */
+        /** The test gave C an invalid configuration file. */
         REFUSED_FILE(
                 "ERROR: Heartbeat not started: configuration error",
                 "ERROR: Configuration error, heartbeat not started",
@@ -43,9 +43,9 @@ final class CLog {
                 "WARN: Invalid authentication \\[\\d+] in message",
                 "ERROR: MSG(:|\\[)",
                 "WARN: \\d+ lost packet\\(s\\) for \\["),
-        /** The other node was asked for a packet that it has forgotten. */
+        /** C requested a retransmission of a packet that the peer no longer has. */
         FORGOTTEN("ERROR: Irretrievably lost packet: node "),
-        /** A resource script was ordered to fail on this host. */
+        /** The test made a resource script fail on this host. */
         SCRIPT(
                 "ERROR: Return code \\d+ from /etc/ha.d/+resource.d/",
                 "ERROR: Resource script for \\S+ probably not LSB-compliant",
@@ -64,20 +64,20 @@ final class CLog {
         }
     }
 
-    /** Where two of its own scripts write to its FIFO at the same time. */
+    /** Logged when two of C's own scripts write to its FIFO at the same time. */
     private static final Pattern SPOILED =
             Pattern.compile(
                     "ERROR: NV failure \\(msgfromsteam\\)"
                             + "|ERROR: msg2string: Message with zero fields");
 
-    /** What C says about its own machine, whoever the other node is. */
+    /** Complaints of C about its own host, which do not depend on the peer. */
     private static final Pattern ABOUT_ITSELF =
             Pattern.compile(
                     // Where the limit for locked memory is low, as in containers.
                     "ERROR: Cannot lock ourselves into memory"
-                            // The package does not make the folder.
+                            // The package does not create the directory.
                             + "|ipfail: \\[\\d+\\]: ERROR: Cannot chdir to \\[\\S*/cores/"
-                            // It was slow to answer, and was asked again.
+                            // C was slow to answer, and the peer repeated its message.
                             + "|ERROR: Received 'starting' message in state \\d"
                             + "|"
                             + SPOILED);
@@ -85,16 +85,16 @@ final class CLog {
     private CLog() {}
 
     /**
-     * How often C read garbage from its own FIFO on that host; an order or a report of its scripts
-     * is lost each time.
+     * Counts the corrupted messages that C read from its FIFO on that host. Each means that a
+     * request or report of its scripts was lost.
      */
     static long spoiledMessages(LabHost host) {
         return SPOILED.matcher(host.log("ha-log")).results().count();
     }
 
     /**
-     * Fails on every complaint of the C host of a mixed pair that nothing tolerates. Two C nodes
-     * complain about each other in every hand-over: their messages overtake each other.
+     * Fails if the C host of a mixed pair has logged a complaint that is not tolerated. A pair of
+     * two C nodes is not checked: their messages race, so they complain in every handover.
      */
     static void assertClean(Lab lab, Tolerated... tolerated) {
         assertCleanAfter(0, lab, tolerated);

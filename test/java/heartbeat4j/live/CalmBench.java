@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A pair to which nothing happens, for a long time: whether it takes a node for dead all the same,
- * and whether its memory grows. Started by test/bench/calm.sh.
+ * Runs an idle pair for a long time, and measures false failure detections and memory growth.
+ * Started by test/bench/calm.sh.
  */
 final class CalmBench {
     private static final int LOOKS = 10;
 
     private CalmBench() {}
 
-    /** Arguments: minutes, milliseconds between two beats (0 for the default), busy processes. */
+    /** Arguments: minutes, heartbeat interval in ms (0 for the default), busy processes. */
     public static void main(String[] arguments) throws InterruptedException {
         Duration time = Duration.ofMinutes(Integer.parseInt(arguments[0]));
         Contender.Settings settings =
@@ -49,7 +49,7 @@ final class CalmBench {
 
     private static void look(Duration after, Lab ours, Lab theirs) {
         IdleBench.Cost cost = IdleBench.Cost.of(ours.hosts().getFirst());
-        // A node that was late by deadtime takes itself for dead.
+        // A node that stalls for deadtime declares itself dead.
         long deaths =
                 ours.hosts().stream()
                         .flatMap(host -> host.log("ha-log").lines())

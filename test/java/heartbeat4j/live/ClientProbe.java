@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A client that asks a floating address fifty times a second and notes which host answers. */
+/** A client that pings a virtual IP fifty times a second and records which host answers. */
 final class ClientProbe {
     private static final Pattern ANSWER =
             Pattern.compile("^\\[(\\d+)\\.(\\d+)] \\d+ bytes from .* ttl=(\\d+) .*");
@@ -20,7 +20,7 @@ final class ClientProbe {
     /** About an hour of answers; older ones are dropped. */
     private static final int ANSWERS_MAX = 200_000;
 
-    /** One answer: when (microseconds since 1970) and from whom. */
+    /** One reply: its time (microseconds since 1970) and its sender. */
     record Answer(long micros, String host) {}
 
     private final Lab lab;
@@ -67,7 +67,7 @@ final class ClientProbe {
         return List.copyOf(answers);
     }
 
-    /** Waits for an answer of that host that is younger than this call. */
+    /** Waits for a reply from that host that arrives after this call. */
     void awaitAnswerFrom(String host) {
         long since = System.currentTimeMillis() * 1000;
         lab.await(

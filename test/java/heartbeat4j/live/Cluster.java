@@ -9,13 +9,13 @@ import java.nio.file.Files;
 import java.util.List;
 
 /**
- * Two hosts, primary and secondary, with fast timings: group p (a floating address and service p)
- * belongs to primary, group s (service s) to secondary.
+ * The standard test cluster: two hosts with short timeouts. Group p (a virtual IP and service p)
+ * prefers primary, group s (service s) prefers secondary.
  */
 final class Cluster implements Lives.Life {
     static final String FLOATING = "198.51.100.100";
 
-    /** No host's own address is in it. */
+    /** The range of the virtual IPs; it contains no host's own address. */
     static final String FLOATING_ALL = "198.51.100.96/28";
 
     private static final int STARTS_AGAIN_MAX = 3;
@@ -40,15 +40,15 @@ final class Cluster implements Lives.Life {
         return on(Lab.up(pair, links, "primary", "secondary"), failback, links, moreLines);
     }
 
-    /** The hosts have a systemd, which the caller has start what it likes. */
+    /** Builds hosts that run systemd; the caller starts the units that it needs. */
     static Cluster withSystemd(String failback, String... moreLines) {
         Lab lab = Lab.withSystemd(Pair.JJ, "primary", "secondary");
         return on(lab, failback, 1, moreLines);
     }
 
     /**
-     * The hosts have the package heartbeat, and may exchange it; nothing runs yet. Its commands are
-     * found in the same places whichever package brought them.
+     * Builds hosts that have Debian's heartbeat package and may replace it; nothing runs yet. The
+     * commands have the same paths with either package.
      */
     static Cluster withPackage(String failback, String... moreLines) {
         return on(Lab.withOwnSystem(Pair.CC, "primary", "secondary"), failback, 1, moreLines);
@@ -60,7 +60,7 @@ final class Cluster implements Lives.Life {
         String media = links == 1 ? "bcast eth0" : "bcast eth0 eth1";
         String config = config(failback, media) + String.join("\n", moreLines) + "\n";
         for (LabHost host : cluster.lab.hosts()) {
-            // Tests let groups move more often than anybody's groups should.
+            // Tests move groups more often than flap damping allows.
             boolean moves = failback.equals("on") && host.program() == Program.JAVA;
             boolean own = config.contains("flap_damping");
             String damping = moves && !own ? "flap_damping off\n" : "";
@@ -85,7 +85,7 @@ final class Cluster implements Lives.Life {
         try {
             startDaemons();
             for (int again = 0; again < STARTS_AGAIN_MAX && !startedWell(); again++) {
-                // As if it had not been: new hosts with the same files.
+                // Start again with rebooted hosts, empty logs and the same configuration.
                 for (LabHost host : lab.hosts()) {
                     host.powerCut();
                     host.forget();
@@ -109,7 +109,7 @@ final class Cluster implements Lives.Life {
         secondary.startDaemon();
     }
 
-    /** False when a C node spoiled a message of its own scripts before all was up. */
+    /** False if a C node corrupted a message of its own scripts before all groups were up. */
     private boolean startedWell() {
         lab.await(
                 "each holds its own group",
@@ -127,7 +127,7 @@ final class Cluster implements Lives.Life {
                 && owners("s").equals(List.of("secondary"));
     }
 
-    /** An ha.cf for two nodes, with these lines for the links and whatever else. */
+    /** An ha.cf for two nodes; {@code lines} holds the links and any further directives. */
     static String config(String failback, String lines) {
         return """
         logfile /var/log/ha-log
@@ -174,7 +174,7 @@ final class Cluster implements Lives.Life {
         }
     }
 
-    /** Waits until that host serves, and no other host that is on. */
+    /** Waits until the service runs on that host and on no other host that is powered on. */
     void awaitOwner(String service, LabHost owner) {
         lab.await(
                 service + " runs on " + owner.name() + " alone",
@@ -188,7 +188,7 @@ final class Cluster implements Lives.Life {
                 .toList();
     }
 
-    /** The address is where its service is, on one host only. */
+    /** Asserts that this host, and no other, has the virtual IP. */
     void assertAddressOn(LabHost owner) {
         List<String> holders =
                 lab.hosts().stream()

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A program that keeps one address on one of two hosts. Each gets what it needs to do the same: it
- * speaks on eth1, the address is on eth0, and primary has it whenever it can.
+ * A product that the benchmarks compare. Each is configured alike for two hosts: cluster traffic
+ * uses eth1, the virtual IPs are on eth0, and primary is the preferred node.
  */
 enum Contender {
     HEARTBEAT4J("heartbeat4j", Pair.JJ),
@@ -32,11 +32,11 @@ enum Contender {
     }
 
     /**
-     * What the hosts are told.
+     * The configuration of both hosts.
      *
-     * @param heartbeat lines of ha.cf about time
-     * @param keepalived the same for keepalived.conf
-     * @param addresses each of which may move alone
+     * @param heartbeat the timing directives of ha.cf
+     * @param keepalived the timing directives of keepalived.conf
+     * @param addresses the virtual IPs, each of which can move independently
      */
     record Settings(String heartbeat, String keepalived, List<String> addresses) {}
 
@@ -73,7 +73,7 @@ enum Contender {
                 """
                         .formatted(
                                 settings.heartbeat(),
-                                // A bench lets groups move more often than anybody's should.
+                                // Benchmarks move groups more often than flap damping allows.
                                 host.program() == Program.JAVA ? "flap_damping off" : ""));
         host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-benchmark\n");
         host.write(
@@ -84,7 +84,7 @@ enum Contender {
                         .collect(Collectors.joining()));
     }
 
-    /** As heartbeat4j has them: Debian's need packages that only some machines have. */
+    /** Installs heartbeat4j's address scripts; Debian's need packages that may be missing. */
     private static void writeScripts(LabHost host) {
         for (String script : List.of("IPaddr", "IPaddr2", "address-functions.sh")) {
             host.write("ha.d/resource.d/" + script, "rwxr-xr-x", script(script));
@@ -127,7 +127,7 @@ enum Contender {
         host.write("ha.d/keepalived.conf", READABLE, text.toString());
     }
 
-    /** Its operator has the owner give the address away. */
+    /** Makes the owner hand over the virtual IPs, as an operator would. */
     void leave(LabHost owner) {
         switch (this) {
             case HEARTBEAT4J, HEARTBEAT -> owner.command("hb_standby").mustSucceed();
@@ -135,7 +135,7 @@ enum Contender {
         }
     }
 
-    /** It is ready for the address again. */
+    /** Undoes {@link #leave}, so that the host takes the virtual IPs back. */
     void comeBack(LabHost owner) {
         switch (this) {
             case HEARTBEAT4J, HEARTBEAT -> owner.command("hb_takeover").mustSucceed();
@@ -149,7 +149,7 @@ enum Contender {
         }
     }
 
-    /** Whether both daemons run and neither says that it is about to change something. */
+    /** Whether both daemons run and neither reports a transition. */
     boolean calm(Lab lab) {
         return lab.hosts().stream().allMatch(host -> host.daemonRuns() && calm(host));
     }

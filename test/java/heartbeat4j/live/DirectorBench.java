@@ -15,15 +15,15 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * What clients and operators see of the load balancer: shares by weight, requests that fail while
- * something changes, how long a dead server gets connections, and how long thousands of services
- * take to load; also runs {@link ThroughputBench}. Started by test/bench/director.sh.
+ * Measures the load balancer: distribution by weight, failed requests during changes, how long a
+ * dead real server gets connections, and the load time of a large configuration. Also runs {@link
+ * ThroughputBench}. Started by test/bench/director.sh.
  */
 final class DirectorBench {
     private static final int REQUESTS = 10_000;
     private static final int ROUNDS = 5;
 
-    /** While something changes; no change takes so long. */
+    /** The request limit during a change; high enough to outlast every change. */
     private static final int LOAD_MAX = 500_000;
 
     private static final int SERVICES = 1000;
@@ -41,7 +41,7 @@ final class DirectorBench {
                 scheduler = %s
             """;
 
-    /** As ldirectord reads it too. */
+    /** The configuration for timing health checks; ldirectord accepts it too. */
     private static final String LOOKS =
             """
             checkinterval = 1
@@ -131,7 +131,7 @@ final class DirectorBench {
 
     private void connectionsTo(String what, Runnable death) throws Exception {
         BalancerProbe probe = BalancerProbe.start(lab.client(), VIRTUAL);
-        // It has to learn how soon answers come.
+        // The load balancer must first learn the normal response time.
         pause(2000);
         death.run();
         awaitIn(false);
@@ -142,7 +142,7 @@ final class DirectorBench {
         until(() -> isIn() == expected);
     }
 
-    /** What the owner says of the first server; its log leaves out what is repeated. */
+    /** Asks the owner whether the first real server is enabled; its log omits repetitions. */
     private boolean isIn() {
         LabHost owner = alice.holds(VIRTUAL) ? alice : bob;
         long process =
@@ -164,7 +164,7 @@ final class DirectorBench {
                         .equals("in");
     }
 
-    /** How soon a look finds a stopped server, alone or when others are silent. */
+    /** Times the detection of a stopped real server, with and without unresponsive others. */
     private void looks() {
         for (String others : List.of("", "    real = 192.0.2.201->192.0.2.205:80 masq\n")) {
             String file = LOOKS.formatted(others);
@@ -187,7 +187,7 @@ final class DirectorBench {
         long most = 0;
         for (int i = 0; i < ROUNDS; i++) {
             until(in);
-            // At any moment between two looks.
+            // Vary the moment of the failure between two health checks.
             pause(1000 + i * 300L);
             long start = System.nanoTime();
             WebServer.run(web, "-s", "stop");
@@ -208,7 +208,7 @@ final class DirectorBench {
         return RequestLoad.start(lab.client(), VIRTUAL, REQUESTS);
     }
 
-    /** One thing that changes; it gets the number of its turn. */
+    /** A change that is made under load; it receives the number of the round. */
     private interface Change {
         void make(int turn) throws Exception;
     }
@@ -242,7 +242,7 @@ final class DirectorBench {
         LabHost next = owner == alice ? bob : alice;
         owner.command("hb_standby", "all").mustSucceed();
         lab.await("all is at " + next.name(), () -> next.holdings().equals("all"));
-        // As after a moment of an operator's: by then the former one has forgotten its connections.
+        // Pause as an operator would, so that the previous owner has dropped its connection state.
         pause(7000);
     }
 
@@ -258,7 +258,7 @@ final class DirectorBench {
     // --- thousands of services -----------------------------------------------------------------
 
     private void scale() throws Exception {
-        // A daemon has memory for the servers that stand in its file when it starts.
+        // The daemon sizes its memory for the real servers that are configured when it starts.
         String before = alice.read("ha.d/ldirectord.cf");
         setFile(large(1));
         alice.command("ha", "restart", "--within", "60").mustSucceed();
@@ -272,7 +272,10 @@ final class DirectorBench {
         say("the same file with one other weight is in force after", seconds(() -> readLarge(7)));
     }
 
-    /** Until the last service has its new rule: asked for one, nft reads all servers first. */
+    /**
+     * Reloads, and waits for the last service's new rule. It reads the output of nft monitor,
+     * because nft loads all real servers before it lists a rule.
+     */
     private void readLarge(int lastWeight) {
         long before = lastRules();
         setFile(large(lastWeight));
@@ -285,7 +288,7 @@ final class DirectorBench {
         return alice.log("rules").lines().filter(line -> line.startsWith(last)).count();
     }
 
-    /** Nobody looks at its servers: there are none. */
+    /** A large configuration without health checks: its real servers do not exist. */
     private static String large(int lastWeight) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < SERVICES; i++) {

@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client at the switch that pings each floating address all the time, and remembers from which
- * host it was last answered, and how long it was not when another host took its place.
+ * A client at the switch that pings each virtual IP continuously. It records which host replied
+ * last, and the outage when the address moved to another host.
  */
 final class EchoWatch implements AutoCloseable {
-    /** hosts.sh gives the first host this time-to-live, the next one more. */
+    /** The time-to-live that hosts.sh gives the first host; each further host has one more. */
     private static final int TIME_TO_LIVE_OF_FIRST = 65;
 
     private final Duration interval;
@@ -26,7 +26,7 @@ final class EchoWatch implements AutoCloseable {
     private volatile boolean closing;
     private volatile Throwable failure;
 
-    /** Guarded by the watch. */
+    /** The state of one address, guarded by the watch's monitor. */
     private static final class Seen {
         private int host = -1;
         private long last;
@@ -63,7 +63,7 @@ final class EchoWatch implements AutoCloseable {
         threads.add(Thread.ofPlatform().name("client " + name).daemon().start(guarded));
     }
 
-    /** The questions are spread over the interval, as those of many clients are. */
+    /** Spreads the echo requests over the interval, like those of many clients. */
     private void ask(EchoQuestions questions) {
         List<InetAddress> addresses = List.copyOf(seen.keySet());
         long next = System.nanoTime();
@@ -92,7 +92,7 @@ final class EchoWatch implements AutoCloseable {
         Seen one = seen.get(address);
         long now = System.nanoTime();
         if (host != one.host) {
-            // It may have moved to and fro.
+            // The address may have moved back and forth.
             one.gap = one.host < 0 ? 0 : Math.max(one.gap, now - one.last);
             one.movedAt = now;
         }
@@ -100,7 +100,7 @@ final class EchoWatch implements AutoCloseable {
         one.last = now;
     }
 
-    /** What was seen so far does not count. */
+    /** Discards all observations so far. */
     synchronized void forget() {
         seen.replaceAll((_, _) -> new Seen());
     }
@@ -112,17 +112,17 @@ final class EchoWatch implements AutoCloseable {
         return seen.values().stream().allMatch(one -> one.host == host && one.last - old > 0);
     }
 
-    /** Until the last address had moved, how long it was unanswered; of all, the longest. */
+    /** The longest outage of any address during a move. */
     synchronized Duration longestGap() {
         return Duration.ofNanos(seen.values().stream().mapToLong(one -> one.gap).max().orElse(0));
     }
 
-    /** When the last address has come to its present host. */
+    /** The time of the latest move of any address. */
     synchronized long movedAt() {
         return seen.values().stream().mapToLong(one -> one.movedAt).max().orElse(0);
     }
 
-    /** A watch that has ended by itself must not pass for one that waits. */
+    /** A watch that has failed must not be mistaken for one that is still waiting. */
     private void check() {
         if (failure != null) {
             throw new AssertionError("the client has failed", failure);

@@ -2,7 +2,10 @@ package heartbeat4j.live;
 
 import java.util.function.Consumer;
 
-/** What can go wrong with a host that has two links: eth0 for its clients, eth1 for the cluster. */
+/**
+ * The faults that can be injected into a host whose eth0 serves clients and whose eth1 carries
+ * cluster traffic.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // what strikes and repairs has no state
 enum Fault {
     STALL("SIGSTOP of all its processes", LabHost::pause, LabHost::resume),
@@ -36,7 +39,7 @@ enum Fault {
         strike.accept(host);
     }
 
-    /** Ends it; a daemon that it has ended is started again. */
+    /** Repairs the fault, and restarts the daemon if the fault has terminated it. */
     void repair(LabHost host) {
         repair.accept(host);
     }
@@ -106,7 +109,7 @@ enum Fault {
         host.startDaemon();
     }
 
-    /** All that may float; where none of them is, nothing happens. */
+    /** Deletes all virtual IPs; does nothing on a host that has none. */
     private static void deleteAddresses(LabHost host) {
         host.run("ip", "addr", "flush", "dev", "eth0", "to", Cluster.FLOATING_ALL).mustSucceed();
     }

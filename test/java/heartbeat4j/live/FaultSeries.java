@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Faults one after the other that one number, the seed, decides. */
+/** A reproducible sequence of random faults, determined by a seed. */
 record FaultSeries(long seed, int count, Set<Fault> without) {
-    /** More than a night's work. */
+    /** More faults than an overnight run can inject. */
     private static final int COUNT_MAX = 10_000;
 
-    /** From a moment to twice the deadtime of the lab's cluster. */
+    /** A fault lasts up to twice the deadtime of the test cluster. */
     private static final long MILLIS_MIN = 300;
 
     private static final long MILLIS_MAX = 6_000;
@@ -25,7 +25,10 @@ record FaultSeries(long seed, int count, Set<Fault> without) {
         without = Set.copyOf(without);
     }
 
-    /** These, unless faults.seed, faults.count and faults.without (STALL,KILL) say otherwise. */
+    /**
+     * The system properties faults.seed, faults.count and faults.without (such as STALL,KILL)
+     * override the arguments.
+     */
     static FaultSeries orElse(long seed, int count, Set<Fault> without) {
         String names = System.getProperty("faults.without");
         return new FaultSeries(
@@ -47,7 +50,10 @@ record FaultSeries(long seed, int count, Set<Fault> without) {
         }
     }
 
-    /** A longer series begins as a shorter one of the same seed; a fault left out leaves a gap. */
+    /**
+     * A series is a prefix of every longer one with the same seed. An excluded fault leaves a gap
+     * and changes no other step.
+     */
     List<Step> steps(List<String> hosts) {
         Random random = new Random(seed);
         return IntStream.rangeClosed(1, count)
@@ -63,7 +69,7 @@ record FaultSeries(long seed, int count, Set<Fault> without) {
                 number, host, fault, Duration.ofMillis(random.nextLong(MILLIS_MIN, MILLIS_MAX)));
     }
 
-    /** How the series up to that step is played again. */
+    /** The command that repeats the series up to that step. */
     String replay(Step last) {
         String left = without.stream().map(Fault::name).sorted().collect(Collectors.joining(","));
         return "replay: mvn verify -Dtest=TidyTest -Dit.test=FaultSeriesIT"

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** What the seed of a series of faults decides. */
+/** Tests that a {@link FaultSeries} is reproducible from its seed. */
 class FaultSeriesTest {
     private static final List<String> HOSTS = List.of("primary", "secondary");
 

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * the output that the page shows.
  */
 final class Guide {
-    /** The hosts see no file of each other: the test carries it. */
+    /** The hosts have no scp and separate file systems, so the test copies the file. */
     private static final Pattern COPY = Pattern.compile("scp -p /etc/(ha.d/\\S+) ([a-z]+):\\S+");
 
     private static final String PATH =
@@ -69,8 +69,8 @@ final class Guide {
     }
 
     /**
-     * A C node may read garbage from its own FIFO and forget an order, its own or the one that the
-     * other node was given: it is given again.
+     * A C node may read a corrupted message from its FIFO and so lose an operator command given on
+     * either node. The command is then repeated.
      */
     private void repeatWhenSpoiled(Step given) {
         long now = spoiledMessages();
@@ -101,7 +101,7 @@ final class Guide {
         return host.run("env", "PATH=" + PATH, "sh", "-ec", "cd; " + step.command());
     }
 
-    /** The lab's hosts have no ssh, but the script that built them runs commands there. */
+    /** The hosts have no ssh, so a substitute runs commands on them through hosts.sh. */
     private void installSsh() {
         Path ssh = lab.folder().resolve("ssh");
         try {

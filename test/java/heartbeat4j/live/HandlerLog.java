@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Notes each run of an rc.d handler with its arguments and environment, then lets it go on. */
+/** Logs each call of an rc.d handler with its arguments and environment, then runs the handler. */
 final class HandlerLog {
     private static final String FILE = "handlers.log";
     private static final String BEGIN = "=== ";
 
-    /** One run; the values are those of the environment. */
+    /** One call of a handler. */
     record Run(double at, List<String> arguments, Map<String, String> environment) {
         Run {
             arguments = List.copyOf(arguments);
@@ -24,7 +24,7 @@ final class HandlerLog {
 
     private HandlerLog() {}
 
-    /** Puts a script in front of each of these handlers, whether it exists or not. */
+    /** Wraps each of these handlers in a logging script, whether the handler exists or not. */
     static void install(LabHost host, String... types) {
         for (String type : types) {
             String path = "ha.d/rc.d/" + type;

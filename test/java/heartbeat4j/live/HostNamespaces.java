@@ -10,20 +10,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reaches into a host that hosts.sh has booted without a shell in between: waiting tests poll all
- * the time, and the script costs four times as much as what it runs.
+ * Accesses the files and namespaces of a running lab host without hosts.sh. Waiting tests poll
+ * continuously, and the script costs four times as much as the command that it runs.
  *
- * @param disk the folder of the host
+ * @param disk the host's directory
  */
 record HostNamespaces(Path disk) {
-    /** Its process 1, as it is seen from outside; empty while the host is off. */
+    /** The pid of the host's init process, as seen from outside; empty while the host is off. */
     Optional<Long> process() {
         try {
-            // The number of the process, and when it was started: a number can be used again.
+            // The pid and the start time of the process, because pids are reused.
             String[] noted = Files.readString(disk.resolve("init")).strip().split(" ");
             String stat = Files.readString(Path.of("/proc", noted[0], "stat"));
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-            // A zombie is as dead as gone.
+            // A zombie counts as terminated.
             boolean lives = !fields[0].equals("Z") && fields[19].equals(noted[1]);
             return lives ? Optional.of(Long.valueOf(noted[0])) : Optional.empty();
         } catch (IOException e) {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What an idle node costs under each {@link Contender}, all of them side by side over the same
- * time, and how long an operator waits for an answer. Started by test/bench/run.
+ * Measures the memory and CPU use of an idle node under each {@link Contender}, all at the same
+ * time, and the response time of status commands. Started by test/bench/run.
  */
 final class IdleBench {
     private static final Contender.Settings SETTINGS =
@@ -20,17 +20,17 @@ final class IdleBench {
                     "version 3\n    advert_int 0.2",
                     List.of(Cluster.FLOATING));
 
-    /** The start is over when the last announcements of the address are. */
+    /** Startup is complete after the last gratuitous ARP, which takes less than this. */
     private static final Duration REST = Duration.ofSeconds(15);
 
     private static final int ROUNDS = 5;
 
-    /** Of one command in a row, so that the time of starting the shell does not count. */
+    /** Calls of one command in a row, so that the shell's startup time does not count. */
     private static final int CALLS = 20;
 
     /**
-     * All processes with the daemon's program: in an idle host nothing else runs it. RSS counts a
-     * page that processes share in each of them, PSS divides it among them.
+     * Sums up all processes of the daemon's executable, which nothing else runs on an idle host.
+     * RSS counts a shared page in each process, PSS divides it among them.
      */
     private static final String COUNT =
             """
@@ -67,7 +67,7 @@ final class IdleBench {
 
     private final Map<Contender, Lab> labs = new EnumMap<>(Contender.class);
 
-    /** Of all its processes; the time of the processor in milliseconds. */
+    /** Totals of the daemon's processes: memory in kilobytes, CPU time in milliseconds. */
     record Cost(int processes, long rss, long pss, long busy) {
         static Cost of(LabHost host) {
             String[] words = host.run("bash", "-c", COUNT).mustSucceed().line().split(" ");
@@ -81,7 +81,7 @@ final class IdleBench {
 
     private IdleBench() {}
 
-    /** Argument: for how many seconds the processor's time is counted. */
+    /** Argument: the number of seconds over which CPU time is measured. */
     public static void main(String[] arguments) throws Exception {
         new IdleBench().run(Duration.ofSeconds(Integer.parseInt(arguments[0])));
     }
@@ -145,7 +145,7 @@ final class IdleBench {
         return costs;
     }
 
-    /** In turn, each beside an empty command in the same round. */
+    /** Times the products in turn, subtracting an empty command timed in the same round. */
     private void printAnswers() {
         System.out.println();
         System.out.println("| ms more than an empty command: least, median, most | | |");

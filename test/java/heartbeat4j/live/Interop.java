@@ -14,20 +14,20 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The table of what two nodes do together: a line for each acceptance row, a column for each pair.
- * Any live test fills its cells when it has seen what the row asks for; InteropIT writes the table
- * after all others and fails when a cell of an enabled pair is empty.
+ * The interoperability table: a line for each {@link AcceptanceRow}, a column for each {@link
+ * Pair}. A live test fills a cell when it has verified the row. InteropIT runs last, writes the
+ * table, and fails if a cell of an enabled pair is empty.
  */
 final class Interop {
     static final Path FILE = Path.of("target/interop.txt");
 
     private static final Interop OF_THIS_RUN = new Interop();
 
-    /** By row; what several tests recorded for one cell stands side by side. */
+    /** The remarks by row and pair; several tests may contribute to one cell. */
     private final Map<Integer, Map<Pair, List<String>>> cells = new TreeMap<>();
 
     /**
-     * Fills a cell, once the test has seen it.
+     * Fills a cell, after the test has verified its row.
      *
      * @param remark "ok", "ok 2.9 s", "ok, better: what J does better" or "n/a: reason"
      */
@@ -64,7 +64,10 @@ final class Interop {
         }
     }
 
-    /** The last row sums up: each of the first twenty, with C's log read in every test. */
+    /**
+     * Fills the summary row: a mixed pair passes if the first twenty rows, whose tests also check
+     * C's log, are filled.
+     */
     synchronized void fillMixed() {
         int last = AcceptanceRow.ALL.size();
         for (Pair pair : Pair.values()) {

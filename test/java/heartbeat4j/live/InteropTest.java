@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** The table says what was seen, and does not hide what was not. */
+/** Tests that the {@link Interop} table reports both verified and missing cells. */
 class InteropTest {
     private static final List<Pair> ALL = List.of(Pair.values());
 

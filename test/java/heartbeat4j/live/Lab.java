@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 final class Lab implements Lives.Life {
     static final Path FOLDER = Path.of("test/lab").toAbsolutePath();
 
-    /** The client's seat is the hosts' router too. */
+    /** The address of the switch, which is both the client and the hosts' router. */
     static final String ROUTER = "198.51.100.254";
 
-    /** Not below the build's folder: its path may be long, and labs are short-lived. */
+    /** Not in the build directory, whose path may be long; labs are short-lived. */
     private static final Path ROOT =
             Path.of(System.getProperty("java.io.tmpdir"), "heartbeat-live-tests");
 
@@ -51,7 +51,7 @@ final class Lab implements Lives.Life {
         environment.putAll(options);
     }
 
-    /** Removes what a killed test run has left behind: labs are named after its process. */
+    /** Removes the labs of killed test runs; a lab's name contains the pid of its run. */
     private static void sweep() {
         String[] names = ROOT.toFile().list();
         for (String name : names == null ? new String[0] : names) {
@@ -70,7 +70,7 @@ final class Lab implements Lives.Life {
         return build(pair, links, names);
     }
 
-    /** As {@link #up}, and a systemd of its own is process 1 of each host. */
+    /** Like {@link #up}, with systemd as process 1 of each host. */
     static Lab withSystemd(Pair pair, String... names) {
         return withSystemd(pair, Map.of("LAB_INIT", "systemd"), names);
     }
@@ -81,7 +81,7 @@ final class Lab implements Lives.Life {
         return build(pair, 1, options, names);
     }
 
-    /** As {@link #withSystemd}, and a host may change all files without harm to the machine's. */
+    /** Like {@link #withSystemd}, with a private overlay of the root file system on each host. */
     static Lab withOwnSystem(Pair pair, String... names) {
         return withSystemd(pair, Map.of("LAB_INIT", "systemd", "LAB_SYSTEM", "own"), names);
     }
@@ -92,7 +92,7 @@ final class Lab implements Lives.Life {
                 pair, Map.of("LAB_INIT", "systemd", "LAB_SYSTEM", "own", LAZY_JIT, ""), names);
     }
 
-    /** As {@link #up}, outside a test. */
+    /** Like {@link #up}, but without JUnit assumptions, for use outside a test. */
     static Lab build(Pair pair, int links, String... names) {
         return build(pair, links, Map.of(), names);
     }
@@ -125,17 +125,17 @@ final class Lab implements Lives.Life {
         return hosts.stream().filter(h -> h.name().equals(name)).findFirst().orElseThrow();
     }
 
-    /** The client's seat: the switch itself. */
+    /** The switch, as the host on which clients run. */
     LabHost client() {
         return new LabHost(this, pair.of(0), "switch", ROUTER);
     }
 
-    /** Loses that share of the heartbeat packets from now on, each by chance; 0 ends it. */
+    /** Drops that percentage of the heartbeat packets at random; 0 stops dropping. */
     void lose(int percent) {
         script("lose", Integer.toString(percent)).mustSucceed();
     }
 
-    /** How many packets {@link #lose} has cost. */
+    /** The number of packets that {@link #lose} has dropped. */
     long lost() {
         return Long.parseLong(script("lost").mustSucceed().line());
     }
@@ -164,14 +164,14 @@ final class Lab implements Lives.Life {
         return Shell.run(environment, commandLine(arguments));
     }
 
-    /** Starts a command that goes on; the caller reads its output, {@link #close} ends it. */
+    /** Prepares a long-running command; the caller reads its output, {@link #close} ends it. */
     ProcessBuilder background(List<String> arguments) {
         ProcessBuilder builder = new ProcessBuilder(commandLine(arguments));
         builder.environment().putAll(environment);
         return builder.redirectErrorStream(true);
     }
 
-    /** A script that does on the hosts what ssh does on machines. */
+    /** The text of an ssh substitute that runs commands on the lab's hosts. */
     String ssh() {
         StringBuilder text = new StringBuilder("#!/bin/sh\n");
         environment.forEach(
@@ -193,7 +193,10 @@ final class Lab implements Lives.Life {
         return command;
     }
 
-    /** What never comes after C has lost a word of its own scripts, {@link Lives} plays again. */
+    /**
+     * Waits for a condition. After a timeout, {@link Lives} retries the scenario if a C node has
+     * lost a message of its own scripts.
+     */
     void await(String fact, BooleanSupplier holds) {
         try {
             Await.until(fact, this::diagnostics, holds);
@@ -206,7 +209,7 @@ final class Lab implements Lives.Life {
         return hosts.stream().anyMatch(host -> CLog.spoiledMessages(host) > 0);
     }
 
-    /** Everything that helps to see why a state did not come. */
+    /** The state and the latest log lines of all hosts, for failure messages. */
     String diagnostics() {
         StringBuilder text = new StringBuilder();
         for (LabHost host : hosts) {
@@ -247,7 +250,7 @@ final class Lab implements Lives.Life {
         try {
             Runtime.getRuntime().removeShutdownHook(cleaner);
         } catch (IllegalStateException e) {
-            // The machine is shutting down already, the hook runs: that is what it is for.
+            // The JVM is already shutting down and runs the hook anyway.
             return;
         }
     }

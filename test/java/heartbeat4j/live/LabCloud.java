@@ -2,7 +2,7 @@ package heartbeat4j.live;
 
 import java.util.List;
 
-/** The lab's cloud with two droplets, and a web page on each host; see test/lab/Cloud.java. */
+/** A mock cloud with two droplets, and a web page on each host; see test/lab/Cloud.java. */
 final class LabCloud {
     static final String RESERVED = "203.0.113.10";
     static final String TOKEN = "lab-token";
@@ -21,7 +21,7 @@ final class LabCloud {
         return cloud;
     }
 
-    /** The cloud without the hosts' pages. */
+    /** Starts the cloud without the hosts' web servers. */
     static LabCloud openAlone(Lab lab) {
         LabCloud cloud = new LabCloud(lab);
         List<LabHost> hosts = lab.hosts();
@@ -38,7 +38,7 @@ final class LabCloud {
         return cloud;
     }
 
-    /** What the boot of a droplet does: its anchor for the reserved address, its web server. */
+    /** Does what a droplet does at boot: adds the reserved IP and starts the web server. */
     void openPage(LabHost host) {
         addAnchor(host);
         host.runBehind("page.log", LabTool.CLOUD.command("page", host.name()));
@@ -47,12 +47,12 @@ final class LabCloud {
                 () -> lab.client().run("curl", "-s", "http://" + host.address()).exit() == 0);
     }
 
-    /** The host takes what comes for the reserved address. */
+    /** Makes the host accept traffic for the reserved IP. */
     void addAnchor(LabHost host) {
         host.run("ip", "addr", "add", RESERVED + "/32", "dev", "lo").mustSucceed();
     }
 
-    /** The API's own answer to who has the address. */
+    /** The API's response that names the droplet with the reserved IP. */
     String show() {
         return call(TOKEN, "-f", API + "/v2/reserved_ips/" + RESERVED).text();
     }

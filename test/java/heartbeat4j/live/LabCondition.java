@@ -31,7 +31,7 @@ final class LabCondition implements ExecutionCondition {
             return ConditionEvaluationResult.enabled("root, tools and program are there");
         }
         if (gate()) {
-            // A gate that quietly skips its tests is no gate.
+            // CI must not pass by silently skipping its tests.
             throw new ExtensionConfigurationException("CI=true, but " + obstacle.get());
         }
         return ConditionEvaluationResult.disabled(obstacle.get());
@@ -57,7 +57,7 @@ final class LabCondition implements ExecutionCondition {
         return tool + " is missing; apt-get install " + debianPackage;
     }
 
-    /** Whether this run decides about a release, so that nothing may be skipped. */
+    /** Whether this is a CI run, in which no test may be skipped. */
     static boolean gate() {
         return "true".equals(System.getenv("CI"));
     }

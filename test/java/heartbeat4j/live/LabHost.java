@@ -93,7 +93,7 @@ final class LabHost {
         }
     }
 
-    /** Removes all logs: nothing that was before is seen any more. */
+    /** Deletes all logs of the host. */
     void forget() {
         try (Stream<Path> logs = Files.list(disk().resolve("log"))) {
             for (Path log : logs.toList()) {
@@ -114,7 +114,7 @@ final class LabHost {
         return lab.folder().resolve(name);
     }
 
-    /** Which heartbeat is installed here. */
+    /** The Heartbeat implementation that is installed on this host. */
     Program program() {
         return program;
     }
@@ -150,7 +150,7 @@ final class LabHost {
         run(words.toArray(String[]::new)).mustSucceed();
     }
 
-    /** By its path in the lab's folder, which every host sees; the switch has no /var/log. */
+    /** The log's path in the lab directory, which every host sees; the switch has no /var/log. */
     private String file(String log) {
         try {
             Files.createDirectories(disk().resolve("log"));
@@ -168,7 +168,7 @@ final class LabHost {
         }
     }
 
-    /** Runs code of the test itself in the host's network; what it throws fails the test. */
+    /** Runs test code in the host's network namespace; an exception fails the test. */
     <T> T inNetwork(Callable<T> code) {
         try {
             return NetworkNamespace.in(namespaces.process().orElseThrow(), code);
@@ -187,7 +187,7 @@ final class LabHost {
         lab.script(with("start", daemon.toArray(String[]::new))).mustSucceed();
     }
 
-    /** Has another daemon started by {@link #startDaemon}. */
+    /** Sets the command that {@link #startDaemon} runs. */
     void setDaemon(List<String> command) {
         daemon = List.copyOf(command);
     }
@@ -196,7 +196,7 @@ final class LabHost {
         return namespaces.daemon().isPresent();
     }
 
-    /** As "systemctl stop": the daemon ends in its own way, which is not waited for. */
+    /** Sends SIGTERM to the daemon, as systemctl stop does, without waiting for it to exit. */
     void endDaemon() {
         String pid =
                 namespaces
@@ -217,7 +217,7 @@ final class LabHost {
         lab.script("resume", name).mustSucceed();
     }
 
-    /** As {@link #pause}, by the kernel's freezer. */
+    /** Like {@link #pause}, but with the cgroup freezer. */
     void freeze() {
         lab.script("freeze", name).mustSucceed();
     }
@@ -245,7 +245,7 @@ final class LabHost {
         lab.script("cut", name, link, way).mustSucceed();
     }
 
-    /** Loses everything on the way, while the carrier stays. */
+    /** Drops all packets in both directions, while the carrier stays up. */
     void silence(String link) {
         cut(link, "out");
         cut(link, "in");
@@ -255,7 +255,7 @@ final class LabHost {
         lab.script("heal", name, link).mustSucceed();
     }
 
-    /** Loses what goes from this host to that one ("out"), what should come ("in"), or "both". */
+    /** Drops packets to the other host ("out"), from it ("in"), or in both directions ("both"). */
     void part(LabHost other, String way) {
         lab.script("part", name, other.name(), way).mustSucceed();
     }
@@ -264,17 +264,17 @@ final class LabHost {
         lab.script("join", name, other.name()).mustSucceed();
     }
 
-    /** Takes the network card out, while all runs. */
+    /** Removes the network interface from the running host. */
     void removeCard(String link) {
         run("ip", "link", "del", link).mustSucceed();
     }
 
-    /** Puts it in again, with its own address and its cable. */
+    /** Recreates the network interface, with its address and its link to the switch. */
     void insertCard(String link) {
         lab.script("card", name, link).mustSucceed();
     }
 
-    /** Gives eth0 an IPv6 address that ends as its first one does: 2001:db8::5 and so on. */
+    /** Gives eth0 an IPv6 address that ends like its IPv4 address, such as 2001:db8::5. */
     void addIpv6() {
         String last = address.substring(address.lastIndexOf('.') + 1);
         run("ip", "addr", "add", "2001:db8::" + last + "/64", "dev", "eth0", "nodad").mustSucceed();
@@ -287,13 +287,13 @@ final class LabHost {
         return clStatus("rscstatus");
     }
 
-    /** What it says of that node: active, dead, ... */
+    /** The status that this host reports for the other node, such as active or dead. */
     String sees(LabHost other) {
         return clStatus("nodestatus", other.name);
     }
 
     private String clStatus(String... question) {
-        // Debian's program where it is: tests ask often, and it costs a hundredth of a JVM's start.
+        // Prefer Debian's cl_status: tests poll often, and it costs a hundredth of a JVM start.
         Program asked = Program.C.installed() ? Program.C : program;
         List<String> words = new ArrayList<>(List.of(asked.command("cl_status")));
         words.addAll(List.of(question));
@@ -313,7 +313,10 @@ final class LabHost {
         return namespaces.has("/run/svc-" + service);
     }
 
-    /** Gives the test service an order: {@code order("p", "start", "exit", "1")}. */
+    /**
+     * Configures an action of test/lab/Svc. The arguments "p", "start", "exit", "1" make the start
+     * of service p fail.
+     */
     void order(String service, String action, String what, String value) {
         write("ha.d/svc/" + service + "." + action + "." + what, "rw-r--r--", value + "\n");
     }

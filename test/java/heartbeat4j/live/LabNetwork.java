@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The network of one host, seen and changed through the kernel's own interface. */
+/** Reads and changes the network configuration of one lab host through netlink. */
 final class LabNetwork {
     private final LabHost host;
 
@@ -66,7 +66,7 @@ final class LabNetwork {
         return find(address).isPresent();
     }
 
-    /** On eth0, as a node does it that has just got the address. */
+    /** Announces the address on eth0, like a node that has just acquired it. */
     Outcome announce(String address) {
         InterfaceState eth0 = eth0();
         return host.inNetwork(

@@ -4,9 +4,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Begins a cluster's life anew, a few times. Two scripts of C that write to its FIFO at the same
- * time spoil each other's message, and then a group may stay down or the node in transition for
- * ever. A {@link Safety} violation is never replayed.
+ * Retries a scenario on a new cluster, a few times, after a known defect of Heartbeat 3.0.6 (C).
+ * When two of its scripts write to its FIFO at the same time, their messages are corrupted, and a
+ * group may stay down or the node in transition forever. A {@link Safety} violation is never
+ * retried.
  */
 final class Lives {
     private static final int LIVES_MAX = 4;
@@ -18,7 +19,7 @@ final class Lives {
         void close();
     }
 
-    /** A script of C has lost its word, and what it should have caused did not come. */
+    /** An expected state was not reached after C lost a message of its own scripts. */
     static final class LostByC extends AssertionError {
         private static final long serialVersionUID = 1L;
 

@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 public record ManualPage(String name, List<String> lines) {
     private static final Pattern PROMPT = Pattern.compile("([a-z]+)# (.+)");
 
-    /** One command and the answer that the page shows; none means that it must succeed. */
+    /** One command and the output that the page shows; without output it must succeed. */
     public record Step(String machine, String command, List<String> answer) {
-        /** Lines in their order; blanks count once, "..." stands for anything. */
+        /** Compares line by line; runs of blanks count as one, and "..." matches anything. */
         public boolean answeredBy(String output) {
             String pattern =
                     answer.stream()
@@ -104,7 +104,7 @@ public record ManualPage(String name, List<String> lines) {
         return hosts.stream().map(host -> new Step(host, command, List.of())).toList();
     }
 
-    /** Commands behind the prompt of their machine, each followed by its answer. */
+    /** Parses commands that follow a host's prompt, each with its expected output. */
     private static List<Step> dialogue(List<String> block) {
         List<Step> steps = new ArrayList<>();
         for (String line : block) {

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * How long a pair takes to add many addresses, at a cold start and after a power cut of their
- * owner, by the word of the kernel. Started by test/bench/many.sh.
+ * Measures how long a pair takes to add many virtual IPs, at a cold start and after a power cut of
+ * their owner, as reported by ip monitor. Started by test/bench/many.sh.
  */
 final class ManyBench {
     private static final String SETTINGS =
@@ -28,7 +28,7 @@ final class ManyBench {
             node %s
             """;
 
-    /** All announcements of a start are out, and the translated code is at rest. */
+    /** Time for the announcements of a start and for JIT compilation to finish. */
     private static final Duration REST = Duration.ofSeconds(15);
 
     private static final String MONITOR = "added";
@@ -36,7 +36,7 @@ final class ManyBench {
     private static final Pattern ADDED =
             Pattern.compile("(?m)^\\[(\\S+)] *\\d+: .* inet (10\\.1\\.\\S+)");
 
-    /** By the second host. */
+    /** Matches a neighbour entry with the MAC address of the second host. */
     private static final Pattern TOLD =
             Pattern.compile("(?m)^\\[(\\S+)] *(10\\.1\\.\\S+) dev br0 lladdr 02:00:00:00:00:02 ");
 
@@ -106,13 +106,13 @@ final class ManyBench {
         return System.currentTimeMillis();
     }
 
-    /** When each was added, in milliseconds. */
+    /** Waits for all addresses and returns when each was added, in milliseconds. */
     private List<Long> awaitAll(Lab lab, LabHost host) {
         lab.await(host.name() + " has all", () -> added(host).size() >= addresses);
         return added(host);
     }
 
-    /** The switch learns from announcements where each address is, and says when. */
+    /** Makes the switch learn neighbours from gratuitous ARP, and logs when it does. */
     private static void watchNeighbour(LabHost client) {
         client.run("ip", "addr", "add", "10.1.255.254/16", "dev", "br0").mustSucceed();
         client.run("sysctl", "-w", "net.ipv4.conf.br0.arp_accept=1").mustSucceed();
@@ -128,7 +128,7 @@ final class ManyBench {
         return first(host, ADDED);
     }
 
-    /** A refreshed lease is told in the same words, and so is a repeated announcement. */
+    /** Only the first event per address: lease renewals and repeated announcements match too. */
     private static List<Long> first(LabHost host, Pattern pattern) {
         Map<String, Long> first = new LinkedHashMap<>();
         pattern.matcher(host.log(MONITOR))

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Many nodes on one machine: how soon they settle, what they cost at rest, and where the addresses
- * of one go that loses its power. Started by test/bench/nodes.sh.
+ * Measures a cluster of many nodes: startup time, idle cost, and the redistribution of virtual IPs
+ * after one node loses power. Started by test/bench/nodes.sh.
  */
 final class NodesBench {
     private static final Duration REST = Duration.ofSeconds(20);
@@ -60,7 +60,7 @@ final class NodesBench {
                 awaitAll(lab, lab.hosts(), addresses) - up);
     }
 
-    /** When the last one was added. */
+    /** Waits for all addresses and returns when the last one was added. */
     private static long awaitAll(Lab lab, List<LabHost> hosts, int addresses) {
         lab.await(
                 "all addresses are up",
@@ -93,7 +93,7 @@ final class NodesBench {
                 (IdleBench.Cost.of(host).busy() - busy) * 100.0 / REST.toMillis());
     }
 
-    /** On the cluster's network. */
+    /** The transmit counters of the cluster network interface. */
     private record Sent(long bytes, long packets) {
         static Sent by(LabHost host) {
             String[] words =

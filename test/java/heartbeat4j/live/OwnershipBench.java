@@ -23,21 +23,22 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Stops, cuts and kills the owner of an address under each {@link Contender}, and measures at the
- * switch how long two hosts answered for the address and how long none. Started by
+ * Injects faults into the owner of a virtual IP under each {@link Contender}, and measures at the
+ * switch how long two hosts answered for the address and how long none did. Started by
  * test/bench/ownership.sh.
  */
 final class OwnershipBench {
-    /** How long primary alone must have answered, and both daemons been calm. */
+    /** How long primary must have been the only owner, with both daemons stable. */
     private static final Duration QUIET = Duration.ofSeconds(8);
 
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    /** Longer than any of the programs needs to come to rest by itself. */
+    /** Longer than any of the products needs to recover by itself. */
     private static final Duration PATIENCE = Duration.ofSeconds(100);
 
     /**
-     * For all cases together; Heartbeat does not always come up. Then the whole run is given up.
+     * The limit for all cases together, after which the run fails. Heartbeat 3 does not always
+     * start.
      */
     private static final int STARTS_MAX = 20;
 
@@ -45,7 +46,7 @@ final class OwnershipBench {
     private final List<Case> cases;
     private final Path timelines;
 
-    /** What one case did to one program. */
+    /** The result of one case for one product. */
     private record Result(AnswerTimeline.Part seen, boolean settled) {
         @Override
         public String toString() {
@@ -53,7 +54,7 @@ final class OwnershipBench {
             if (!settled) {
                 text += " (never ended)";
             }
-            // On a busy machine: so much of it may be wrong.
+            // The watcher's longest pause, on a busy machine, is the margin of error.
             return seen.longestPause().isZero()
                     ? text
                     : text + " ± " + seconds(seen.longestPause());
@@ -70,7 +71,7 @@ final class OwnershipBench {
         this.timelines = timelines;
     }
 
-    /** Arguments: the file for the timelines, then names of times and of faults; none are all. */
+    /** Arguments: the file for the timelines, then names of timings and faults (default: all). */
     public static void main(String[] arguments) throws Exception {
         List<String> names = Arrays.asList(arguments).subList(1, arguments.length);
         for (OwnershipTimes times : OwnershipTimes.values()) {
@@ -84,7 +85,7 @@ final class OwnershipBench {
         }
     }
 
-    /** Whether it is named, or nothing of its kind is. */
+    /** Whether the constant is named, or no constant of its enum is. */
     private static <E extends Enum<E>> boolean chosen(List<String> names, E one, E[] all) {
         return names.contains(name(one))
                 || Arrays.stream(all).noneMatch(e -> names.contains(name(e)));
@@ -109,7 +110,7 @@ final class OwnershipBench {
         System.out.print(table);
     }
 
-    /** All programs at the same time: they wait for most of it. */
+    /** Measures all products in parallel, since they are mostly waiting. */
     private Map<Contender, List<Result>> measure() throws Exception {
         Map<Contender, Future<List<Result>>> running = new EnumMap<>(Contender.class);
         Map<Contender, List<Result>> results = new EnumMap<>(Contender.class);
@@ -130,7 +131,7 @@ final class OwnershipBench {
         List<Result> results = new ArrayList<>();
         int starts = 0;
         while (results.size() < cases.size()) {
-            // New hosts after a case that has not ended, or a start that went wrong.
+            // Build new hosts after a case that did not recover, or after a failed start.
             check(starts++ < STARTS_MAX, "%s: %d starts were not enough", contender, STARTS_MAX);
             try (Lab lab = contender.build(times.settings());
                     ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
@@ -159,7 +160,7 @@ final class OwnershipBench {
         return result;
     }
 
-    /** Whether all is as it was, for a while: Heartbeat restarts itself after a partition. */
+    /** Waits for a lasting recovery: Heartbeat 3 restarts itself after a partition. */
     private boolean settles(Contender contender, Lab lab, ArpWatch watch) {
         long begin = ArpWatch.mark();
         long calmSince = begin;

@@ -3,7 +3,7 @@ package heartbeat4j.live;
 import java.time.Duration;
 import java.util.List;
 
-/** How often the programs speak, how long silence is borne, and what is then done to them. */
+/** The timing profiles of {@link OwnershipBench}: heartbeat interval, deadtime and fault cases. */
 enum OwnershipTimes {
     FAST(
             "heartbeat every 200 ms, death after 720 ms",

@@ -3,7 +3,7 @@ package heartbeat4j.live;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Which program runs on which host: C is Heartbeat 3.0.6, J is ours; the primary comes first. */
+/** The implementations on the two hosts, primary first: C is Heartbeat 3.0.6, J is heartbeat4j. */
 enum Pair {
     CC(Program.C, Program.C),
     CJ(Program.C, Program.JAVA),
@@ -47,7 +47,7 @@ enum Pair {
         return first != other;
     }
 
-    /** Where both are in use nothing of /etc/ha.d may have to change: it is Heartbeat's. */
+    /** A mixed pair uses Heartbeat 3's /etc/ha.d, which must work unchanged for both. */
     Path etc() {
         return mixed() ? Program.C.etc() : first.etc();
     }

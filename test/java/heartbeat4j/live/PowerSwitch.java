@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A power switch that the hosts of a lab reach by a fence_command: the script leaves its wish in a
- * file, and whoever plays the switch outside cuts the power and says so.
+ * A mock fence device for fence_command. Its script creates a request file; a thread of the test
+ * cuts the target's power and deletes the file as confirmation.
  */
 final class PowerSwitch implements AutoCloseable {
     static final String PATH = "/etc/ha.d/fence";
 
-    /** {@code ha.cf} of a lab with such a switch. */
+    /** The {@code ha.cf} directive that configures this fence device. */
     static final String LINE = "fence_command timeout=30s " + PATH;
 
     private static final String SCRIPT =
@@ -35,7 +35,7 @@ final class PowerSwitch implements AutoCloseable {
         this.lab = lab;
     }
 
-    /** Before any daemon starts. */
+    /** Installs the script; call it before any daemon starts. */
     static void install(Lab lab) {
         lab.hosts().forEach(host -> host.write("ha.d/fence", "rwxr-xr-x", SCRIPT));
     }
@@ -80,7 +80,7 @@ final class PowerSwitch implements AutoCloseable {
         action.run();
     }
 
-    /** Whose power was cut, in that order. */
+    /** The names of the fenced hosts, in order. */
     List<String> cut() {
         return List.copyOf(cut);
     }

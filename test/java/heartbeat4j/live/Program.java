@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The heartbeat under test: ours as built, or Debian's C program as the control. */
+/** The implementation under test: heartbeat4j as built, or Debian's Heartbeat 3 as the control. */
 enum Program {
     JAVA,
     C;

@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Clients that ask a web server for its page without a pause, each time by a new connection, and
- * note what they get.
+ * HTTP clients that request a page continuously, each time over a new connection, and count the
+ * responses and failures.
  */
 final class RequestLoad {
     private static final int CLIENTS = 8;
 
-    /** Then they stop by themselves. */
+    /** The default number of requests after which the clients stop. */
     private static final int REQUESTS_MAX = 100_000;
 
-    /** Lost packets are sent again after 1, 3 and 7 seconds. */
+    /** Allows for TCP retransmissions after 1, 3 and 7 seconds. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
 
     private final InetSocketAddress server;
@@ -82,7 +82,7 @@ final class RequestLoad {
         }
     }
 
-    /** Waits until all requests are made; how many pages came from whom. */
+    /** Waits until all requests are made, and returns the number of pages per server. */
     Map<String, Integer> all() throws InterruptedException {
         for (Thread client : clients) {
             client.join();
@@ -90,7 +90,7 @@ final class RequestLoad {
         return pages;
     }
 
-    /** Waits for the last answers; how many pages came from whom. */
+    /** Stops the clients, and returns the number of pages per server. */
     Map<String, Integer> end() throws InterruptedException {
         synchronized (this) {
             left = 0;
@@ -98,7 +98,7 @@ final class RequestLoad {
         return all();
     }
 
-    /** How many requests have failed, by their reasons. */
+    /** The number of failed requests per exception. */
     synchronized Map<String, Integer> failures() {
         return Map.copyOf(failures);
     }

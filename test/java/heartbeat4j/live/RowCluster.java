@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A pair on which acceptance rows are played one after the other: group p (services p1 and p2)
- * belongs to primary, group s (service s1) to secondary. What moved is read from the services' own
- * log, and counted from the latest {@link #mark}.
+ * A pair on which a test verifies several {@link AcceptanceRow}s in sequence. Group p (services p1
+ * and p2) prefers primary, group s (service s1) prefers secondary. Starts and stops are read from
+ * the services' own log, since the latest {@link #mark}.
  */
 final class RowCluster implements Lives.Life {
     static final String RESOURCES = "primary Svc::p1 Svc::p2\nsecondary Svc::s1\n";
@@ -32,7 +32,7 @@ final class RowCluster implements Lives.Life {
     private final Cluster cluster;
     private final Map<Integer, List<String>> remarks = new TreeMap<>();
 
-    /** When a host last lost its power: what ran before does not run since. */
+    /** When each host last lost power; earlier log lines of that host are ignored. */
     private final Map<String, Double> cutOff = new TreeMap<>();
 
     private double since;
@@ -45,7 +45,7 @@ final class RowCluster implements Lives.Life {
         this.secondary = cluster.secondary;
     }
 
-    /** Plays a cluster's life and fills its cells of the table. */
+    /** Runs a scenario, with retries, and then fills its cells of the {@link Interop} table. */
     static void play(Supplier<RowCluster> birth, Consumer<RowCluster> life) {
         Lives.play(
                 birth,
@@ -94,7 +94,7 @@ final class RowCluster implements Lives.Life {
 
     // --- what moved ---------------------------------------------------------------------------
 
-    /** What moves from now on counts. */
+    /** Counts starts and stops from now on. */
     void mark() {
         since = now();
     }
@@ -137,27 +137,27 @@ final class RowCluster implements Lives.Life {
         assertEquals(List.of(expected), moves(group), lab::diagnostics);
     }
 
-    /** The first start since the mark came no earlier than this after it. */
+    /** Asserts that the first start or stop came at least this long after the mark. */
     void assertNotBefore(Duration wait) {
         double first = moves().stream().mapToDouble(SvcLog.Line::at).min().orElseThrow();
         assertTrue(first - since >= wait.toMillis() / 1000.0, lab::diagnostics);
     }
 
-    /** So much, and no more, was started and stopped since the mark. */
+    /** Asserts the exact number of starts and stops since the mark. */
     void assertMoved(int count) {
-        // A service runs a moment before its script has said so.
+        // A service is running shortly before its script logs the result.
         await(count + " moves", () -> moves().size() >= count);
         assertEquals(count, moves().size(), lab::diagnostics);
     }
 
-    /** After a while it is still no more. */
+    /** Waits for the given time, then asserts the number of starts and stops. */
     void assertMovedAfter(Duration time, int count) {
         long end = System.nanoTime() + time.toNanos();
         lab.await(time + " have passed", () -> System.nanoTime() - end >= 0);
         assertMoved(count);
     }
 
-    /** What moved since the mark was all stopped before any of it was started. */
+    /** Asserts that all stops since the mark came before the first start. */
     void assertStopsBeforeStarts() {
         List<String> actions = moves().stream().map(SvcLog.Line::action).toList();
         Safety.check(
@@ -179,7 +179,7 @@ final class RowCluster implements Lives.Life {
                 .count();
     }
 
-    /** After a power cut nothing runs there any more, though no script was called. */
+    /** Records a power cut, which ends the host's services without a script call. */
     void forgetWhatRan(LabHost host) {
         cutOff.put(host.name(), now());
     }
@@ -207,7 +207,7 @@ final class RowCluster implements Lives.Life {
                 });
     }
 
-    /** What takes longer than this is not merely slow. */
+    /** After this time, a wait is attributed to a message that C has lost, if there is one. */
     private static final long LOST_AFTER = Duration.ofSeconds(25).toNanos();
 
     /** Waits until both have settled on these answers of cl_status rscstatus. */
@@ -281,12 +281,12 @@ final class RowCluster implements Lives.Life {
         remarks.computeIfAbsent(row, _ -> new ArrayList<>()).add(remark);
     }
 
-    /** A row in which our program, where it is the one that decides, does better than C. */
+    /** Records a row in which heartbeat4j, if it is the deciding node, improves on C. */
     void record(int row, LabHost decides, String better) {
         record(row, decides.program() == Program.JAVA ? "ok, better: " + better : "ok");
     }
 
-    /** At the end: nothing ever ran twice, and C had nothing to complain about. */
+    /** Asserts that no service ever ran on two hosts and that C logged no complaint. */
     void assertClean(CLog.Tolerated... tolerated) {
         SvcLog.of(lab).assertNeverOnTwoHosts();
         CLog.assertClean(lab, tolerated);

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** One daemon in folders of its own, alone on the loopback: for what needs no second host. */
+/** One daemon with private directories on the loopback interface, for single-host tests. */
 final class Sandbox implements AutoCloseable {
     final Path folder;
     private final int port;
@@ -22,7 +22,7 @@ final class Sandbox implements AutoCloseable {
 
     Sandbox() {
         try {
-            // Readable by all: some tests are an ordinary user.
+            // World-readable, because some tests run commands as an unprivileged user.
             folder = Files.createTempDirectory("hb-sandbox");
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
             try (DatagramSocket free = new DatagramSocket(0)) {
@@ -58,7 +58,7 @@ final class Sandbox implements AutoCloseable {
         return port;
     }
 
-    /** With a peer that never comes. */
+    /** An ha.cf whose peer never starts. */
     String haCf() {
         return """
         logfile %s/ha-log
@@ -106,7 +106,7 @@ final class Sandbox implements AutoCloseable {
         }
     }
 
-    /** What lies in the run and state folders, except the script output's own empty folder. */
+    /** The files in the run and state directories, except the directories for script output. */
     List<String> leftBehind() {
         List<String> all = new ArrayList<>();
         for (String name : List.of("run", "lib")) {
@@ -160,7 +160,7 @@ final class Sandbox implements AutoCloseable {
         Await.until("the log says: " + text, () -> read("ha-log"), () -> log(text));
     }
 
-    /** Client programs such as cl_status can sign on from then on. */
+    /** Waits until client programs such as cl_status can sign on. */
     void awaitJoined() {
         Path socket = folder.resolve("run/register");
         Await.until("clients may sign on", () -> read("ha-log"), () -> Files.exists(socket));
@@ -170,7 +170,7 @@ final class Sandbox implements AutoCloseable {
         return read("ha-log").contains(text);
     }
 
-    /** A small disk of its own at that folder. */
+    /** Mounts a tmpfs on that directory. */
     Path mount(String name, String options) {
         Path at = folder(name);
         run("mount", "-t", "tmpfs", "-o", options, "tmpfs", at.toString()).mustSucceed();

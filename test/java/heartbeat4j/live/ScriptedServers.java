@@ -13,7 +13,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Real servers on a lab host, played by threads of the test. A character stands for a byte. */
+/** Mock real servers on a lab host, run by threads of the test. Each character is one byte. */
 final class ScriptedServers implements AutoCloseable {
     /** Serves one connection. */
     @FunctionalInterface

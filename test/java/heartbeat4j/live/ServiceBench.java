@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Stops the web server of the host that has the address, and measures for how long a client finds
- * no page there. Started by test/bench/service.sh.
+ * Stops the web server on the owner of the virtual IP, and measures the outage that a client sees.
+ * Started by test/bench/service.sh.
  */
 final class ServiceBench {
     private static final String ADDRESS = "198.51.100.101";
@@ -22,7 +22,7 @@ final class ServiceBench {
     private static final Duration ANSWER_LIMIT = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** Both look at the server every second, and believe the second bad answer. */
+    /** The compared products. Both check the server every second and act on the second failure. */
     private enum Watcher {
         HEARTBEAT4J("heartbeat4j") {
             @Override

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs one outside program to its end. */
+/** Runs an external program and waits for it to exit. */
 public final class Shell {
     /**
      * Longer than any script under test may take; then the program is killed and the test fails.
@@ -19,7 +19,7 @@ public final class Shell {
 
     private Shell() {}
 
-    /** What the program answered: its exit code, and standard output and error together. */
+    /** The program's exit code, and its merged standard output and standard error. */
     public record Output(List<String> command, int exit, String text) {
         public Output mustSucceed() {
             if (exit != 0) {

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * How long a client misses addresses under each {@link Contender}, round by round in turn. Started
- * by test/bench/run.
+ * Measures the outage of virtual IPs that a client sees under each {@link Contender}, with the
+ * products taking turns in each round. Started by test/bench/run.
  */
 final class SpeedBench {
     private static final List<Trial> TRIALS =
@@ -33,15 +33,15 @@ final class SpeedBench {
 
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /** Between two questions for one address; with many of them the client has more to do. */
+    /** The ping interval per address; it is longer with many addresses, to limit the load. */
     private static final Duration ASK = Duration.ofMillis(2);
 
     private static final Duration ASK_MANY = Duration.ofMillis(10);
 
-    /** What is not over by then never ends. */
+    /** The timeout of each wait. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** Before a round all must have been at rest for so long. */
+    /** How long the cluster must have been stable before a round. */
     private static final Duration REST = Duration.ofSeconds(4);
 
     private final Trial trial;
@@ -66,8 +66,8 @@ final class SpeedBench {
     }
 
     /**
-     * Arguments: how many rounds, the folder for the results, then which trials, from 1; none are
-     * all.
+     * Arguments: the number of rounds, the result directory, then trial numbers from 1 (default:
+     * all).
      */
     public static void main(String[] arguments) throws IOException {
         int rounds = Integer.parseInt(arguments[0]);
@@ -106,7 +106,7 @@ final class SpeedBench {
         return last;
     }
 
-    /** The time without the address; more than any patience when that did not end. */
+    /** Returns the outage, or {@link SpeedTable#NEVER} after a timeout. */
     private Duration round(Contender contender) {
         Bench bench = benches.computeIfAbsent(contender, this::build);
         boolean cold = trial.what() == Course.COLD_START;

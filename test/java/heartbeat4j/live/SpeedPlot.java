@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A picture of the time that a client misses one address after a power cut against the time between
- * two beats, both on logarithmic scales, a line for each {@link Contender}.
+ * Plots the outage of one virtual IP after a power cut against the heartbeat interval, as a log-log
+ * SVG with a line for each {@link Contender}.
  */
 final class SpeedPlot {
     private static final int WIDTH = 640;
@@ -88,7 +88,7 @@ final class SpeedPlot {
             lastY = y;
         }
         if (lastX >= 0) {
-            // Below its line's end, where the others would be above.
+            // The label of keepalived goes below the end of its line, the others above.
             int shift = contender == Contender.KEEPALIVED ? 16 : -4;
             text(lastX + 10, lastY + shift, "start", contender.toString());
         }

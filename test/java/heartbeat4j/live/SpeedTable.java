@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What the trials of the {@link SpeedBench} have shown, for people and for programs. */
+/** The results of {@link SpeedBench}, as Markdown and as JSON. */
 final class SpeedTable {
     /** The address did not come back. */
     static final Duration NEVER = Duration.ofDays(1);
@@ -66,7 +66,7 @@ final class SpeedTable {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Of the medians. */
+    /** The table cell with the ratio of the medians. */
     private static String ratio(
             Map<Contender, List<Duration>> gaps, Contender over, Contender under) {
         if (!gaps.containsKey(over) || !gaps.containsKey(under)) {

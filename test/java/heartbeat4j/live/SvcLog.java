@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
-/** What the test services of all hosts wrote down, merged by time. */
+/** The logs that test/lab/Svc has written on all hosts, merged by time. */
 record SvcLog(List<Line> lines) {
     SvcLog {
         lines = List.copyOf(lines);

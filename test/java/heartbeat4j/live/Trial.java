@@ -8,20 +8,20 @@ import java.util.stream.IntStream;
 /**
  * One measurement of the {@link SpeedBench}.
  *
- * @param what is done to the owner
- * @param beat between two heartbeats or advertisements; zero where the files say nothing of time
- * @param addresses how many, each of which may move alone
+ * @param what the event to measure
+ * @param beat the interval between heartbeats or advertisements; zero for the default timing
+ * @param addresses the number of virtual IPs, each of which can move independently
  */
 record Trial(Course what, Duration beat, int addresses) {
-    /** After so many silent beats keepalived's second host takes over. */
+    /** keepalived's backup takes over after this many intervals without an advertisement. */
     private static final double SILENT_BEATS = 3.6;
 
-    /** Heartbeat 3 has no time for shorter ones: it never comes up. */
+    /** Heartbeat 3 does not come up with a shorter interval. */
     private static final Duration HEARTBEATS_MIN = Duration.ofMillis(100);
 
     private static final int PER_NETWORK = 100;
 
-    /** What happens, and what is measured of it. */
+    /** The event whose outage is measured. */
     enum Course {
         POWER_CUT("power cut of the owner"),
         SWITCH("planned switch"),
@@ -39,7 +39,7 @@ record Trial(Course what, Duration beat, int addresses) {
         return new Trial(what, Duration.ofMillis(beatMillis), addresses);
     }
 
-    /** Those that can take part. */
+    /** The products that support this interval. */
     Set<Contender> contenders() {
         return beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0
                 ? Set.of(Contender.values())
@@ -67,7 +67,7 @@ record Trial(Course what, Duration beat, int addresses) {
                 .toList();
     }
 
-    /** Both programs and keepalived notice a death after the same time. */
+    /** The failure detection time, which is the same for all three products. */
     private long deathMillis() {
         return Math.round(SILENT_BEATS * beat.toMillis());
     }

@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Two hosts, alice and bob, each with a real nginx that runs on both whoever owns the address; they
- * are 198.51.100.5 and .6 on eth0, 192.0.2.5 and .6 on eth1.
+ * Two hosts, alice and bob, that both run nginx regardless of which owns the virtual IP. They are
+ * 198.51.100.5 and .6 on eth0, 192.0.2.5 and .6 on eth1.
  */
 final class WebPair implements AutoCloseable {
-    /** Where the files of heartbeat come from. */
+    /** How the cluster's configuration files are created. */
     enum Origin {
         BY_HAND,
         /** Made by {@code ha import} from the samples below test/config/keepalived. */
@@ -64,7 +64,7 @@ final class WebPair implements AutoCloseable {
         WebServer.run(host, "-s", "stop");
     }
 
-    /** Who answers the client there; empty when nobody does. */
+    /** The name of the host that serves the client at that address; empty if none does. */
     private String page(String address) {
         return lab.client().run("curl", "-s", "-m", "1", "http://" + address).line();
     }
@@ -86,10 +86,10 @@ final class WebPair implements AutoCloseable {
     }
 
     /**
-     * As an operator does it: alice gets both files of keepalived and makes heartbeat's, which both
-     * hosts then have.
+     * Runs {@code ha import} on alice with the keepalived files of both hosts, as an operator
+     * would, and installs the result on both.
      *
-     * @param was what does not fit this lab in the samples, and what stands there instead
+     * @param was pairs of a text in the samples and its replacement for this lab
      */
     void importFrom(String sample, String... was) {
         for (LabHost host : lab.hosts()) {

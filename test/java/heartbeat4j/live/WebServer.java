@@ -8,9 +8,9 @@ final class WebServer {
     private WebServer() {}
 
     /**
-     * Writes its file; it is not started by that.
+     * Writes nginx.conf without starting nginx.
      *
-     * @param server lines of its only server
+     * @param server the directives of the only server block
      */
     static void configure(LabHost host, String server) {
         StringBuilder folders = new StringBuilder();
@@ -35,7 +35,7 @@ final class WebServer {
                         .formatted(folders, server));
     }
 
-    /** Starts it, or with further arguments tells it something. */
+    /** Starts nginx, or with arguments such as "-s stop" signals it. */
     static void run(LabHost host, String... more) {
         List<String> command =
                 new ArrayList<>(

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Hears everything that the hosts of a lab say on eth0, also what is then lost on its way. */
+/** Captures and decodes the hosts' cluster packets on eth0, including those dropped later. */
 final class WireTap {
     private static final int FILE_HEADER = 24;
     private static final int RECORD_HEADER = 16;
@@ -59,7 +59,7 @@ final class WireTap {
         this.file = file;
     }
 
-    /** Begins to listen; the end of the lab ends it. */
+    /** Starts the capture, which ends with the lab. */
     static WireTap open(Lab lab) {
         WireTap tap = new WireTap(lab.folder().resolve("switch/log/tap.pcap"));
         lab.client()
@@ -87,7 +87,7 @@ final class WireTap {
         }
     }
 
-    /** Everything so far; packets in fragments are left out. */
+    /** All packets captured so far, except fragmented ones. */
     List<Heard> heard() {
         byte[] bytes = bytes();
         ByteBuffer records = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
@@ -115,7 +115,7 @@ final class WireTap {
                 : Optional.of(Arrays.copyOfRange(frame, start, frame.length));
     }
 
-    /** 0 where there is none, or only a part of one. */
+    /** The offset of the UDP payload; 0 if the frame has none or is a fragment. */
     private static int payloadAt(byte[] frame) {
         if (frame.length < ETHERNET_HEADER + IPV6_HEADER) {
             return 0;
@@ -144,7 +144,7 @@ final class WireTap {
         };
     }
 
-    /** How often that host has said again what it had said, after comparing it byte by byte. */
+    /** Counts that host's retransmissions, and asserts that each is identical to the original. */
     long repeatedUnchanged(LabHost host) {
         Map<Numbered, byte[]> first = new HashMap<>();
         long repeated = 0;
@@ -162,7 +162,7 @@ final class WireTap {
         return repeated;
     }
 
-    /** With which methods that host has compressed messages. */
+    /** The compression methods that the host has used. */
     Set<Compression> compressions(LabHost host) {
         return heard().stream()
                 .filter(heard -> heard.from(host))
@@ -170,7 +170,7 @@ final class WireTap {
                 .collect(Collectors.toSet());
     }
 
-    /** As whom that host has spoken. */
+    /** The headers of the messages that the host has sent. */
     Set<Header> headers(LabHost host) {
         return heard().stream()
                 .filter(heard -> heard.from(host))
@@ -200,7 +200,7 @@ final class WireTap {
         return longest;
     }
 
-    /** How often that host has beaten since it last said such a thing. */
+    /** The number of heartbeats that the host has sent since its last message of that type. */
     long beatsSinceLast(LabHost host, Class<? extends Body> type) {
         long beats = 0;
         for (Heard heard : heard()) {
@@ -215,7 +215,7 @@ final class WireTap {
         return heard.message().body() instanceof Body.Status ? 1 : 0;
     }
 
-    /** Seconds from the last beat of one host to the other's word about its fencing. */
+    /** Seconds from the last packet of one host to the other's report that it was fenced. */
     double fromLastBeatToFenceReport(LabHost silent, LabHost judge) {
         double lastBeat = 0;
         for (Heard heard : heard()) {

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Messages of local scripts, from a host's FIFO to the rc.d handlers of all hosts: what an operator
- * sees of whether the channel carries each message once.
+ * Sends test messages from a host's FIFO to the rc.d handlers of all hosts, and checks that each is
+ * delivered exactly once.
  */
 final class Words {
     private static final String LOG = "words.log";
 
-    /** Far longer than a word needs that is not lost: it must not be said twice. */
+    /** Far longer than a delivery takes, so that a message that was not lost is not resent. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Lab lab;
@@ -39,7 +39,7 @@ final class Words {
         return new Words(lab);
     }
 
-    /** How many were said. */
+    /** The number of messages sent. */
     int count() {
         return said.size();
     }
@@ -48,7 +48,7 @@ final class Words {
         say(host, word, "", " 0 0");
     }
 
-    /** With so much text beside it that it is compressed, if at all. */
+    /** Sends a message that is long enough to be compressed, if compression is enabled. */
     void sayAtLength(LabHost host, String word) {
         StringBuilder fields = new StringBuilder();
         for (int i = 1; i <= 9; i++) {
@@ -76,8 +76,8 @@ final class Words {
     }
 
     /**
-     * In the first second after a start C may lose what is written to its FIFO, also beside another
-     * C. Whoever wants to know what becomes of a word on its way says it again.
+     * Resends the messages that a C node has not delivered locally. In the first second after its
+     * start, C may lose what is written to its FIFO, even with a C peer.
      */
     void repeatWhatCLost() {
         AtomicLong next = new AtomicLong(System.nanoTime() + PATIENCE_NANOS);
@@ -92,7 +92,7 @@ final class Words {
                 });
     }
 
-    /** One write: what two scripts say at once would be mixed. */
+    /** Uses a single write, because concurrent writes of two scripts would be interleaved. */
     private static void write(LabHost host, String word, String fields) {
         String text = ">>>\\nt=word\\nword=" + word + "\\n" + fields + "<<<\\n";
         host.run("sh", "-c", "printf '" + text + "' >/var/lib/heartbeat/fifo").mustSucceed();
@@ -109,7 +109,7 @@ final class Words {
         }
     }
 
-    /** What a host of C says goes through its FIFO alone to be heard there. */
+    /** Whether a C node lacks one of its own messages, which pass only through its FIFO. */
     private boolean lostByC() {
         return lab.hosts().stream()
                 .filter(host -> host.program() == Program.C)
