@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Since when each machine acquires each group, and how long it had not heard the others by then: it
- * begins by asking the group's first resource for its status.
+ * Records when each machine began to acquire each group, and how long each peer had been silent by
+ * then. An acquisition begins with the status call for the group's first resource.
  */
 final class Acquisitions {
     /**
-     * @param silences of each machine towards this one, in their order
+     * @param silences how long each machine had been silent as seen from this one, by index
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Begun(long at, long[] silences) {}
@@ -39,17 +39,17 @@ final class Acquisitions {
         }
     }
 
-    /** 0 when never. */
+    /** When the latest acquisition began; 0 if there was none. */
     long began(String key) {
         return begun.containsKey(key) ? begun.get(key).at() : 0;
     }
 
-    /** How long that machine had not been heard when the acquisition began. */
+    /** How long {@code of} had been silent when the acquisition began. */
     long silence(String key, Machine of) {
         return begun.containsKey(key) ? begun.get(key).silences()[of.index()] : 0;
     }
 
-    /** The last start script, 0 when never. */
+    /** When a start script of the group was last launched; 0 if never. */
     long startedAt(String key) {
         return startedAt.getOrDefault(key, 0L);
     }

@@ -17,12 +17,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Operators switch maintenance, standby and disabled groups on and off amid all other faults. When
- * the cluster has healed, one of the three is tried again and must do exactly what it promises.
+ * Switches maintenance, standby and disabled groups on and off amid all other faults. When the
+ * cluster has healed, one of the three is set again and must have exactly its documented effect.
  */
 final class AdminChaos {
     /**
-     * Seeds from here on have the same worlds as those of {@link Topology}, plus these commands.
+     * Seeds from here on have the clusters of {@link Topology}, plus these commands.
      */
     static final long SEEDS_FROM = 1_000_000_000_000_000_000L;
 
@@ -92,7 +92,7 @@ final class AdminChaos {
                 });
     }
 
-    /** Begins and ends in a healthy cluster that runs everything. */
+    /** Checks the effect of one random setting. Begins and ends in a healthy cluster. */
     void settingsWork(Runnable awaitLiveness, long bound) {
         if (world.bySides()) {
             return;
@@ -166,7 +166,7 @@ final class AdminChaos {
         return world.machines().stream().anyMatch(it -> it.scripts().runsAll(group.name()));
     }
 
-    /** Apart from resources that another line needs. */
+    /** Whether the group is stopped everywhere, apart from resources that another line needs. */
     private boolean stopped(Group group) {
         List<Resource> needed =
                 world.groups().stream()

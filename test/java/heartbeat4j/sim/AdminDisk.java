@@ -34,7 +34,7 @@ final class AdminDisk {
         return state.settings().stream().filter(AdminSetting::on).map(AdminSetting::key).toList();
     }
 
-    /** It was switched on before that time, and still is. */
+    /** Whether the setting was switched on before {@code time} and is still on. */
     boolean onBefore(AdminSetting.Kind kind, String target, long time) {
         return !onSince.isEmpty()
                 && onSince.getOrDefault(new AdminSetting.SettingKey(kind, target), Long.MAX_VALUE)

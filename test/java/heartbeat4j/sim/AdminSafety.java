@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A node starts nothing against a setting that it has stored. A start follows from the status call
- * before it, so the setting must be older than that call. Beside Heartbeat 3 settings do not apply.
+ * Checks that a node starts nothing against an administrative setting that it has stored. A start
+ * is decided at the preceding status call, so only older settings count. Settings do not apply if a
+ * peer may use the Heartbeat 3 protocol.
  */
 final class AdminSafety {
     private final World world;

@@ -4,7 +4,10 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 
-/** What will happen, in order of (time, order of planning); ties never depend on hashing. */
+/**
+ * The simulated clock and its queue of tasks, which run in order of time and then of submission.
+ * Ties never depend on hashing.
+ */
 final class Agenda {
     private record Entry(long at, long order, Runnable what) implements Comparable<Entry> {
         @Override
@@ -26,7 +29,9 @@ final class Agenda {
         entries.add(new Entry(Math.max(time, now), planned++, what));
     }
 
-    /** Again and again while that holds, at random intervals of so many nanoseconds on average. */
+    /**
+     * Repeats a task while {@code goesOn} holds, at random intervals of {@code mean} ns on average.
+     */
     void nowAndThen(Random random, long mean, BooleanSupplier goesOn, Runnable what) {
         in(
                 (long) (mean * 2 * random.nextDouble()),

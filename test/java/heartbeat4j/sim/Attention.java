@@ -12,11 +12,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Remembers when each machine's daemon could not act, when its scripts were busy, since when it
- * stops a group, and what a former daemon left running there.
+ * The history that the safety checks consult: when each daemon could not run, when scripts were
+ * running, since when a group is being stopped, and what a previous daemon left running.
  */
 final class Attention {
-    /** By so much of deadtime a daemon may be late before it has to doubt what it has heard. */
+    /**
+     * The fraction of deadtime by which a daemon may be late before it must treat that as a stall.
+     */
     private static final double LATE = 1.05 / 3;
 
     private final World world;
@@ -33,9 +35,9 @@ final class Attention {
         this.world = world;
     }
 
-    // ---- what is seen ----
+    // ---- recording ----
 
-    /** The machine may have begun or ceased to be attentive. */
+    /** Records whether the machine's daemon can run now; called whenever that may have changed. */
     void look(Machine machine) {
         update(away, machine, !machine.attentive());
         update(suspended, machine, machine.suspended());
@@ -81,7 +83,7 @@ final class Attention {
         busy(Acquisitions.key(machine, group)).end(world.now());
     }
 
-    /** No script of before will end. */
+    /** The machine's running scripts were killed and will never report a result. */
     void scriptsGone(Machine machine) {
         world.allLines().forEach(group -> ended(machine, group.name()));
     }
@@ -98,37 +100,39 @@ final class Attention {
         return busy.computeIfAbsent(key, _ -> new Intervals());
     }
 
-    // ---- what is asked ----
+    // ---- queries ----
 
     boolean wasAway(Machine machine, long from, long to) {
         return away.containsKey(machine.index()) && away.get(machine.index()).touches(from, to);
     }
 
-    /** For so long that it counts, ending at that time or later. */
+    /** Whether the daemon had a stall long enough to count that ended at {@code from} or later. */
     boolean wasLate(Machine machine, long from) {
-        // It was not expected back before its next heartbeat; a freeze it cannot notice.
+        // The daemon was not due to wake before its next heartbeat, and cannot notice a VM pause.
         long length =
                 world.timing().keepalive().toNanos()
                         + (long) (world.timing().deadtime().toNanos() * LATE);
         return of(away, machine).lasted(length, from, world.now(), of(frozen, machine));
     }
 
-    /** A script of the group was under way, and nothing can be stopped before it ends. */
+    /** Whether a script of the group ran in that period; a stop must wait for it to end. */
     boolean wasBusy(Machine machine, GroupName group, long from, long to) {
         return busy(Acquisitions.key(machine, group)).touches(from, to);
     }
 
-    /** The last thing it did with the group is to stop it. */
+    /** Whether the current daemon has launched a stop of the group, and no start since. */
     boolean stopping(Machine machine, GroupName group) {
         return lastStop.containsKey(Acquisitions.key(machine, group));
     }
 
-    /** A former daemon left it running, and the present one has started nothing in its line. */
+    /**
+     * Whether a previous daemon left the resource running and no start in its line has followed.
+     */
     boolean orphan(Machine machine, Place place) {
         return orphans(machine).contains(place);
     }
 
-    /** Asleep or frozen, at that time or later. */
+    /** Whether the machine was suspended or frozen at {@code since} or later. */
     boolean wasSuspended(Machine machine, long since) {
         return of(suspended, machine).touches(since, world.now());
     }
@@ -137,12 +141,12 @@ final class Attention {
         return of(frozen, machine).touches(since, world.now());
     }
 
-    /** When its start script was last launched there; 0 for never. */
+    /** When the resource's start script was last launched on the machine; 0 if never. */
     long startedAt(Machine machine, Place place) {
         return startedAt.getOrDefault(machine.name() + " " + place.id(), 0L);
     }
 
-    /** A line with this resource is being stopped there, or waits for a status call to return. */
+    /** Whether a line with this resource is being stopped, or waits for a status call to return. */
     boolean stops(Machine machine, Place place) {
         return groupsOf(place)
                 .anyMatch(
@@ -152,7 +156,7 @@ final class Attention {
                                         || waitsForScript(machine, world.group(group)));
     }
 
-    /** By that time the stop had begun, or had to wait for a script or for the daemon. */
+    /** Whether by {@code due} the stop had begun, or had to wait for a script or for the daemon. */
     boolean beganStopBy(Machine machine, Place place, long due) {
         long voteTimeout = MajoritySafety.voteTimeout(world.timing());
         return orphan(machine, place)
@@ -181,7 +185,7 @@ final class Attention {
                                         && !machine.scripts().starts(it));
     }
 
-    /** Since then, a line that shares a resource with this one had a script running. */
+    /** Whether another line that shares a service with this one ran a script since that time. */
     boolean sharedScriptRan(Machine machine, Group line, long since) {
         return places(line)
                 .filter(place -> !place.address())
@@ -195,7 +199,8 @@ final class Attention {
     }
 
     /**
-     * All that runs of the line is being stopped, is an orphan, or had a script running since then.
+     * Whether every running resource of the line is being stopped, is an orphan, or had a script
+     * running since that time.
      */
     boolean releases(Machine machine, Group line, long since) {
         return places(line)

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Among more than two nodes, when all is well again, one that runs nothing loses its power, and
- * comes back: no group may notice.
+ * Checks that no group is affected when a node that runs nothing loses power and comes back. Runs
+ * after healing, in some clusters of more than two nodes.
  */
 final class Bystander {
     private final World world;
@@ -25,7 +25,7 @@ final class Bystander {
     /**
      * Fails when a group stops, starts again or moves.
      *
-     * @param start of a machine, which then runs the daemon
+     * @param start starts the daemon of a machine
      */
     void dies(Consumer<Machine> start) {
         if (planned) {
@@ -46,7 +46,7 @@ final class Bystander {
         requireSame(before, idle.get(), "came back");
     }
 
-    /** What did not start at home goes there when that is forgotten, whatever else happens then. */
+    /** Waits until failed starts expire, because that causes a failback whatever else happens. */
     void awaitFailedStartsForgotten() {
         if (world.machines().stream().anyMatch(it -> failedStarts(it) > 0)) {
             world.agenda().runUntil(world.now() + HealthReport.FAILED_START_TIMEOUT.toNanos());
@@ -70,7 +70,7 @@ final class Bystander {
         world.agenda().runUntil(world.now() + deadtimes * world.timing().deadtime().toNanos());
     }
 
-    /** Where each group runs, and when something of it was started there last. */
+    /** Where each group runs, and when one of its resources was last started there. */
     private Map<String, Long> starts() {
         Map<String, Long> starts = new TreeMap<>();
         for (Group group : world.groups()) {

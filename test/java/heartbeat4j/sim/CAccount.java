@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the simulated Heartbeat keeps account of: its phase, both nodes' holdings, the hand-over
- * that goes on, and how it acquires its own groups.
+ * The resource state of the simulated Heartbeat 3: its phase, both nodes' holdings and the handover
+ * in progress. Also acquires the local groups.
  */
 abstract class CAccount {
     enum Phase {
@@ -62,7 +62,7 @@ abstract class CAccount {
     boolean wantsToStop;
     long tookAt;
 
-    /** The end of its takeover script has made it count as its own what it had given away. */
+    /** The end of its takeover script made it count groups as its own that it had handed over. */
     boolean miscounted;
 
     CAccount(CNode node, Policy policy, CHearing peer, CHost host) {
@@ -116,7 +116,7 @@ abstract class CAccount {
         if (mine.foreign() && theirs.local()) {
             node.error("Both machines own foreign resources!");
         }
-        // A report that was overtaken makes the real one log this too; it does nothing about it.
+        // Heartbeat 3 also logs this after a reordered report, and takes no action.
         if (settled() && phase == Phase.STABLE && !peer.dead() && !peer.misses()) {
             if (!mine.local() && !theirs.foreign()) {
                 node.error("No one owns our local resources!");
@@ -148,7 +148,8 @@ abstract class CAccount {
                         }),
                 () -> {
                     if (!legacy) {
-                        // The real child tells what was held when it was forked, which may be past.
+                        // The real child process reports the holdings at its fork, which may be
+                        // stale.
                         tell(true, "req_our_resources()");
                     }
                 });

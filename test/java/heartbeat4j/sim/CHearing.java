@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** What the simulated Heartbeat knows of the other node's packets: its life, numbers and gaps. */
+/** What the simulated Heartbeat 3 knows of its peer: state, generation and missing packets. */
 final class CHearing {
     private static final long GAP_MAX = 250;
     private static final long ASK_EVERY = 250 * Time.MILLISECOND;
@@ -41,13 +41,13 @@ final class CHearing {
         return state.equals("active");
     }
 
-    /** Its numbers begin anew, whether it started again or was silent for long. */
+    /** Resets sequence tracking after the peer has restarted or was declared dead. */
     void forgetNumbers() {
         highest = NEVER;
         missing.clear();
     }
 
-    /** Whether the packet counts; what was skipped is asked for from now on. */
+    /** Whether the packet is new; skipped sequence numbers are scheduled for retransmission. */
     boolean counts(long now, long number) {
         if (highest == NEVER || number > highest + GAP_MAX) {
             missing.clear();
@@ -64,7 +64,7 @@ final class CHearing {
         return true;
     }
 
-    /** Some of what it has said is still on its way, overtaken by what it said later. */
+    /** Whether packets of the peer are missing although later ones have arrived. */
     boolean misses() {
         return !missing.isEmpty();
     }

@@ -9,7 +9,7 @@ import heartbeat4j.core.step.RequestId;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** What the process of a simulated Heartbeat can do to its machine. */
+/** The operating system services that the simulated Heartbeat 3 uses. */
 interface CHost {
     Moment now();
 

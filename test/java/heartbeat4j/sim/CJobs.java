@@ -21,9 +21,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The resource children of the simulated Heartbeat: each works through its groups one after the
- * other; notifications queue until no child runs. Two children never work on one group at a time,
- * as those of the real one can: what they would leave behind is no fault of the other node.
+ * The child processes that run resource scripts for the simulated Heartbeat 3. Each handles its
+ * groups in sequence; notifications queue until no child runs. Unlike the real ones, two children
+ * never work on one group at a time: the damage would not be the peer's fault.
  */
 final class CJobs {
     private static final int STOPS_MAX = 11;
@@ -45,7 +45,7 @@ final class CJobs {
     /**
      * Begins without children.
      *
-     * @param daemon brings a word of a child to the daemon
+     * @param daemon delivers a child's message to the daemon
      */
     CJobs(CHost host, Consumer<Runnable> daemon, Runnable afterFailedStart) {
         this.host = host;
@@ -62,7 +62,7 @@ final class CJobs {
         return failed;
     }
 
-    /** Runs at once, beside others. */
+    /** Runs a child at once, concurrently with others. */
     void run(Consumer<Runnable> work, Runnable whenDone) {
         running++;
         work.accept(
@@ -75,7 +75,7 @@ final class CJobs {
                                 }));
     }
 
-    /** Waits until no child runs. */
+    /** Queues a child until no other one runs. */
     void notify(Consumer<Runnable> work, Runnable whenDone) {
         notifications.add(new Child(work, whenDone));
         nextNotification();
@@ -97,7 +97,7 @@ final class CJobs {
         return then -> each(groups, 0, this::give, then);
     }
 
-    /** Tells for each group whether its first resource runs. */
+    /** Reports for each group whether its first resource runs. */
     Consumer<Runnable> askAll(List<Group> groups, BiConsumer<Group, Boolean> answer) {
         return then -> each(groups, 0, (group, next) -> ask(group, answer, next), then);
     }

@@ -24,9 +24,9 @@ import java.util.OptionalLong;
 import java.util.Random;
 
 /**
- * Heartbeat 3.0.6 in small, as the other node of a pair: its heartbeats, its judgement of the peer,
- * its slow reading of what arrives, its own messages heard before they leave, and its way of
- * starting itself again. What it does with resources is in {@link CResources}.
+ * A reduced model of Heartbeat 3.0.6, the C implementation, as one node of a pair. It covers
+ * heartbeats, failure detection, delayed reading of input, local delivery of its own messages
+ * before they are sent, and restarting itself. {@link CResources} manages its resources.
  */
 final class CNode implements NodeProgram {
     private static final long NEVER = Long.MAX_VALUE;
@@ -76,7 +76,7 @@ final class CNode implements NodeProgram {
         return host.now().nanos();
     }
 
-    // ---- what comes in waits until the daemon looks ----
+    // ---- input, queued until the daemon polls ----
 
     @Override
     public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
@@ -204,7 +204,7 @@ final class CNode implements NodeProgram {
         peer.heardThisLife = false;
     }
 
-    /** Every node was heard or is dead; a live one is asked for the node list first. */
+    /** Becomes active once the peer was seen or is dead; a live peer is asked for its node list. */
     private void comeUp() {
         if (communicationUp || !(peer.heard || peer.dead())) {
             return;
@@ -225,7 +225,7 @@ final class CNode implements NodeProgram {
         resources.communicationUp();
     }
 
-    /** All scripts have stopped and "shutdone" is said. */
+    /** Called when all resources have stopped and "shutdone" has been sent. */
     void stopped() {
         if (startsAgain) {
             lastWords = true;
@@ -246,7 +246,7 @@ final class CNode implements NodeProgram {
         }
     }
 
-    // ---- what others say ----
+    // ---- receiving ----
 
     private void arrived(Message message) {
         Message.Header header = message.header();
@@ -295,12 +295,14 @@ final class CNode implements NodeProgram {
         peer.lastStatusAt = now();
     }
 
-    /** The same life as before its death: both sides of a partition start again. */
+    /**
+     * Handles a dead peer that returns in the same generation: both sides of a partition restart.
+     */
     private boolean returns(long number) {
         if (number <= peer.lastStatusNumber) {
             return false;
         }
-        // CRIT in Heartbeat, and no sign of anything that the other node did wrong.
+        // Heartbeat 3 logs this as CRIT, but it does not indicate a fault of the peer.
         warn("Cluster node %s returning after partition.".formatted(other));
         if (restartAt == NEVER && endAt == NEVER && !startsAgain) {
             restartAt = now() + 2 * Time.SECOND;
@@ -346,9 +348,9 @@ final class CNode implements NodeProgram {
         resources.tick();
     }
 
-    // ---- what it says ----
+    // ---- sending ----
 
-    /** Processed here first; what that leads to leaves before it. */
+    /** Processes the message locally first, so messages that it triggers are sent before it. */
     void send(Body body) {
         Message message = voice.message(body, Optional.empty());
         resources.heard(body, true);

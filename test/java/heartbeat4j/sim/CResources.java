@@ -17,8 +17,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * How the simulated Heartbeat 3.0.6 negotiates, hands over and takes over. Holdings are announced
- * before scripts have run, only one pair of sides is known, and each step waits for its answer.
+ * The resource protocol of the simulated Heartbeat 3.0.6: negotiation, handover and takeover.
+ * Holdings are announced before scripts have run, only the local and foreign resource sets exist,
+ * and each step waits for its reply.
  */
 final class CResources extends CAccount {
     private final TreeSet<GroupName> overtaken = new TreeSet<>();
@@ -27,7 +28,7 @@ final class CResources extends CAccount {
         super(node, policy, peer, host);
     }
 
-    // ---- its life ----
+    // ---- life cycle ----
 
     void communicationUp() {
         listens = true;
@@ -64,7 +65,7 @@ final class CResources extends CAccount {
         }
     }
 
-    /** Looks at the deadline of a hand-over, as every arriving message makes it do. */
+    /** Checks the handover deadline; also called for every arriving message. */
     void tick() {
         if (deadline != UNSET && node.now() > deadline) {
             log(
@@ -98,7 +99,7 @@ final class CResources extends CAccount {
                 });
     }
 
-    // ---- what is said, by the other node and by itself ----
+    // ---- messages from the peer and from itself ----
 
     void heard(Body body, boolean byUs) {
         tick();
@@ -141,7 +142,7 @@ final class CResources extends CAccount {
         }
     }
 
-    /** Their turn has come, whatever has become of them meanwhile. */
+    /** Starts queued groups, even if they were given up while they waited. */
     private void takeQueued(List<Group> groups, Runnable then) {
         for (Group group : groups) {
             if (phase == Phase.SHUTDOWN || !(legacy || holds(group))) {
@@ -216,7 +217,7 @@ final class CResources extends CAccount {
         }
     }
 
-    // ---- the other node is away ----
+    // ---- the peer has died or left ----
 
     void peerDied() {
         if (standby != Place.NOT) {
@@ -278,7 +279,7 @@ final class CResources extends CAccount {
         takeOver();
     }
 
-    // ---- hand-over ----
+    // ---- handover ----
 
     void asked(Event.OperatorCommand order) {
         switch (order) {
@@ -294,7 +295,7 @@ final class CResources extends CAccount {
         }
     }
 
-    /** What rc.d/hb_takeover asks for; also for all when it was asked for a failback. */
+    /** Models rc.d/hb_takeover, which hands over everything when it is asked for a failback. */
     private void handOver(String scope) {
         Holdings theirScope = Holdings.parse(scope).orElse(Holdings.ALL);
         node.fifo(() -> node.send(new Body.AskResources(theirScope.swapped(), Step.ME)));
@@ -326,9 +327,9 @@ final class CResources extends CAccount {
                     case OTHER -> step == Step.DONE && !byUs;
                     case DONE -> step == Step.DONE;
                 };
-        // Its own "other" comes back to it, and it says nothing about that.
+        // Its own "other" message is delivered locally too, and is ignored silently.
         if (!fits && !(byUs && step == Step.OTHER)) {
-            // Its own comes late when it took over with slow scripts; that is nobody else's
+            // Its own message is late after a takeover with slow scripts, which is not the peer's
             // fault.
             log(
                     byUs ? Notice.Level.WARN : Notice.Level.ERROR,
@@ -405,12 +406,14 @@ final class CResources extends CAccount {
                 settled(), legacy ? Optional.empty() : Optional.of(mine), words);
     }
 
-    /** It waits for words of a life of the other node that is over; so would two of its kind. */
+    /**
+     * Whether it awaits a reply from an earlier peer generation, as two Heartbeat 3 nodes would.
+     */
     boolean hangsInFormerLife() {
         return standby != Place.NOT && !standbyWith.equals(peer.generation);
     }
 
-    /** In this life a start of it stood in the queue while it was given away, and came after. */
+    /** Whether this daemon ran a queued start of the group after it had given the group up. */
     boolean overtaken(GroupName group) {
         return overtaken.contains(group);
     }

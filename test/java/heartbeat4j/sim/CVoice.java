@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** How the simulated Heartbeat numbers, signs, keeps and opens packets. */
+/** The packet layer of the simulated Heartbeat 3: numbering, signing, history and decoding. */
 final class CVoice {
     private static final int HISTORY = 500;
     private static final long REPEAT_PAUSE = 240 * Time.MILLISECOND;
@@ -61,7 +61,7 @@ final class CVoice {
                 : Optional.empty();
     }
 
-    /** The next message; it is processed here before {@link #transmit} puts it on the wire. */
+    /** Builds the next message, which is processed locally before {@link #transmit} sends it. */
     Message message(Body body, Optional<NodeName> to) {
         boolean numbered = !(body instanceof Body.Ack || unsequenced(body));
         long number = numbered ? ++last : 0;
@@ -116,7 +116,7 @@ final class CVoice {
         acknowledged = 0;
     }
 
-    /** Returns the number that cannot be repeated, if one cannot. */
+    /** Retransmits packets; returns the first sequence number that has left the history, if any. */
     Optional<Long> repeat(long now, Body.Retransmit request) {
         for (long number = request.first(); number <= request.last(); number++) {
             if (number <= acknowledged || number > last) {
@@ -134,7 +134,7 @@ final class CVoice {
         return Optional.empty();
     }
 
-    /** Acts on words about packets; returns what is to be answered. */
+    /** Handles acknowledgements and retransmission messages; returns the reply, if any. */
     Optional<Body> channel(long now, Body body, CHearing peer) {
         switch (body) {
             case Body.Ack(long number) -> {

@@ -9,8 +9,8 @@ import heartbeat4j.core.resource.GroupName;
 import java.util.function.ToLongBiFunction;
 
 /**
- * A node whose interface for an address is dead, and that hears nobody, does not keep the address:
- * when the cable is back, another node has it.
+ * Checks that a node gives up a virtual IP when its interface is down and it receives no
+ * heartbeats. Another node will have the address by the time the link is back.
  */
 final class CableSafety {
     private final World world;
@@ -18,9 +18,9 @@ final class CableSafety {
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
-     * Judges one world.
+     * Creates the check for one simulated cluster.
      *
-     * @param silence for how long the first has heard no heartbeat of the second
+     * @param silence how long the first machine has received no heartbeat from the second
      */
     CableSafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;

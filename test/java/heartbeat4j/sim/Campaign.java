@@ -11,21 +11,21 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * Tries many worlds on all processors, each alone in its thread, and adds up what they were like.
+ * Runs many seeds on all CPUs, each in a single thread, and sums up their statistics.
  */
 final class Campaign {
     private static final int FAILURES_MAX = 5;
 
-    /** So many are tried before the clock and the failures are looked at. */
+    /** Seeds run between two checks of the time limit and the failure count. */
     private static final int BATCH = 64;
 
-    /** So many are tried between two lines that tell how far it has come. */
+    /** Seeds run between two progress lines. */
     private static final long STAGE = 20_000;
 
-    /** One of so many has three nodes; of these, two of three have ping nodes, one no quorum. */
+    /** One feature seed in this many has three nodes: 2/3 with ping nodes, 1/3 with quorum off. */
     private static final int COUNCIL_EVERY = 64;
 
-    /** In one of so many, operators use maintenance, standby and disabled groups. */
+    /** In one seed of this many, operators use maintenance, standby and disabled groups. */
     private static final int ADMINISTERED_EVERY = 7;
 
     private final OptionalInt nodes;
@@ -40,10 +40,10 @@ final class Campaign {
     private final Map<Row, Map<Integer, Integer>> sizes = new EnumMap<>(Row.class);
 
     /**
-     * Draws worlds of any kind.
+     * Creates a campaign, optionally restricted to one kind of cluster.
      *
      * @param row only this row of the guarantee table; absent for all
-     * @param nodes only worlds of so many machines; absent for all sizes
+     * @param nodes only clusters of this size; absent for all sizes
      * @param heartbeat only pairs with one Heartbeat 3.0.6
      */
     Campaign(Optional<Row> row, OptionalInt nodes, boolean heartbeat) {
@@ -52,7 +52,7 @@ final class Campaign {
         this.heartbeat = heartbeat;
     }
 
-    /** The lines of those that fail. */
+    /** Runs the seeds and returns a replay line for each that fails. */
     static List<String> failures(LongStream seeds) {
         return seeds.parallel()
                 .mapToObj(Campaign::run)
@@ -65,7 +65,7 @@ final class Campaign {
         return Simulation.run(seed, Sabotage.NONE, World.UNREAD);
     }
 
-    /** Ends after so many worlds, or so much time, or a few failures, which it returns. */
+    /** Runs seeds until the count, the time limit or a few failures; returns the failures. */
     List<String> from(long first, long count, long nanos) {
         System.out.printf("simulator: seeds from %d%n", first);
         long began = System.nanoTime();
@@ -92,7 +92,7 @@ final class Campaign {
         return failures;
     }
 
-    /** Of the rows that were tried. */
+    /** The coverage of each row that was run. */
     Map<Row, Coverage> coverage() {
         return coverage;
     }
@@ -117,10 +117,11 @@ final class Campaign {
     }
 
     /**
-     * Of four, one has ping nodes, one has releases that know only sides, all the time or now and
-     * then; a few have three nodes or many groups, which take much longer. A Heartbeat comes on
-     * demand only: under many faults at once it does wrong by itself, and the verifier cannot yet
-     * tell all of that from faults of ours.
+     * Maps a number to a seed that exercises a particular feature. One in four has ping nodes, and
+     * one in four uses the Heartbeat 3 protocol, always or at times. A few have three nodes or many
+     * groups, which take much longer. Heartbeat 3 itself runs only on request: under many
+     * simultaneous faults it misbehaves, and the verifier cannot always tell that from a fault of
+     * heartbeat4j.
      */
     private static long featureSeed(long number) {
         if (number % COUNCIL_EVERY == 0) {

@@ -11,11 +11,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Which program each machine runs, and what its ha.cf says about auto_failback.
+ * The composition of a simulated cluster: each machine's program and auto_failback setting. The
+ * static methods derive the kind of cluster from the range in which a seed lies.
  *
- * @param witnesses so many of the last machines only vote
- * @param quorum among more than two, only a majority may own anything
- * @param moves of two
+ * @param witnesses how many of the last machines only vote
+ * @param quorum whether, with more than two nodes, only a majority may own groups
+ * @param moves which groups move together
  */
 record Cast(
         List<Kind> kinds,
@@ -23,27 +24,27 @@ record Cast(
         int witnesses,
         boolean quorum,
         GroupMoves moves) {
-    /** Seeds from here on have one node of each program; even ones have Heartbeat first. */
+    /** Seeds from here on pair heartbeat4j with Heartbeat 3, the first node in even seeds. */
     static final long MIXED_FROM = 1_000_000_000_000_000L;
 
     /** Seeds from here on have three machines or more. */
     static final long COUNCIL_FROM = 2_000_000_000_000_000L;
 
-    /** Seeds from here on are such worlds with ping nodes, and an operator who moves a group. */
+    /** Seeds from here on also have ping nodes, and an operator who moves a group. */
     static final long WATCHED_COUNCIL_FROM = 3_000_000_000_000_000L;
 
-    /** Seeds from here on are such worlds where no majority is needed. */
+    /** Seeds from here on are like the previous range, with {@code quorum off}. */
     static final long QUORUM_OFF_FROM = 4_000_000_000_000_000L;
 
-    /** Seeds from here on are pairs of releases that know only sides. */
+    /** Seeds from here on are pairs of earlier releases, which move whole resource sets only. */
     static final long SIDES_FROM = 5_000_000_000_000_000L;
 
     /**
-     * Seeds from here on are pairs whose operators exchange the program by such a one, and back.
+     * Seeds from here on are pairs whose nodes switch between this and such an earlier release.
      */
     static final long EXCHANGED_FROM = 6_000_000_000_000_000L;
 
-    /** Seeds from here on are worlds of any size with a dozen groups, each of which moves alone. */
+    /** Seeds from here on are clusters of any size with a dozen groups that move independently. */
     static final long MANY_GROUPS_FROM = 7_000_000_000_000_000L;
 
     private static final List<String> NAMES =
@@ -51,7 +52,7 @@ record Cast(
                     "alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi", "ivan",
                     "judy", "karl", "lena", "mike", "nina", "otto", "paula");
 
-    /** How many machines such a world has; the last kind has a witness among three. */
+    /** Cluster sizes, indexed by seed; the last three entries include a witness. */
     private static final int[] COUNCIL_SIZES = {3, 3, 5, 3, 3, 5, 3, 3, 5, 3, 3, 5, 9, 3, 3, 3};
 
     private static final int WITH_WITNESS_FROM = 13;
@@ -75,7 +76,7 @@ record Cast(
         return seed >= MANY_GROUPS_FROM && seed < Topology.SEEDS_FROM;
     }
 
-    /** What the ha.cf of our nodes wants in that world. */
+    /** Which groups move together on the heartbeat4j nodes of this seed. */
     static GroupMoves moves(long seed) {
         if (seed >= SIDES_FROM && seed < EXCHANGED_FROM) {
             return GroupMoves.AS_HEARTBEAT;
@@ -89,7 +90,7 @@ record Cast(
         return seed >= EXCHANGED_FROM && seed < MANY_GROUPS_FROM;
     }
 
-    /** About one of four pairs. */
+    /** Whether the seed's cluster has ping nodes, as about one pair in four does. */
     static boolean hasPingNodes(long seed) {
         return seed < 0
                 || isWatchedCouncil(seed)
@@ -102,7 +103,7 @@ record Cast(
                 .orElse(seed < QUORUM_OFF_FROM || hasManyGroups(seed));
     }
 
-    /** The same for every run of this seed, whatever else is drawn. */
+    /** The cluster size, which depends on the seed alone and not on random draws. */
     static int machines(long seed) {
         return Topology.of(seed)
                 .map(Topology::machines)
@@ -119,7 +120,7 @@ record Cast(
         return (int) (seed % COUNCIL_SIZES.length);
     }
 
-    /** The seed of that number among those with so many machines. */
+    /** The {@code number}th seed among those with that many machines. */
     static long council(long number, int machines) {
         int[] kinds =
                 IntStream.range(0, COUNCIL_SIZES.length)
@@ -130,17 +131,17 @@ record Cast(
         return round * COUNCIL_SIZES.length + kinds[(int) (number % kinds.length)];
     }
 
-    /** The seed of a world as large as that, with what the later worlds have. */
+    /** The corresponding seed of the same cluster size with ping nodes and a planned move. */
     static long watched(long council) {
         return council - COUNCIL_FROM + WATCHED_COUNCIL_FROM;
     }
 
-    /** The seed of a world as large as that, where no majority is needed. */
+    /** The corresponding seed of the same cluster size with {@code quorum off}. */
     static long withoutQuorum(long council) {
         return council - COUNCIL_FROM + QUORUM_OFF_FROM;
     }
 
-    /** Two nodes. */
+    /** A pair of heartbeat4j nodes. */
     static Cast ours(Failback failback) {
         return ours(failback, 2, 0);
     }
@@ -155,8 +156,8 @@ record Cast(
     }
 
     /**
-     * One of each program; now and then their files differ, but not in whether they negotiate:
-     * Heartbeats lose groups then among themselves.
+     * A pair of heartbeat4j and Heartbeat 3. Their auto_failback settings sometimes differ, but
+     * both or neither are legacy: otherwise even two Heartbeat 3 nodes lose groups.
      */
     static Cast mixed(Random random, boolean firstIsC) {
         Failback[] values = Failback.values();
@@ -173,7 +174,7 @@ record Cast(
         return new Cast(kinds, failbacks, witnesses, false, moves);
     }
 
-    /** Whose groups move so. */
+    /** A copy with another rule for which groups move together. */
     Cast with(GroupMoves other) {
         return new Cast(kinds, failbacks, witnesses, quorum, other);
     }
@@ -182,7 +183,7 @@ record Cast(
         return kinds.contains(Kind.C);
     }
 
-    /** Majorities decide here. */
+    /** Whether there are more than two nodes, so that ownership is decided by votes. */
     boolean council() {
         return size() > 2;
     }
@@ -191,7 +192,7 @@ record Cast(
         return kinds.size();
     }
 
-    /** So many names of machines. */
+    /** The node names of a cluster of that size. */
     static List<String> all(int machines) {
         return NAMES.subList(0, machines);
     }
@@ -200,7 +201,7 @@ record Cast(
         return NAMES.subList(0, size()).stream().map(NodeName::of).toList();
     }
 
-    /** It votes and never owns. */
+    /** Whether the machine is a witness, which votes but never owns a group. */
     boolean witness(int index) {
         return index >= size() - witnesses;
     }

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** What befalls the machines of one world until it heals, and who starts their daemons again. */
+/**
+ * Injects the basic faults (crashes, link cuts, pauses, suspends and operator commands) until the
+ * cluster is healed, and restarts daemons.
+ */
 final class Chaos {
     private final World world;
     private final Random chaos;
@@ -31,7 +34,7 @@ final class Chaos {
         return restarts;
     }
 
-    /** When the last move with a time limit is over, if it was carried out at once. */
+    /** When the last time-limited move expires, if it was carried out at once. */
     long timedMovesEnd() {
         return timedMovesEnd;
     }
@@ -52,17 +55,17 @@ final class Chaos {
         plan(world.faults().operatorMean(), this::operate);
     }
 
-    /** Nothing more befalls. */
+    /** Stops injecting faults. */
     void end() {
         healed = true;
     }
 
-    /** From now on whoever exits is started at once. */
+    /** From now on, a daemon that exits is restarted at once. */
     void startWhoExits() {
         world.whenExited(this::start);
     }
 
-    /** Nobody is started any more. */
+    /** Stops restarting daemons. */
     void endStarts() {
         ending = true;
         world.whenExited(_ -> {});
@@ -92,7 +95,7 @@ final class Chaos {
         return (long) (length * (0.1 + 1.8 * chaos.nextDouble()));
     }
 
-    /** Until told otherwise these have no power, whatever was planned for them before. */
+    /** Keeps these machines off until the next call, even if a start was scheduled. */
     void keepOff(List<Machine> machines) {
         off = List.copyOf(machines);
     }
@@ -110,7 +113,7 @@ final class Chaos {
         }
     }
 
-    /** A reset machine boots, healed world or not. */
+    /** A fenced machine always boots again, also after healing. */
     private void startAgain(Machine machine) {
         world.agenda().in(about(world.faults().downLength()), () -> start(machine));
     }
@@ -222,7 +225,7 @@ final class Chaos {
         }
     }
 
-    /** One group to one node, which may be away or a witness; for ever or for a while. */
+    /** Moves a group to any node, even a dead one or a witness, permanently or for a time. */
     private void move(Machine asked) {
         GroupName group = world.groups().get(chaos.nextInt(world.groups().size())).name();
         NodeName to = any().name();

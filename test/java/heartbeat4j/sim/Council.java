@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Draws the worlds of more than two machines, in which majorities decide. */
+/** Generates the setup and the groups of clusters with more than two machines. */
 final class Council {
     private static final String[][] GROUPS = {
         {"192.0.2.10", "web", "log"}, {"mail"}, {"floatip::a"}, {"db", "192.0.2.11"}, {"dns"}
@@ -35,7 +35,7 @@ final class Council {
         return groups;
     }
 
-    /** One node, which the ring follows, or a few of them in any order. */
+    /** A line's node list: one node, which the rest follow in ring order, or several shuffled. */
     private static String order(Random random, List<NodeName> names) {
         List<String> order = new ArrayList<>(names.stream().map(NodeName::text).toList());
         Collections.shuffle(order, random);

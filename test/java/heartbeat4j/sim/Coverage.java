@@ -3,8 +3,9 @@ package heartbeat4j.sim;
 import java.util.Locale;
 
 /**
- * For how long owners were silent, in keepalive intervals per resource and peer, by what {@link
- * GuaranteeCheck} would have said if that peer had started the resource.
+ * Measures how often {@link GuaranteeCheck} was able to fail. While an owner is silent, one sample
+ * per keepalive interval, resource and peer is classified by what the check would have concluded
+ * had that peer started the resource.
  *
  * @param checked it would have failed the run
  * @param exempt the row allows it

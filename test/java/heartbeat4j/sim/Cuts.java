@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Cuts the paths between more than two machines, as cables, switches and filters fail. */
+/** Creates network partitions between machines, as failing cables, switches and filters do. */
 final class Cuts {
     private static final int KINDS = 6;
 
@@ -17,7 +17,7 @@ final class Cuts {
         this.random = random;
     }
 
-    /** One of all kinds, on one link or on all. */
+    /** Creates a partition of a random shape, on one link or on all. */
     void cut(long until) {
         List<Machine> machines = new ArrayList<>(world.machines());
         Collections.shuffle(machines, random);
@@ -74,7 +74,7 @@ final class Cuts {
         return (oneWay ? "one way from the rest: " : "from the rest: ") + names(some);
     }
 
-    /** Two do not reach each other, though a third one reaches both. */
+    /** Cuts the first machine off from the second and from the middle one; other paths stay up. */
     private String triangle(List<Machine> machines, boolean allLinks, long until) {
         between(machines.get(0), machines.get(1), false, allLinks, until);
         return between(machines.get(0), machines.get(machines.size() / 2), false, allLinks, until);
@@ -84,7 +84,7 @@ final class Cuts {
         return String.join(" ", machines.stream().map(m -> m.name().text()).toList());
     }
 
-    /** For good, in both directions, on all links. */
+    /** Cuts two sets of machines apart until healed, in both directions and on all links. */
     static void apart(World world, List<Machine> some, List<Machine> rest) {
         for (Machine one : some) {
             for (Machine other : rest) {
@@ -94,7 +94,7 @@ final class Cuts {
         }
     }
 
-    /** For good, on all links. */
+    /** Cuts one direction until healed, on all links. */
     static void oneWay(World world, Machine from, Machine to) {
         for (int link = 0; link < world.linkCount(); link++) {
             world.network().cut(from.index(), to.index(), link, Long.MAX_VALUE);

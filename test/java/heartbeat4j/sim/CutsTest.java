@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 
-/** Between three machines and more, any path can be cut alone, and heals. */
+/** Tests that with three or more machines each network path can be cut separately and healed. */
 class CutsTest {
     private static final Timing TIMING =
             new Timing(
@@ -81,7 +81,7 @@ class CutsTest {
         assertEquals(6, open(world).size());
     }
 
-    /** Two of three split off, one heard but deaf, a chain: each comes again and again. */
+    /** The generator produces chains, isolated nodes, and nodes that only send or only receive. */
     @Test
     void everyKindOfPartitionIsDrawn() {
         World world = world(3);

@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A seed that fails once fails always and everywhere, or it could not be replayed. */
+/**
+ * Tests that a seed produces the same run every time and in every JVM, so that it can be replayed.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 class DeterminismTest {
     private static final List<Long> SEEDS = List.of(3L, 7L, 12L, 17L, 33L);
@@ -38,7 +40,7 @@ class DeterminismTest {
                 Simulation.run(7, Sabotage.NONE, World.UNREAD).traceHash());
     }
 
-    /** Collections that iterate in an order salted for each process would show here. */
+    /** Detects collections whose iteration order is salted per JVM. */
     @Test
     void anotherProcessTakesTheSameCourse() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();

@@ -7,12 +7,12 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * How hostile one simulated world is. All rates and sizes are drawn from the seed first, and each
- * class of fault is absent in many worlds, so that rare combinations are met alone too.
+ * The fault rates of one simulation run. All are drawn from the seed at the start, and each class
+ * of fault is absent from many runs, so that rare combinations also occur in isolation.
  *
  * @param loss share of packets lost on each path
  * @param delayMean of the exponential delay of a packet
- * @param crashMean between two power cuts, and so on for the other means; 0 means never
+ * @param crashMean mean time between power cuts, likewise for the other means; 0 means never
  */
 record Faults(
         int links,
@@ -87,9 +87,9 @@ record Faults(
     }
 
     /**
-     * Only operators, scripts that take their time and slow cables: whatever goes wrong then is a
-     * fault of ours. With scripts slower than that, a Heartbeat hands over what its own takeover
-     * script is still starting.
+     * Keeps only operator commands, slow scripts and a small network delay, so that any failure is
+     * a fault of heartbeat4j. With slower scripts, Heartbeat 3 hands over groups that its own
+     * takeover script is still starting.
      */
     Faults calm() {
         return new Faults(
@@ -116,7 +116,7 @@ record Faults(
                 driftPartsPerMillion);
     }
 
-    /** A Heartbeat believes whatever a script's status says, or waits for it without a limit. */
+    /** Removes lying and hanging scripts: Heartbeat 3 trusts every status and has no timeout. */
     Faults withHonestScripts() {
         return new Faults(
                 links,

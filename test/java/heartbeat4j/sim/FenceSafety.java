@@ -9,12 +9,13 @@ import java.util.TreeMap;
 import java.util.function.ToLongBiFunction;
 
 /**
- * Nobody is reset by a machine that was late itself within the last deadtime, nor one that was
- * heard then, unless it asks for it; and of two in good health that were cut off from each other at
- * the same time, with a delay in their files, one resets the other long before the other one would.
+ * Checks when a node may fence a peer as dead. The peer must have been silent for deadtime, and the
+ * fencing node must not have stalled within the last deadtime; fencing on request is exempt. If two
+ * undisturbed nodes of a pair lose each other and a fence delay is configured, their attempts must
+ * begin about that delay apart.
  */
 final class FenceSafety {
-    /** For clocks that differ. */
+    /** Allows for clock drift. */
     private static final double EXACT = 0.998;
 
     private final World world;
@@ -24,9 +25,9 @@ final class FenceSafety {
     private final Map<Integer, Long> ended = new TreeMap<>();
 
     /**
-     * Judges one world.
+     * Creates the check for one simulated cluster.
      *
-     * @param silence for how long the first has no sign that the second is alive
+     * @param silence how long the first machine has had no evidence that the second is alive
      */
     FenceSafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
@@ -89,7 +90,9 @@ final class FenceSafety {
                 Time.text(apart));
     }
 
-    /** Since it has heard the other one last: in one life, awake, and at its first attempt. */
+    /**
+     * Whether the daemon has had no restart, stall or finished fence attempt during the silence.
+     */
     private boolean undisturbed(Machine machine, long silent) {
         long since = world.now() - silent;
         return machine.daemonRuns()

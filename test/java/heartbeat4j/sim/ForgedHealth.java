@@ -5,7 +5,7 @@ import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.message.Message;
 
-/** Heartbeats whose sender calls itself well, whatever it knows of itself. */
+/** Sabotage that rewrites heartbeats so that every sender reports itself healthy. */
 final class ForgedHealth {
     private final World world;
     private final Forger forger;
@@ -15,7 +15,7 @@ final class ForgedHealth {
         this.forger = forger;
     }
 
-    /** As it is, unless senders are to call themselves well. */
+    /** Returns the packet unchanged unless this sabotage is active. */
     byte[] of(byte[] packet) {
         boolean forged =
                 world.sabotage() == Sabotage.HEALTH_IS_NOT_TOLD

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Heartbeats whose sender says that it has heard everything, whatever has reached it. */
+/** Sabotage that rewrites heartbeats to acknowledge the receiver's latest one, received or not. */
 final class ForgedHearing {
     private final World world;
     private final Forger forger;
@@ -24,7 +24,7 @@ final class ForgedHearing {
         return world.sabotage() == Sabotage.DEAF_NODE_SAYS_THAT_IT_HEARS;
     }
 
-    /** Notes what there is to be heard of the sender. */
+    /** Records the sender's latest heartbeat. */
     void overhear(int from, byte[] packet) {
         if (forged()) {
             Forger.read(packet)
@@ -33,7 +33,7 @@ final class ForgedHearing {
         }
     }
 
-    /** As it is, unless deaf nodes are to say that they hear. */
+    /** Returns the packet unchanged unless this sabotage is active. */
     byte[] between(int to, byte[] packet) {
         return forged() && newest.containsKey(to)
                 ? forger.changed(packet, message -> hearing(newest.get(to), message))

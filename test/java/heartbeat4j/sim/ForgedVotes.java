@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Heartbeats whose sender votes, for every group, for whoever receives them, or does not say for
- * how long it relies on votes.
+ * Sabotage that rewrites heartbeats so that the sender votes for the receiver for every group, or
+ * advertises a vote timeout of 1 ms.
  */
 final class ForgedVotes {
     private final World world;
@@ -24,7 +24,7 @@ final class ForgedVotes {
         this.forger = forger;
     }
 
-    /** As it is, unless a vote of that sender is to be given twice. */
+    /** Returns the packet unchanged unless a vote sabotage applies to this sender. */
     byte[] between(int from, int to, byte[] packet) {
         if (world.sabotage() == Sabotage.VOTE_IS_FREED_EARLY) {
             return forger.changed(packet, message -> with(message, ForgedVotes::impatient));

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Somebody on the network who has the key: what only signatures prevent happens. */
+/** Alters packets and signs them with the cluster's key, to simulate broken protocol rules. */
 final class Forger {
     private record Newest(Generation generation, long sequence) {}
 
@@ -28,14 +28,14 @@ final class Forger {
         this.sending = sending;
     }
 
-    /** The same body under a valid signature; as it is, when it is no packet any more. */
+    /** Signs the body again; returns the input if it no longer parses as a packet. */
     byte[] signedAgain(byte[] packet) {
         return Envelope.open(packet) instanceof Envelope.Opened opened
                 ? Envelope.seal(opened.body(), keyring.sign(opened.body()))
                 : packet;
     }
 
-    /** Notes which numbers the sender has reached. */
+    /** Records the sender's latest generation and sequence number. */
     void overhear(int from, byte[] packet) {
         read(packet)
                 .map(Message::header)
@@ -43,7 +43,7 @@ final class Forger {
                 .ifPresent(h -> newest.put(from, new Newest(h.generation(), h.sequence())));
     }
 
-    /** The same message, as if it were the next that its sender says. */
+    /** Returns the same message with its sender's next sequence number. */
     byte[] renumbered(int from, byte[] packet) {
         Optional<Message> message = read(packet).filter(m -> m.header().sequence() > 0);
         if (message.isEmpty()) {
@@ -55,7 +55,7 @@ final class Forger {
         return sealed(renumbered).orElse(packet);
     }
 
-    /** Another message under a valid signature. */
+    /** Applies a change to the message and signs the result. */
     byte[] changed(byte[] packet, UnaryOperator<Message> change) {
         return read(packet).map(change).flatMap(this::sealed).orElse(packet);
     }
@@ -84,7 +84,7 @@ final class Forger {
                 message.extra());
     }
 
-    /** Empty when it is no message. */
+    /** Decodes a packet without verifying its signature; empty if it is malformed. */
     static Optional<Message> read(byte[] packet) {
         if (!(Envelope.open(packet) instanceof Envelope.Opened opened)) {
             return Optional.empty();

@@ -117,9 +117,9 @@ final class GuaranteeCheck {
         world.agenda().in(keepalive, this::tick);
     }
 
-    // ---- the table ----
+    // ---- the guarantee table ----
 
-    /** Its assumptions hold, and the resource is meant for one node at a time. */
+    /** Whether the table's assumptions hold and the resource is meant for one node at a time. */
     private boolean applies(Machine taker, Machine owner, Place place) {
         return !world.lies(place.group())
                 && !place.runsPerNode(world.groups())
@@ -148,7 +148,7 @@ final class GuaranteeCheck {
         };
     }
 
-    /** While its cause lasts, plus one stop, which must begin within one exchange of heartbeats. */
+    /** An overlap may last as long as its cause, plus a stop that begins within twice deadtime. */
     private boolean mayLast(Overlap overlap) {
         Machine taker = overlap.taker;
         Machine owner = overlap.owner;
@@ -167,7 +167,7 @@ final class GuaranteeCheck {
         return overlap.idleNanos <= 2 * deadtime;
     }
 
-    // ---- its terms ----
+    // ---- terms of the table ----
 
     /** A dead daemon is replaced when its successor has had the time to ask for votes. */
     private boolean hungOrDead(Machine machine, Place place) {
@@ -177,14 +177,17 @@ final class GuaranteeCheck {
                 || (attention.orphan(machine, place) && world.now() < machine.bornAt() + startup);
     }
 
-    /** By its own clock no time has passed, so its votes have yet to expire. */
+    /**
+     * Whether a VM pause has just ended: its clock stood still, so its votes have yet to expire.
+     */
     private boolean justThawed(Machine machine) {
         return attention.wasFrozen(machine, world.now() - voteTimeout / 2);
     }
 
     /**
-     * An owner that sends no heartbeats while it stops is not unreachable, only mute. Voters must
-     * have left it half a vote timeout for the stop.
+     * Whether the owner counts as "still stopping". It must keep sending heartbeats, since one that
+     * sends none is silent rather than unreachable. Voters must have left it half a vote timeout
+     * for the stop.
      */
     private boolean stillStopping(Machine owner, Place place) {
 

@@ -23,7 +23,7 @@ final class Haresources {
     }
 
     /**
-     * A first file.
+     * Generates the initial file.
      *
      * @param addressOnTwoNodes lines of different nodes name one address
      */

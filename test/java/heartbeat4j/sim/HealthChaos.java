@@ -18,12 +18,12 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * What the machines of a world watch, and how that goes bad and well again; when all else is well,
- * the groups must follow it as operators expect. Its numbers are its own, so that the other faults
- * of a seed stay what they were.
+ * Configures health checks and makes them fail and recover; after healing, verifies that groups
+ * move to the healthiest node. Uses its own random generators, so that the other faults of a seed
+ * are unaffected.
  */
 final class HealthChaos {
-    /** One of so many worlds watches anything. */
+    /** One run in this many has health checks. */
     private static final int ONE_IN = 4;
 
     private final World world;
@@ -71,7 +71,7 @@ final class HealthChaos {
         return world.timing().deadtime().toNanos();
     }
 
-    /** The machines watch something. */
+    /** Whether this run has any health check. */
     boolean present() {
         return !world.checks().checks().isEmpty();
     }
@@ -83,7 +83,7 @@ final class HealthChaos {
         }
     }
 
-    /** One check on one machine, or on all at once, as when a router dies that all need. */
+    /** Changes one check on one machine, or on all at once, as when a shared router fails. */
     private void befall() {
         Check check = world.checks().checks().get(random.nextInt(world.checks().checks().size()));
         Machine machine = world.machines().get(random.nextInt(world.machines().size()));
@@ -98,7 +98,7 @@ final class HealthChaos {
         world.checks().openWindow(random.nextBoolean());
     }
 
-    /** Its heartbeats went through the same cable. */
+    /** Cuts the machine off, as if its heartbeats used the failed interface. */
     private void isolate(Machine machine) {
         long until = world.now() + (long) (deadtime() * 5 * cables.nextDouble());
         for (Machine other : world.others(machine)) {
@@ -121,12 +121,12 @@ final class HealthChaos {
         }
     }
 
-    /** What takes longer than without checks. */
+    /** The time that health checks add to the liveness bound. */
     long longer() {
         return present() ? world.checks().longest() : 0;
     }
 
-    /** Some checks stay bad, then all of them, then all are good again. */
+    /** Verifies placement when some checks fail, then when all fail, then when all recover. */
     void groupsFollow(Runnable awaitLiveness, long bound) {
         if (!present() || !moves()) {
             return;
@@ -153,7 +153,7 @@ final class HealthChaos {
         awaitLiveness.run();
     }
 
-    /** Nothing moves, unless it goes home. */
+    /** Verifies that no group moves, except to its preferred node. */
     private void rest() {
         Map<GroupName, NodeName> resting = places();
         for (long rested = 0; rested < deadtime() * 3; rested += deadtime() / 8) {
@@ -171,7 +171,7 @@ final class HealthChaos {
         }
     }
 
-    /** Where nothing is handed over as a whole, nothing follows. */
+    /** Whether health can move groups; a mixed pair in legacy mode has no handover. */
     private boolean moves() {
         return !world.cast().mixed() || !world.cast().failbacks().contains(Failback.LEGACY);
     }
@@ -180,7 +180,7 @@ final class HealthChaos {
         world.agenda().runUntil(world.now() + nanos);
     }
 
-    /** What was at home goes home. */
+    /** Waits until the groups that were on their preferred node have failed back. */
     private void awaitHome(Map<GroupName, NodeName> before, long bound) {
         long end = world.now() + bound;
         while (failsBack() && !home(before)) {
@@ -189,7 +189,7 @@ final class HealthChaos {
         }
     }
 
-    /** What went to a Heartbeat comes home only when our own file says so. */
+    /** A group fails back from Heartbeat 3 only if the heartbeat4j node's ha.cf says so. */
     private boolean failsBack() {
         int ours = world.kind(0) == NodeProgram.Kind.C ? 1 : 0;
         return world.cast().failbacks().get(ours) != Failback.OFF;
@@ -216,7 +216,7 @@ final class HealthChaos {
         return places;
     }
 
-    // ---- who is the best ----
+    // ---- which node is healthiest ----
 
     private boolean allOnTheBest() {
         Map<GroupName, NodeName> places = places();

@@ -10,11 +10,13 @@ import java.util.function.ToLongBiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A node that stood still of late takes nobody for dead after a mere deadtime. */
+/**
+ * Checks that a node that has recently stalled waits 1.5 deadtimes before declaring a peer dead.
+ */
 final class HealthSafety {
     private static final Pattern DEATH = Pattern.compile("node (\\S+): is dead");
 
-    /** For clocks that differ. */
+    /** Allows for clock drift. */
     private static final double EXACT = 0.998;
 
     private final World world;
@@ -22,9 +24,9 @@ final class HealthSafety {
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
-     * Judges one world.
+     * Creates the check for one simulated cluster.
      *
-     * @param silence for how long the first has heard no heartbeat of the second
+     * @param silence how long the first machine has received no heartbeat from the second
      */
     HealthSafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
@@ -53,7 +55,7 @@ final class HealthSafety {
                 Time.text(silent));
     }
 
-    /** It has been late in this life, and not so long ago that it is over. */
+    /** Whether the daemon has stalled in this generation, recently enough to extend deadtime. */
     private boolean doubts(Machine machine) {
         long clean = Math.max(5 * deadtime(), Duration.ofSeconds(10).toNanos());
         long recent = world.now() - (long) (clean * EXACT);

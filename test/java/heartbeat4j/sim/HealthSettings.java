@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Reads what a scenario says about health before it begins. */
+/** Parses the health check and monitor settings at the top of a scenario file. */
 final class HealthSettings {
     private final List<Check> checks = new ArrayList<>();
     private final List<Monitor> monitors = new ArrayList<>();
@@ -25,7 +25,7 @@ final class HealthSettings {
     void set(String... words) {
         switch (words[0]) {
             case "check" -> checks.add(check(words));
-            // interface NAME GROUP...: the addresses of these groups are there
+            // interface NAME GROUP...: the virtual IPs of these groups use that interface
             case "interface" -> {
                 carrier = Optional.of(words[1]);
                 there = Arrays.stream(words).skip(2).map(GroupName::new).toList();
@@ -37,7 +37,10 @@ final class HealthSettings {
         }
     }
 
-    /** {@code check NAME [fall N] [rise N] [weight N] [groups A,B]}: otherwise 2, 2, unfit, all. */
+    /**
+     * Parses {@code check NAME [fall N] [rise N] [weight N] [groups A,B]}. The defaults are fall 2,
+     * rise 2, unhealthy on failure, and all groups.
+     */
     private static Check check(String... words) {
         int fall = 2;
         int rise = 2;
@@ -58,7 +61,8 @@ final class HealthSettings {
     }
 
     /**
-     * {@code monitor GROUP INTERVAL FALL RESTARTS [GRACE]}: all of it; rise 1, killed after 3 s.
+     * Parses {@code monitor GROUP INTERVAL FALL RESTARTS [GRACE]}: the whole group, with rise 1 and
+     * a timeout of 3 s.
      */
     private static Monitor monitor(String... words) {
         return new Monitor(

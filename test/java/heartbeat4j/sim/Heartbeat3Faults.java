@@ -34,7 +34,8 @@ final class Heartbeat3Faults {
     }
 
     /**
-     * It stops nothing on finding a second owner; {@link Liveness} checks that the overlap ends.
+     * Whether a Heartbeat 3 takes part. It stops nothing on finding a second owner, so {@link
+     * Liveness} checks that the overlap ends.
      */
     boolean neverYields() {
         return world.cast().mixed();

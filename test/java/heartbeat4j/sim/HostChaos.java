@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Reloads, slow and failing scripts, VM pauses, lasting one-way cuts, dropped fragments and a
- * missing watchdog, each in some of the runs.
+ * Injects reloads, slow and failing scripts, VM pauses, lasting one-way cuts, dropped fragments and
+ * a missing watchdog, each in some of the runs.
  */
 final class HostChaos {
     /** The smallest MTU of IPv6. */

@@ -3,7 +3,7 @@ package heartbeat4j.sim;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** When something was going on; only the last times are remembered. */
+/** The most recent time intervals during which a condition held. */
 final class Intervals {
     private static final int KEPT_MAX = 32;
     private static final long OPEN = Long.MAX_VALUE;
@@ -12,7 +12,7 @@ final class Intervals {
 
     private final Deque<Interval> kept = new ArrayDeque<>();
 
-    /** Begins, unless it goes on already. */
+    /** Opens an interval, unless one is open. */
     void begin(long now) {
         if (!open()) {
             kept.addLast(new Interval(now, OPEN));
@@ -22,7 +22,7 @@ final class Intervals {
         }
     }
 
-    /** Ends, if it goes on. */
+    /** Closes the open interval, if any. */
     void end(long now) {
         if (open()) {
             kept.addLast(new Interval(kept.removeLast().from(), now));
@@ -34,7 +34,8 @@ final class Intervals {
     }
 
     /**
-     * It went on for longer than that, up to now at most, and not only before that time.
+     * Whether an interval that reaches {@code from} or later was longer than {@code length}. An
+     * open interval counts up to {@code now}.
      *
      * @param except these times do not count
      */
@@ -54,7 +55,7 @@ final class Intervals {
                 .sum();
     }
 
-    /** It went on at some time from the one to the other. */
+    /** Whether any interval overlaps the given period. */
     boolean touches(long from, long to) {
         return kept.stream().anyMatch(interval -> interval.from() <= to && interval.to() >= from);
     }

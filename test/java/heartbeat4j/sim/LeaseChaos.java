@@ -5,8 +5,8 @@ import heartbeat4j.core.policy.AddressLease;
 import java.util.Random;
 
 /**
- * Which lease the files of a world order, and the hand that removes addresses there now and then.
- * Its numbers are its own, so that the other faults of a seed stay what they were.
+ * Chooses the address lease of a run, and sometimes removes a virtual IP as an operator might. Uses
+ * its own random generator, so that the other faults of a seed are unaffected.
  */
 final class LeaseChaos {
     private final World world;
@@ -22,7 +22,9 @@ final class LeaseChaos {
         world.setAsks(new Random(seed * 0x9E3779B97F4A7C15L + 17).nextInt(4) != 0);
     }
 
-    /** Beside a Heartbeat none that outlives deadtime, for which it would not wait. */
+    /**
+     * Mixed pairs get no fixed lease: Heartbeat 3 would not wait for one that outlasts deadtime.
+     */
     private AddressLease drawn() {
         int least = AddressLease.minSeconds(world.timing().keepalive());
         int kind = random.nextInt(6);

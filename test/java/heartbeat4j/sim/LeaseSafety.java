@@ -7,9 +7,10 @@ import heartbeat4j.core.resource.GroupName;
 import java.util.function.ToLongBiFunction;
 
 /**
- * A node that stands still, or whose daemon is dead, has lost its addresses before another one has
- * them, unless heartbeats were lost for so long before that the other one could not know; or its
- * daemon came back while the other one was taking them, kept them for one more lease, and died.
+ * Checks that the leased virtual IPs of a stalled or dead daemon expire before another node adds
+ * them. There are two main exemptions: heartbeats were lost for so long beforehand that the other
+ * node could not know when the lease ends; or the daemon restarted during the takeover, renewed the
+ * lease once more, and died.
  */
 final class LeaseSafety {
     private final World world;
@@ -17,9 +18,9 @@ final class LeaseSafety {
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
-     * Judges one world.
+     * Creates the check for one simulated cluster.
      *
-     * @param silence for how long the first has no sign that the second is alive
+     * @param silence how long the first machine has had no evidence that the second is alive
      */
     LeaseSafety(
             World world, Acquisitions acquisitions, ToLongBiFunction<Machine, Machine> silence) {
@@ -28,7 +29,7 @@ final class LeaseSafety {
         this.silence = silence;
     }
 
-    /** An address was added, and that other machine has it too. */
+    /** Called when {@code taker} has activated a resource that {@code owner} still has. */
     void overlaps(Machine taker, Machine owner, Place place) {
         GroupName group = place.group();
         boolean leased =
@@ -37,7 +38,7 @@ final class LeaseSafety {
         if (!address || !leased || owner.attentive() || world.lies(group)) {
             return;
         }
-        // The kernel's clock stops in a suspend, and no daemon is left to drop it.
+        // The kernel's clock stops in a suspend, and no daemon is left to remove the address.
         if (!owner.daemonRuns() && owner.sleptAt() >= owner.leases().lastBeat()) {
             return;
         }
@@ -46,7 +47,7 @@ final class LeaseSafety {
         }
         long deadtime = world.timing().deadtime().toNanos();
         long silent = silence.applyAsLong(taker, owner);
-        // A Heartbeat that has itself stood still takes over before it listens.
+        // A Heartbeat 3 that has stalled takes over before it reads its queued packets.
         boolean hasty =
                 world.kind(taker.index()) == NodeProgram.Kind.C && silent < deadtime * 0.998;
         long spare = Math.max(0, deadtime - owner.leases().gone());

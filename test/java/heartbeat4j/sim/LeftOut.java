@@ -8,9 +8,9 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * A few machines that stay away when everything else has healed: without power, or alive behind a
- * cut. They are a minority: the others must run everything, and these nothing. Where no majority is
- * needed, there may be more of them, all without power: behind a cut they would run everything too.
+ * A set of machines that stay powered off or partitioned after everything else has healed. They are
+ * a minority, so the others must run every group and they none. With quorum off they may be more,
+ * but are always powered off: behind a partition they would run every group too.
  */
 final class LeftOut {
     private final World world;
@@ -23,7 +23,7 @@ final class LeftOut {
         this.dead = dead;
     }
 
-    /** In every third world. */
+    /** Chooses such a set in one run out of three. */
     static Optional<LeftOut> drawn(World world, Random random) {
         List<Machine> machines = new ArrayList<>(world.machines());
         Collections.shuffle(machines, random);

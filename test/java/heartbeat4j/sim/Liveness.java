@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Once everything is healed, each group runs on exactly one machine, completely, and all nodes say
- * the same. Where only a majority is left, it runs there, and nothing runs on the others.
+ * Checks that a healed cluster converges: each group runs completely on exactly one machine, and
+ * all nodes agree on the owner. If only a majority is present, nothing runs outside it.
  */
 final class Liveness {
     private final World world;
@@ -23,9 +23,9 @@ final class Liveness {
     }
 
     /**
-     * Empty when all is well; otherwise what is missing.
+     * Returns the first unmet condition, or empty if the cluster has converged.
      *
-     * @param present those that reach each other
+     * @param present the machines that reach each other
      */
     Optional<String> missing(List<Machine> present) {
         for (Group group : world.groups()) {
@@ -54,7 +54,7 @@ final class Liveness {
                                 .formatted(group.name(), owners, complete));
     }
 
-    /** Whoever could own it among more than two is missing. */
+    /** Whether, with more than two nodes, every node that may own the group is absent. */
     private boolean nobodyMay(Group group, List<Machine> present) {
         return world.cast().council() && world.order(group).stream().noneMatch(present::contains);
     }
@@ -86,7 +86,7 @@ final class Liveness {
         return Optional.empty();
     }
 
-    /** Each side has one holder: what alice lacks, bob has. */
+    /** Whether each resource set has exactly one holder. */
     private static boolean complement(Holdings alice, Holdings bob) {
         return alice.disjoint(bob.swapped()) && alice.plus(bob.swapped()) == Holdings.ALL;
     }
@@ -108,7 +108,7 @@ final class Liveness {
                         "%s runs on %s, which may not".formatted(group.name(), owner.get().name()));
             }
         }
-        // A witness that is left alone resets nobody, and cannot know that the owners are off.
+        // A witness that is left alone fences nobody, and cannot know that the owners are off.
         if (world.fences().isPresent()
                 && present.stream().allMatch(it -> world.cast().witness(it.index()))) {
             return Optional.empty();
@@ -130,7 +130,7 @@ final class Liveness {
         return world.machines().stream().filter(m -> m.scripts().runsAny(group.name())).findFirst();
     }
 
-    /** Absent where every one that is there may own it: what operators moved stays there. */
+    /** The expected owner; empty if any may own the group, for example after operator moves. */
     private Optional<Machine> due(Group group, List<Machine> present) {
         boolean spread = world.cast().council() && world.groupwise();
         boolean counted = !world.cast().council() && !world.pings().allPlugged();

@@ -154,7 +154,7 @@ final class Machine {
         return daemon.isPresent();
     }
 
-    /** When it was last suspended, whether it still is or not. */
+    /** When the machine's current or most recent suspend began. */
     long sleptAt() {
         return suspendedSince;
     }
@@ -199,7 +199,7 @@ final class Machine {
         }
     }
 
-    /** When its daemon did, last. */
+    /** When the daemon was last started. */
     long startedAt() {
         return startedAt;
     }
@@ -210,7 +210,7 @@ final class Machine {
                 : storedGeneration == 0 ? world.wallSeconds() + 1 : storedGeneration + 1;
     }
 
-    /** Heartbeat goes on without a look at what its former life left, so its operators look. */
+    /** Heartbeat 3 ignores what its previous daemon left running, so an operator cleans up. */
     private void tidy() {
         Machine other = world.other(this);
         for (Group group : world.groups()) {
@@ -244,8 +244,8 @@ final class Machine {
     }
 
     /**
-     * The file is gone and the next one begins at the time of day. That is higher unless the daemon
-     * was started more often than once a second; then its peers would refuse it, as they should.
+     * Deletes the generation file, so that the next generation derives from the wall clock. Skipped
+     * if that would be lower, after more than one start per second: peers would rightly reject it.
      */
     void loseGeneration() {
         if (storedGeneration <= world.wallSeconds()) {
@@ -253,7 +253,7 @@ final class Machine {
         }
     }
 
-    /** The disk is restored from a backup that is so many daemon starts old. */
+    /** Restores the generation from a backup taken that many daemon starts ago. */
     void restoreBackup(int starts) {
         storedGeneration -= starts;
     }
@@ -403,7 +403,7 @@ final class Machine {
 
     // ---- for its process ----
 
-    /** Nothing executes on it: it sleeps or is frozen. */
+    /** Whether the machine executes nothing, because it is suspended or frozen. */
     boolean suspended() {
         return suspended || frozen;
     }
@@ -412,26 +412,26 @@ final class Machine {
         return marks;
     }
 
-    /** How long the daemon did not run by its own clock, asked when it runs again. */
+    /** Called when the daemon runs again; returns the length of the stall by its own clock. */
     long endAbsence() {
         long away = (long) ((world.now() - awaySince) * clockRate);
         awaySince = HERE;
         return away;
     }
 
-    /** When the present life of its daemon began. */
+    /** When the daemon's current generation began. */
     long bornAt() {
         return bornAt;
     }
 
-    /** The next life of the same process. */
+    /** Begins the daemon's next generation, which needs no new process. */
     Generation beginLife() {
         storedGeneration = nextGeneration();
         bornAt = world.now();
         return new Generation(storedGeneration);
     }
 
-    /** On its disk. */
+    /** The peers' generations as stored on this machine's disk. */
     SortedMap<NodeName, Generation> peerGenerations() {
         return peerGenerations;
     }
@@ -446,7 +446,7 @@ final class Machine {
         whenLeft = what;
     }
 
-    /** Its daemon has ended in order to start again, until then. */
+    /** The daemon has exited for a planned restart that is due by {@code until}. */
     void left(Moment until) {
         watchdog.disarm();
         gone();

@@ -10,17 +10,19 @@ import heartbeat4j.core.resource.Verb;
 import java.util.function.ToLongBiFunction;
 
 /**
- * Among more than two nodes, only a node that hears a majority starts or keeps a group, and a
- * witness starts nothing.
+ * Checks that, with more than two nodes, only a node that receives heartbeats from a majority
+ * starts or keeps a group, and that a witness starts nothing.
  */
 final class MajoritySafety {
-    /** So long before others may take over has an owner without majority begun to stop. */
+    /**
+     * The fraction of the vote timeout after which an owner without a majority must be stopping.
+     */
     private static final double STOPS_EARLIER = 0.5;
 
     /** A vote outlives a few lost heartbeats, however short deadtime is. */
     private static final int BEATS_MIN = 8;
 
-    /** For clocks that differ. */
+    /** Allows for clock drift. */
     private static final double EXACT = 0.998;
 
     private final World world;
@@ -86,7 +88,7 @@ final class MajoritySafety {
                 world.machines().size() - 1);
     }
 
-    /** It has not heard a majority for so long that it must have begun to stop what it runs. */
+    /** Fails if the machine has long been without a majority and is not stopping its groups. */
     void audit(Machine machine) {
         if (!machine.attentive() || !world.cast().council()) {
             return;
@@ -120,7 +122,7 @@ final class MajoritySafety {
                 .count();
     }
 
-    /** After so much silence of its owner a vote is free; a multiple of keepalive at least. */
+    /** How long an owner must be silent before votes for it expire; at least eight keepalives. */
     static long voteTimeout(Timing timing) {
         return Math.max(timing.deadtime().toNanos(), BEATS_MIN * timing.keepalive().toNanos());
     }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Sixteen nodes: as many as may be needed, and far more than a story can be read with. */
+/** Tests clusters that are too large for a readable scenario file, with up to sixteen nodes. */
 class ManyNodesTest {
     private static final List<String> NODES = Cast.all(16);
 

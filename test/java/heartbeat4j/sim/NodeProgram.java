@@ -11,9 +11,9 @@ import heartbeat4j.core.step.RequestId;
 
 import java.util.Optional;
 
-/** The cluster program that a simulated machine runs: ours, or a small Heartbeat 3.0.6. */
+/** The cluster software on a simulated machine: heartbeat4j, a Heartbeat 3.0.6 model, or a stub. */
 interface NodeProgram {
-    /** Which program a machine has installed. */
+    /** The installed program: OURS is heartbeat4j, C is Heartbeat 3, PUPPET is a passive stub. */
     enum Kind {
         OURS,
         C,
@@ -21,7 +21,7 @@ interface NodeProgram {
     }
 
     /**
-     * What the program believes.
+     * The program's own view of its state.
      *
      * @param holdings absent when the program does not know, as Heartbeat in legacy mode
      */
@@ -43,6 +43,6 @@ interface NodeProgram {
 
     View view(Moment now);
 
-    /** What our program knows; absent for the other one. */
+    /** The status of heartbeat4j; empty for the other programs. */
     Optional<Status> status(Moment now);
 }

@@ -6,7 +6,9 @@ import heartbeat4j.core.resource.GroupName;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** What a Heartbeat leaves to its operators, beside another Heartbeat as well. */
+/**
+ * Performs the manual repairs that Heartbeat 3 needs, and would need with a Heartbeat 3 peer too.
+ */
 final class Operators {
     private final World world;
     private final long healedAt;
@@ -43,8 +45,8 @@ final class Operators {
     }
 
     /**
-     * What a killed Heartbeat has left running, the next one neither completes nor stops; nor does
-     * one stop what it has started after giving it away.
+     * Heartbeat 3 neither completes nor stops what a killed daemon left running, and does not stop
+     * a group that it started after handing it over.
      */
     private void repairLeftOver(Machine machine, CNode node, Machine other) {
         if (world.now() < healedAt + Duration.ofMinutes(3).toNanos()) {
@@ -70,7 +72,7 @@ final class Operators {
         }
     }
 
-    /** Nobody keeps account of who should hold what, and a request is made once. */
+    /** In legacy mode no node tracks holdings, and a request for a group is never repeated. */
     private void repairUntold(Machine machine, Machine other) {
         for (Group group : world.groups()) {
             boolean here = machine.scripts().runsAny(group.name());
@@ -87,7 +89,7 @@ final class Operators {
         }
     }
 
-    /** It is about to start it, now or once more. */
+    /** Whether the node claims the group, and so is about to start it or to retry. */
     private static boolean tries(Machine machine, Group group) {
         return machine.status().stream()
                 .flatMap(status -> status.groups().stream())

@@ -11,7 +11,7 @@ import heartbeat4j.engine.Engine;
 
 import java.util.Optional;
 
-/** The real engine as the program of a simulated machine. */
+/** Runs the real heartbeat4j engine as the program of a simulated machine. */
 record OurProgram(Engine engine) implements NodeProgram {
     @Override
     public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Worlds of negative seeds have ping nodes, which come and go for each machine; when all is well
- * again, the groups must follow them as operators expect. Among more than two nodes they stay.
+ * Makes ping nodes unreachable from single machines, in the seeds that have them. After healing,
+ * verifies that groups follow connectivity in a pair, and stay in place in a larger cluster.
  */
 final class PingChaos {
     private final World world;
@@ -32,7 +32,7 @@ final class PingChaos {
         return !world.pings().names().isEmpty();
     }
 
-    /** Between two faults; 0 means never. */
+    /** The mean time between two faults; 0 means never. */
     long mean() {
         return present() ? deadtime() * (1 + random.nextInt(8)) : 0;
     }
@@ -60,7 +60,7 @@ final class PingChaos {
         world.pings().heal();
     }
 
-    /** Until all have answered, the counts are compared, and what follows from that has begun. */
+    /** Waits until ping nodes have replied, counts are compared, and resulting moves have begun. */
     void settleCounts() {
         if (present()) {
             world.agenda().runUntil(world.now() + deadtime() * 2 + 20 * Time.SECOND);
@@ -89,7 +89,7 @@ final class PingChaos {
                     fit.status());
             world.agenda().runUntil(world.now() + world.timing().keepalive().toNanos());
         }
-        // Where all ran there before, a side without groups has yet to follow.
+        // If all groups already ran there, an empty resource set may still have to move.
         settleCounts();
         awaitLiveness.run();
         world.pings().unplugAll(fit);
@@ -110,7 +110,7 @@ final class PingChaos {
         world.pings().unplugAll(unfit);
         settleCounts();
         for (Group group : before) {
-            // A failback that had to wait until now is another matter.
+            // A delayed failback may legitimately happen now.
             Machine home = world.order(group).getFirst();
             Verifier.require(
                     world.others(unfit).stream()

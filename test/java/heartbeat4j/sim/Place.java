@@ -7,7 +7,7 @@ import heartbeat4j.core.resource.Resource;
 import java.util.List;
 
 /**
- * A resource at its position in a line of haresources. Places are ordered by {@link #id}, so a
+ * A resource at its position in a line of haresources. Instances are ordered by {@link #id}, so a
  * sorted collection holds a resource once, whichever lines name it.
  */
 record Place(Group line, int index) implements Comparable<Place> {

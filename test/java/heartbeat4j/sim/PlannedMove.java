@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Among more than two nodes, when all is well again, an operator moves a group: it must go there,
- * stay as long as was said, and then go home.
+ * Checks an operator's move in a healed cluster of more than two nodes: the group must go to the
+ * target, stay for the requested time, and then fail back.
  */
 final class PlannedMove {
     private static final int STAY_SECONDS_MIN = 30;
@@ -26,9 +26,9 @@ final class PlannedMove {
     }
 
     /**
-     * Fails when the group does not.
+     * Moves a random group, and fails if it does not follow.
      *
-     * @param bound so long it may take each time
+     * @param bound the time allowed for each move, in nanoseconds
      */
     void groupFollows(long bound) {
         if (!planned) {
@@ -41,7 +41,7 @@ final class PlannedMove {
         long end = world.now() + bound;
         while (!runsOnlyOn(to, group)) {
             requireInTime(end, group, "was ordered to " + to.name());
-            // Whoever is asked may have to refuse: where it did not start, it goes later.
+            // The command is repeated: it is refused while the target has a recent failed start.
             any(world.machines())
                     .order(new Event.OperatorCommand.Move(group.name(), to.name(), stay, ""));
             run(world.timing().keepalive().toNanos());
@@ -62,7 +62,10 @@ final class PlannedMove {
         return STAY_SECONDS_MIN + random.nextInt(STAY_SECONDS_MIN);
     }
 
-    /** Where it did not start lately it does not go, and without failback it then stays away. */
+    /**
+     * Whether the group has failed back. It skips a node with a recent failed start, and with
+     * auto_failback off it then stays on the next best one.
+     */
     private boolean home(Machine owner, Machine before, List<Machine> order) {
         boolean better = order.indexOf(owner) < order.indexOf(before);
         return owner == order.getFirst() || (better && world.failback() == Failback.OFF);

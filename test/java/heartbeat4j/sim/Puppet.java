@@ -10,7 +10,7 @@ import heartbeat4j.core.step.RequestId;
 
 import java.util.Optional;
 
-/** A daemon that does nothing by itself, for tests of the simulator: the test does it. */
+/** A daemon that does nothing, so that a test of the verifier can script all its actions. */
 record Puppet() implements NodeProgram {
     @Override
     public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {}

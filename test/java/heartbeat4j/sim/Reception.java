@@ -7,7 +7,7 @@ import java.util.Map;
 final class Reception {
     private static final long NEVER = Long.MIN_VALUE / 4;
 
-    /** A heartbeat that arrives later than this was overtaken by others, and sent once more. */
+    /** A heartbeat that arrives later than this is taken to be a retransmission. */
     private static final long LATE = Time.SECOND;
 
     /** Allows for clock drift. */
@@ -35,14 +35,14 @@ final class Reception {
         lastSent.put(from.index(), world.now());
     }
 
-    /** It has sent a heartbeat within deadtime. */
+    /** Whether the machine has sent a heartbeat within deadtime. */
     boolean sends(Machine machine) {
         return world.now() - lastSent.getOrDefault(machine.index(), NEVER) < deadtime();
     }
 
     /**
-     * An overtaken heartbeat is no news, and one that is older than deadtime is a replay, which
-     * does not mean that its sender is alive.
+     * Records an arrival. A heartbeat that is not the newest is ignored; one that is older than
+     * deadtime is a replay, and no evidence that its sender is alive.
      */
     void heard(Machine by, Machine from, long heartbeat) {
         Path path = path(by, from);

@@ -6,12 +6,12 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Operators who restart daemons on purpose, and the daemons that then come in time, too late, or
- * come and break at once. Its numbers are its own, so that the other faults of a seed stay what
- * they were.
+ * Injects planned daemon restarts, after which the new daemon starts in time, starts too late, or
+ * crashes at once. Uses its own random generator, so that the other faults of a seed are
+ * unaffected.
  */
 final class RestartChaos {
-    /** One of so many worlds has such operators. */
+    /** One run in this many has planned restarts. */
     private static final int ONE_IN = 4;
 
     private final World world;
@@ -21,7 +21,7 @@ final class RestartChaos {
     private boolean healed;
 
     /**
-     * Draws one world.
+     * Decides whether this run has planned restarts.
      *
      * @param starter starts a daemon, unless the machine is to stay off
      */
@@ -38,7 +38,7 @@ final class RestartChaos {
                 || sabotage == Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED;
     }
 
-    /** There are such operators. */
+    /** Whether this run has planned restarts. */
     boolean restarts() {
         return restarts;
     }
@@ -65,7 +65,7 @@ final class RestartChaos {
         }
     }
 
-    /** A healed world has operators who do what they have announced. */
+    /** Schedules the next daemon's start, which after healing is immediate. */
     private void left(Machine machine, Moment until) {
         long promised = Math.max(Time.SECOND, machine.worldTime(until) - world.now());
         boolean inTime = random.nextInt(3) > 0;

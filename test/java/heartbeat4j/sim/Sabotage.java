@@ -1,81 +1,81 @@
 package heartbeat4j.sim;
 
-/** A rule broken on purpose, to see that the simulator notices. */
+/** A safety rule broken on purpose, to prove that the simulator detects it. */
 enum Sabotage {
     NONE,
-    /** A daemon that starts again calls itself by the generation of its former life. */
+    /** A restarted daemon reuses its previous generation. */
     GENERATION_STANDS_STILL,
     /** The daemon's clock does not run while its machine is suspended. */
     CLOCK_STANDS_STILL_IN_SUSPEND,
-    /** After a pause all timers are worked off before the waiting packets are heard. */
+    /** After a pause, all timers fire before the queued packets are read. */
     JUDGES_BEFORE_BACKLOG,
-    /** Nodes take over after half the time that the operator was promised. */
+    /** Nodes take over after half the configured deadtime. */
     DEADTIME_IS_HALVED,
     /** A stop is reported as done while the resource still runs. */
     STOPS_ARE_REPORTED_EARLY,
-    /** Damaged packets are taken for genuine. */
+    /** Corrupted packets are accepted as genuine. */
     SIGNATURE_IS_NOT_CHECKED,
-    /** Old packets come with new numbers, as if numbers were not under the signature. */
+    /** Replayed packets get new sequence numbers, as if those were not signed. */
     REPLAYS_ARE_RENUMBERED,
-    /** The device says that a node is reset long before it is. */
+    /** The fence device reports success long before the node is off. */
     FENCING_IS_CONFIRMED_EARLY,
-    /** No node of a pair lets the other one go first. */
+    /** The fence delay is skipped, so neither node of a pair lets the other go first. */
     FENCE_WITHOUT_DELAY,
-    /** Nodes do not tell that they hear badly, and judge others later than those expect. */
+    /** Nodes do not advertise poor reception, and so declare peers dead later than expected. */
     HEALTH_IS_NOT_TOLD,
-    /** A node that stood still takes that for the silence of the others. */
+    /** A node mistakes its own stall for the silence of its peers. */
     FENCE_ON_STALE_EVIDENCE,
-    /** A node that stood still for a short while does not know it. */
+    /** A node does not notice a short stall. */
     LATENESS_IS_NOT_NOTICED,
     /** Groups move as often as anything asks for it, as with {@code flap_damping off}. */
     MOVES_ARE_NOT_COUNTED,
-    /** Nodes watch nothing, as if ha.cf named no check. */
+    /** Nodes run no health checks, as if ha.cf named none. */
     POINTS_ARE_IGNORED,
-    /** Each node calls itself fit for everything, so what is unfit everywhere comes and goes. */
+    /** Each node advertises itself as healthy, so a group that is unhealthy everywhere flaps. */
     POINTS_ARE_NOT_TOLD,
-    /** A resource that does not stop is taken for stopped. */
+    /** A failed stop is reported as successful. */
     STOP_FAILURE_IS_IGNORED,
-    /** Nodes are told a shorter lease than the kernel of the other one has. */
+    /** Nodes advertise a shorter lease than their kernel applies. */
     LEASE_IS_NOT_AWAITED,
-    /** Nodes say that they ask for an address before they take it, and do not. */
+    /** Nodes advertise that they send ARP probes before adding an address, but send none. */
     ADDRESSES_ARE_TAKEN_UNASKED,
-    /** The addresses of a daemon that stands still are kept alive. */
+    /** The leases of a stalled daemon keep being renewed. */
     LEASE_IS_REFRESHED_IN_A_STALL,
-    /** The other one of a pair seems to hear this one, so it cannot be about to take over. */
+    /** A node that receives nothing still acknowledges heartbeats, hiding its coming takeover. */
     DEAF_NODE_SAYS_THAT_IT_HEARS,
-    /** A daemon that starts again runs what it ran before, without a question to anybody. */
+    /** A restarted daemon keeps running its groups without consulting its peers. */
     RESTART_KEEPS_WITHOUT_ASKING,
-    /** It promises a usual lease for addresses that a planned restart has given a long one. */
+    /** A daemon advertises the normal lease for addresses that a planned restart has extended. */
     RESTART_FORGETS_WHAT_IT_PROMISED,
-    /** Whoever misses the other node takes its groups, reaching anybody else or not. */
+    /** A node takes over from a silent peer without consulting the tie-breaker. */
     TIEBREAKER_IS_NOT_ASKED,
-    /** A node that is in touch with nobody believes that the tie-breaker answers. */
+    /** An isolated node believes that the tie-breaker replies. */
     ISOLATED_OWNER_STAYS,
     /** A service that dies is not noticed, as in Heartbeat. */
     NOTHING_IS_MONITORED,
-    /** The operator's programs do not hear that a group has left. */
+    /** Notification scripts do not learn that a group was released. */
     RELEASE_IS_NOT_TOLD,
-    /** Among more than two, whoever is left owns everything, as with {@code quorum off}. */
+    /** With more than two nodes, a minority may own groups, as with {@code quorum off}. */
     MINORITY_MAY_OWN,
     /** A voter tells each node that it votes for that node. */
     VOTE_IS_GIVEN_TWICE,
-    /** Voters are not told for how long the owner of a group relies on them. */
+    /** Voters do not learn for how long a group's owner relies on their votes. */
     VOTE_IS_FREED_EARLY,
-    /** A voter that starts again gives a vote that it has given away in its former life. */
+    /** A restarted voter casts a vote that its previous generation gave to another node. */
     VOTE_IS_FORGOTTEN_AT_RESTART,
-    /** An owner relies on votes for so long that others have them meanwhile. */
+    /** An owner's clock is so slow that it relies on votes that have gone to another node. */
     OWNER_IGNORES_LOST_MAJORITY,
     /** The watchdog of a self-fencing node is fed whenever its daemon sends something. */
     WATCHDOG_IS_FED_WITHOUT_VOTES,
-    /** Among more than two, the device says that a node is off long before it is. */
+    /** With more than two nodes, the fence device reports success long before the node is off. */
     START_BEFORE_FENCED;
 
-    /** Without checks nobody would notice. */
+    /** Whether the sabotage is detectable only in a run with health checks. */
     boolean breaksHealth() {
         return this == POINTS_ARE_IGNORED || this == POINTS_ARE_NOT_TOLD;
     }
 
-    /** The rule counts for addresses that nobody asks for: whoever asks finds the owner there. */
+    /** Whether ARP probes would mask the sabotage, by finding the previous owner of the address. */
     boolean hiddenByQuestions() {
         return this == LEASE_IS_NOT_AWAITED
                 || this == LEASE_IS_REFRESHED_IN_A_STALL
@@ -83,7 +83,7 @@ enum Sabotage {
                 || this == VOTE_IS_FREED_EARLY;
     }
 
-    /** The rule is one of those for more than two nodes. */
+    /** Whether the sabotage needs more than two nodes. */
     boolean breaksTheCouncil() {
         return compareTo(MINORITY_MAY_OWN) >= 0;
     }

@@ -19,12 +19,14 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
-/** A green simulation means something only because it turns red when a rule is broken. */
+/**
+ * Tests that the simulator fails when a rule is broken, without which a pass would mean nothing.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 class SabotageTest {
     private static final int SEEDS_MAX = 600;
 
-    /** Where the search begins for what few worlds show; elsewhere with the first one. */
+    /** The first seed to try for sabotages that few seeds expose; the default is 1. */
     private static final Map<Sabotage, Long> FIRST =
             Map.of(
                     Sabotage.LEASE_IS_NOT_AWAITED,
@@ -76,7 +78,7 @@ class SabotageTest {
         return sabotage.breaksTheCouncil() ? numbers.map(n -> Cast.COUNCIL_FROM + n) : numbers;
     }
 
-    /** These take a course of things that chance does not bring about in some hundred worlds. */
+    /** These need a sequence of events that a few hundred random seeds do not produce. */
     @ParameterizedTest
     @CsvSource({
         "VOTE_IS_FORGOTTEN_AT_RESTART, voter-between-two-starts-again",
@@ -88,7 +90,7 @@ class SabotageTest {
         assertThrows(Violation.class, () -> Scenario.play(story, sabotage));
     }
 
-    /** Nothing wrong happens then, but what is written does not. */
+    /** These violate no invariant, but change the scenario's transcript. */
     @ParameterizedTest
     @CsvSource({
         "MOVES_ARE_NOT_COUNTED, flapping-is-held",

@@ -32,7 +32,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 
 /**
- * Plays one scenario file: a story in commands, each followed by what then happens.
+ * Plays one scenario file: settings, then commands, each followed by its expected transcript.
  *
  * <pre>
  * # why this matters                       (kept as it is)
@@ -79,19 +79,19 @@ final class Scenario {
         this.sabotage = sabotage;
     }
 
-    /** The file with the transcript that it leads to. */
+    /** Returns the file's lines with the transcript that its commands produce. */
     static List<String> play(List<String> lines) {
         return play(lines, Sabotage.NONE);
     }
 
-    /** The same story of two nodes whose groups move otherwise. */
+    /** Plays a pair's scenario with another rule for which groups move together. */
     static List<String> play(List<String> lines, GroupMoves moves) {
         List<String> settings = new ArrayList<>(lines);
         settings.addFirst("groups_move " + moves);
         return play(settings);
     }
 
-    /** The same story where a rule is broken. */
+    /** Plays the scenario with a rule broken on purpose. */
     static List<String> play(List<String> lines, Sabotage sabotage) {
         Scenario scenario = new Scenario(sabotage);
         for (String line : lines) {
@@ -111,7 +111,7 @@ final class Scenario {
     private void setting(String... words) {
         switch (words[0]) {
             case "auto_failback" -> failback = Failback.valueOf(words[1].toUpperCase(Locale.ROOT));
-            // stonith SECONDS: each machine can reset the other, which takes that long
+            // stonith SECONDS: each machine can fence the others, which takes that long
             case "stonith" -> stonith = OptionalInt.of(Integer.parseInt(words[1]));
             case "on_stop_failure" ->
                     stopFailure =
@@ -147,7 +147,7 @@ final class Scenario {
         }
     }
 
-    /** The names of machines are given, witnesses come last. */
+    /** Node names are fixed, and witnesses must come last. */
     private Cast cast() {
         List<String> named = new ArrayList<>(nodes);
         named.addAll(witnesses);
@@ -196,7 +196,7 @@ final class Scenario {
         world.orElseThrow().installFences(quality, new Random(2));
     }
 
-    /** Times lose their last two digits: a transcript is about what happens in which order. */
+    /** Appends a transcript line, with its time cut to tenths: only the order matters. */
     private void happened(String line) {
         boolean noise = line.contains(": handler ") || line.contains("[0] ");
         if (!noise) {
@@ -228,11 +228,11 @@ final class Scenario {
             case "freeze" -> machine(words[1]).freeze();
             case "thaw" -> machine(words[1]).thaw();
             case "reload" -> reload(words);
-            // restart NODE SECONDS: its daemon leaves everything to the next one
+            // restart NODE SECONDS: a planned restart that leaves resources running
             case "restart" -> machine(words[1]).restart(Integer.parseInt(words[2]));
             case "shutdown" -> machine(words[1]).shutdown();
             case "standby" -> machine(words[1]).order(new OperatorCommand.Standby(scope(words[2])));
-            // move GROUP NODE on MACHINE: an operator orders it there
+            // move GROUP NODE on MACHINE: the operator's command is entered on MACHINE
             case "move" -> move(words);
             // exchange NODE old|new: whether its next daemon is a release that moves sets only
             case "exchange" -> world().install(machine(words[1]), words[2].equals("new"));
@@ -255,18 +255,18 @@ final class Scenario {
                     world().fences()
                             .orElseThrow()
                             .befall(words[1].equals("hang"), Integer.parseInt(words[2]));
-            // reset NODE on MACHINE: an operator orders it there
+            // reset NODE on MACHINE: an operator on MACHINE fences NODE
             case "reset" ->
                     machine(words[3]).order(new OperatorCommand.Fence(machine(words[1]).name()));
             case "confirm" ->
                     machine(words[1])
                             .order(new OperatorCommand.ConfirmFence(machine(words[2]).name()));
             case "carrier", "check", "failback_window", "die", "cure", "clear" -> befall(words);
-            // reason GROUP on MACHINE: why it is as it is there
+            // reason GROUP on MACHINE: prints that node's explanation of the group's state
             case "reason" -> showReason(new GroupName(words[1]), machine(words[3]));
             // seen MACHINE by MACHINE answers|port_closed|other_key|other_name [DETAIL]
             case "seen" -> seen(words);
-            // remove RESOURCE on MACHINE: its address, by hand
+            // remove RESOURCE on MACHINE: an operator removes the address by hand
             case "remove" -> machine(words[3]).leases().remove(new GroupName(words[1]));
             case "run" -> run(words[1]);
             case "status" -> world().machines().forEach(this::showStatus);
@@ -339,7 +339,7 @@ final class Scenario {
                                 ""));
     }
 
-    /** Of a host whose heartbeats do not arrive. */
+    /** Reports other evidence about a host whose heartbeats do not arrive. */
     private void seen(String... words) {
         Machine by = machine(words[3]);
         HostEvidence sign = HostEvidence.valueOf(words[4].toUpperCase(Locale.ROOT));
@@ -347,7 +347,7 @@ final class Scenario {
         by.input(engine -> engine.hostSeen(by.moment(), machine(words[1]).name(), sign, detail));
     }
 
-    /** What is watched goes bad or well. */
+    /** Runs the commands that change the health of a link, check or service. */
     private void befall(String... words) {
         switch (words[0]) {
             // carrier LINK on MACHINE lost|back
@@ -365,7 +365,7 @@ final class Scenario {
                                     words[4].equals("good"));
             // failback_window open|closed
             case "failback_window" -> world().checks().openWindow(words[1].equals("open"));
-            // die RESOURCE on MACHINE [always]: by itself, after each start too
+            // die RESOURCE on MACHINE [always]: it crashes; with "always", after each start too
             case "die" -> die(words[1], machine(words[3]), words.length > 4);
             // clear GROUP on MACHINE: an operator has repaired it there
             case "clear" ->
@@ -436,7 +436,7 @@ final class Scenario {
         }
     }
 
-    /** What the operator's programs on that machine were told last. */
+    /** Prints the last role notification of each group on that machine. */
     private void showRoles(Machine machine) {
         String roles =
                 machine.groups().stream()

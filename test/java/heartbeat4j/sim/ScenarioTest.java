@@ -18,12 +18,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Plays the stories under test/scenarios and compares what happens, line by line; {@code -Drewrite}
- * writes down what happens instead, to be read before it is committed.
+ * Plays the files under test/scenarios and compares their transcripts line by line. {@code
+ * -Drewrite} records the transcripts instead; review them before committing.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class ScenarioTest {
-    /** More than two nodes, or two that are told how their groups move. */
+    /** Matches the settings of scenarios that are not replayed with other values of groups_move. */
     private static final String OTHER_KIND = "(nodes|witness|groups_move|auto_failback legacy).*";
 
     static List<String> scenarios() throws IOException {
@@ -36,8 +36,7 @@ class ScenarioTest {
     }
 
     /**
-     * Stories that end otherwise among our own nodes than beside a Heartbeat, and why that is
-     * right.
+     * Scenarios that end differently under the Heartbeat 3 protocol, and why that is correct.
      */
     private static final Map<String, String> DIFFERENT =
             Map.of(
@@ -48,7 +47,7 @@ class ScenarioTest {
                     "standby-on-both.txt",
                     "both get what they are asked for: the groups change places");
 
-    /** Whether they move alone or together, in our words or as beside a Heartbeat. */
+    /** Placement is the same with independent groups and with the Heartbeat 3 protocol. */
     @ParameterizedTest
     @MethodSource("scenarios")
     void groupsThatMoveOtherwiseEndInTheSamePlaces(String name) throws IOException {
@@ -63,7 +62,7 @@ class ScenarioTest {
         }
     }
 
-    /** Who runs what and says so, each time that the story asks. */
+    /** The output of the scenario's status commands. */
     private static List<String> places(List<String> lines) {
         return lines.stream().filter(line -> line.matches(" +\\S+: .*; runs \\[.*")).toList();
     }

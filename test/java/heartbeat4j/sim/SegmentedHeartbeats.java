@@ -18,7 +18,7 @@ final class SegmentedHeartbeats {
 
     private final Reassembler reassembler = new Reassembler();
 
-    /** The same for a heartbeat and all its segments; empty for other packets. */
+    /** An identifier shared by a heartbeat and all its segments; empty for other packets. */
     static OptionalInt identity(byte[] packet) {
         if (!isSegment(packet) && !SimulatedNetwork.isHeartbeat(packet)) {
             return OptionalInt.empty();

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Faults of an owner under {@code self_fence watchdog}. alice owns a disk, bob is the standby and
- * carol the witness. The feed window is 4 s, the timeout 8 s and the takeover wait 22.25 s.
+ * Tests faults of an owner under {@code self_fence watchdog}. alice owns a disk, bob is the standby
+ * and carol the witness. The feed window is 4 s, the timeout 8 s and the takeover wait 22.25 s.
  */
 class SelfFenceTest {
     private static final String START = "start alice; start bob; start carol; run 6s; ";

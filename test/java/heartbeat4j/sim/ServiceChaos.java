@@ -10,12 +10,11 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Services that die by themselves, and some that die again after each start on one machine; ha.cf
- * has them monitored. Its numbers are its own, so that the other faults of a seed stay what they
- * were.
+ * Makes monitored services crash, some of them again after every start on one machine. Uses its own
+ * random generator, so that the other faults of a seed are unaffected.
  */
 final class ServiceChaos {
-    /** One of so many worlds has such services. */
+    /** One run in this many has crashing services. */
     private static final int ONE_IN = 4;
 
     private final World world;
@@ -27,7 +26,7 @@ final class ServiceChaos {
         this.world = world;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 7);
         boolean drawn = random.nextInt(ONE_IN) == 0;
-        // A Heartbeat would never notice.
+        // Heartbeat 3 does not monitor services.
         if (!world.cast().mixed() && (drawn || world.sabotage() == Sabotage.NOTHING_IS_MONITORED)) {
             world.groups().forEach(group -> monitors.add(drawn(group)));
             world.checks().monitor(monitors);
@@ -59,7 +58,7 @@ final class ServiceChaos {
         return world.timing().deadtime().toNanos();
     }
 
-    /** Services die. */
+    /** Whether services crash in this run. */
     boolean present() {
         return !monitors.isEmpty();
     }
@@ -76,7 +75,7 @@ final class ServiceChaos {
         Group group = world.groups().get(random.nextInt(world.groups().size()));
         int index = random.nextInt(group.resources().size());
         boolean forGood = random.nextInt(3) == 0;
-        // An address does not die, it is taken away.
+        // Addresses do not crash; LeaseChaos removes them.
         if (!SimulatedLeases.isAddress(group, index)) {
             machine.scripts().die(group.name(), index, forGood);
         }
@@ -87,7 +86,7 @@ final class ServiceChaos {
         world.machines().forEach(machine -> machine.scripts().endDying());
     }
 
-    /** Nobody holds against a node any more what has died there. */
+    /** Waits until no node reports a failed check any more. */
     void awaitForgotten() {
         long end = world.now() + Duration.ofMinutes(10).toNanos();
         while (present() && world.machines().stream().anyMatch(ServiceChaos::unfit)) {
@@ -102,7 +101,7 @@ final class ServiceChaos {
                 .anyMatch(check -> check.good().equals(Optional.of(false)));
     }
 
-    /** What dies for good on one node of a pair runs on the other one, and goes home later. */
+    /** Verifies that a service that keeps crashing on one node of a pair moves to the other. */
     void groupsFollow(Runnable awaitLiveness, long bound) {
         if (!present() || world.cast().council()) {
             return;

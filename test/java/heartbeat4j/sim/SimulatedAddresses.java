@@ -153,7 +153,7 @@ final class SimulatedAddresses implements AddressEffects {
         return vips.stream().map(this::place).toList();
     }
 
-    /** An address that no line names any more stands alone. */
+    /** Finds the line of an address; one that no line names any more gets a line of its own. */
     private Place place(Vip vip) {
         for (Collection<Group> lines : List.of(machine.marks().values(), world.groups())) {
             for (Group line : lines) {

@@ -13,9 +13,9 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What the machines of a world watch, and how it really is on each of them. */
+/** The configured health checks and their true state on each machine, fed to the daemons. */
 final class SimulatedChecks {
-    /** In ha.cf order of the check, with the index of the machine. */
+    /** One check on the machine with that index. */
     private record Place(int machine, CheckName check) implements Comparable<Place> {
         @Override
         public int compareTo(Place other) {
@@ -40,7 +40,7 @@ final class SimulatedChecks {
         this.interval = interval;
     }
 
-    /** Before any daemon starts: ha.cf orders these monitors too. */
+    /** Configures these service monitors; called before any daemon starts. */
     void monitor(List<Monitor> monitors) {
         if (world.sabotage() != Sabotage.NOTHING_IS_MONITORED) {
             rules =
@@ -53,14 +53,14 @@ final class SimulatedChecks {
         return rules;
     }
 
-    /** What ha.cf names, and the interfaces of addresses. */
+    /** The checks of ha.cf, and the implicit checks of the interfaces that carry virtual IPs. */
     List<Check> checks() {
         return Stream.concat(rules.checks().stream(), interfaces.stream()).toList();
     }
 
     /**
-     * The addresses of these groups are at one interface of each machine; no group means all. It is
-     * good again after a row of answers, as the daemon wants it steady.
+     * Puts the addresses of these groups on one monitored interface; no group means all. The check
+     * recovers after three good results, because the daemon requires a stable link.
      */
     void watchInterface(String name, List<GroupName> groups) {
         interfaces = List.of(new Check(new CheckName(name), 1, 3, OptionalInt.empty(), groups));
@@ -80,7 +80,7 @@ final class SimulatedChecks {
                 .anyMatch(check -> check.concerns(group.name()) && !good(machine, check.name()));
     }
 
-    /** For so long no client has reached the address of that group there. */
+    /** How long the interface of the group's addresses has been down on the machine; 0 if up. */
     long cutOff(Machine machine, GroupName group) {
         return interfaces.stream()
                 .filter(check -> check.groups().isEmpty() || check.groups().contains(group))
@@ -90,7 +90,7 @@ final class SimulatedChecks {
                 .orElse(0);
     }
 
-    /** Each machine looks at everything again and again, from now on. */
+    /** Starts delivering check results to every daemon periodically. */
     void begin() {
         boolean needed = !checks().isEmpty() || rules.failbackHours().isPresent();
         if (needed && !looking) {
@@ -122,7 +122,7 @@ final class SimulatedChecks {
         world.agenda().in(interval, this::look);
     }
 
-    /** The hours begin in which groups may go home, or end. */
+    /** Opens or closes the failback window. */
     void openWindow(boolean isOpen) {
         open = isOpen;
     }
@@ -143,7 +143,7 @@ final class SimulatedChecks {
         }
     }
 
-    /** So long after a change every machine knows of it. */
+    /** The longest time until a change of health takes effect, including the preempt delay. */
     long longest() {
         int row = checks().stream().mapToInt(c -> Math.max(c.fall(), c.rise())).max().orElse(0);
         return interval * (row + 1) + rules.preemptDelay().toNanos();
@@ -154,8 +154,8 @@ final class SimulatedChecks {
     }
 
     /**
-     * How much worse the machine is for the group; all that are unfit are alike. A Heartbeat counts
-     * as fit.
+     * The machine's health penalty for the group, which is the same on all unhealthy machines.
+     * Heartbeat 3 always counts as healthy.
      */
     int points(Machine machine, Group group) {
         if (world.kind(machine.index()) == NodeProgram.Kind.C) {

@@ -14,9 +14,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Power switches on the machines' cables: slow, failing or hanging, but honest about a success. */
+/** Simulated fence devices: they can be slow, fail or hang, but never report a false success. */
 final class SimulatedFences {
-    /** How good the switches are. */
+    /** The devices' duration and failure rates, with the fencing settings of ha.cf. */
     record Quality(
             long length, double fails, double hangs, Duration delay, StopFailure stopFailure) {
         static Quality drawn(Random random, long deadtime) {
@@ -33,7 +33,7 @@ final class SimulatedFences {
         }
     }
 
-    /** Of one attempt. */
+    /** The timeout of one attempt. */
     static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final World world;
@@ -49,7 +49,7 @@ final class SimulatedFences {
         this.random = random;
     }
 
-    /** What ha.cf says of them. */
+    /** The fencing settings that the daemons get. */
     FenceRules rules() {
         boolean hasty =
                 world.sabotage() == Sabotage.FENCE_WITHOUT_DELAY && quality.delay().isPositive();
@@ -58,7 +58,7 @@ final class SimulatedFences {
                 Optional.of(new FenceDevice("switch", LIMIT, delay)), quality.stopFailure());
     }
 
-    /** What their files say, or should; 0 for none. */
+    /** The configured fence delay, ignoring any sabotage; 0 for none. */
     long delay() {
         return quality.delay().toNanos();
     }
@@ -74,7 +74,7 @@ final class SimulatedFences {
         hangNext = 0;
     }
 
-    /** What befalls the next attempts. */
+    /** Makes the next attempts hang or fail. */
     void befall(boolean hangs, int times) {
         hangNext = hangs ? times : hangNext;
         failNext = hangs ? failNext : times;
@@ -126,7 +126,7 @@ final class SimulatedFences {
                 || world.sabotage() == Sabotage.START_BEFORE_FENCED;
     }
 
-    /** Once it has the order, the switch acts, whatever becomes of the asker. */
+    /** Once it has the command, the device acts, whatever happens to the requesting node. */
     private void order(String key, Machine victim, long delay) {
         if (underWay.containsKey(key)) {
             world.agenda().in(delay, () -> switchOff(victim));
@@ -143,12 +143,12 @@ final class SimulatedFences {
         return Integer.parseInt(key.substring(0, key.indexOf(' ')));
     }
 
-    /** The asker has lost its interest; the switch may have been thrown already. */
+    /** The requesting node cancels the attempt; the device may already have acted. */
     void end(Machine by, FenceId attempt) {
         end(key(by, attempt), new FenceResult(Verdict.BAD, "ended"));
     }
 
-    /** The machine that asks has lost its power, or its daemon: the attempt ends with it. */
+    /** Ends the attempts of a machine that has lost its power or its daemon. */
     void askerGone(Machine by) {
         underWay.keySet().removeIf(key -> asker(key) == by.index());
         world.verifier().fence().ends(by);

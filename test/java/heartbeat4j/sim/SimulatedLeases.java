@@ -15,11 +15,11 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The kernel of one machine, as far as it expires addresses and reports their removal. Its time
- * stands still while the machine is suspended.
+ * Models how one machine's kernel expires leased addresses and reports their removal. Leases do not
+ * expire while the machine is suspended.
  */
 final class SimulatedLeases {
-    /** A script may add an address so long after the last heartbeat of a lease of one second. */
+    /** With a lease of one second, an address may be added this long after the last heartbeat. */
     private static final long SHORT_WINDOW = 750 * Time.MILLISECOND;
 
     private final World world;
@@ -29,7 +29,7 @@ final class SimulatedLeases {
     private final TreeSet<Place> looked = new TreeSet<>();
     private final TreeSet<Place> taken = new TreeSet<>();
 
-    /** By the daemon itself, while a start to the right may still be waiting for an answer. */
+    /** Removed by the daemon itself, while the start of a later resource may still be pending. */
     private final TreeSet<Place> dropped = new TreeSet<>();
 
     private OptionalInt inForce = OptionalInt.empty();
@@ -42,7 +42,7 @@ final class SimulatedLeases {
         this.random = random;
     }
 
-    /** Those that its line begins with are addresses; all else outlives the daemon. */
+    /** Only the addresses at the start of a line are leased; all else outlives the daemon. */
     static boolean isAddress(Group group, int index) {
         return group.resources().subList(0, index + 1).stream()
                 .allMatch(resource -> resource.script().equals("IPaddr"));
@@ -77,12 +77,12 @@ final class SimulatedLeases {
         return (world.now() - lastBeat) - (machine.runningTime() - lastBeatRunningTime);
     }
 
-    /** What the kernel may take at most, from the last heartbeat on. */
+    /** The longest time after the last heartbeat until the kernel has removed the addresses. */
     long gone() {
         return AddressLease.expiredAfter(inForce.orElseThrow()).toNanos();
     }
 
-    /** It went without a script, which the daemon may not know yet. */
+    /** Whether the address was removed without a script, which the daemon may not know yet. */
     boolean tookAway(Place address) {
         return taken.contains(address) || dropped.contains(address);
     }
@@ -91,9 +91,9 @@ final class SimulatedLeases {
         return taken.stream().anyMatch(place -> place.group().equals(group));
     }
 
-    // ---- from daemon to daemon ----
+    // ---- daemon restarts ----
 
-    /** They live until then. */
+    /** Extends the leases until the given time, for a planned restart. */
     void extend(List<Place> addresses, Moment until) {
         int seconds = (int) ((machine.worldTime(until) - world.now()) / Time.SECOND);
         if (seconds < 1) {
@@ -103,7 +103,7 @@ final class SimulatedLeases {
         inForce = OptionalInt.of(seconds + 1);
     }
 
-    /** A daemon starts and finds what a former one has left of this group. */
+    /** A starting daemon adopts the addresses of this group that its predecessor left. */
     AddressEvent adopt(Group left) {
         boolean forgets = world.sabotage() == Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED;
         List<Place> found = addresses(left).stream().filter(it -> runs(it) && !forgets).toList();
@@ -145,13 +145,13 @@ final class SimulatedLeases {
         return runs(address);
     }
 
-    /** It is configured again. */
+    /** Called when the address has been configured again. */
     void added(Place address) {
         taken.remove(address);
         dropped.remove(address);
     }
 
-    /** It is not here any more, whoever did that. */
+    /** Called when the address has been removed, by whatever means. */
     void removed(Place address) {
         endsAt.remove(address);
     }
@@ -164,7 +164,7 @@ final class SimulatedLeases {
 
     // ---- what the kernel does ----
 
-    /** A script adds it; false when the last heartbeat is too long ago for that. */
+    /** Leases an address that is being added; false if the last heartbeat is too old for that. */
     boolean add(Place address) {
         if (inForce.isEmpty()) {
             return true;
@@ -178,7 +178,9 @@ final class SimulatedLeases {
         return true;
     }
 
-    /** The kernel is late by up to what the formula allows. */
+    /**
+     * Schedules the expiry, randomly late within the bound of {@link AddressLease#expiredAfter}.
+     */
     private void endsIn(Place address, long lease) {
         long late = AddressLease.expiredAfter(lease / Time.SECOND).toNanos() - lease;
         long end = machine.runningTime() + lease + (long) (late * 0.9 * random.nextDouble());
@@ -222,7 +224,7 @@ final class SimulatedLeases {
         }
     }
 
-    /** Somebody removes its first address by hand; a Heartbeat would never notice. */
+    /** Removes the group's first address by hand; not under Heartbeat 3, which would not notice. */
     void remove(GroupName group) {
         remove(new Place(world.group(group), 0));
     }

@@ -8,9 +8,9 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * The cables between the machines: on each link and direction packets are lost, delayed by an
- * exponential time (so they overtake each other), duplicated, damaged and replayed; paths can be
- * cut in one or both directions.
+ * The network between the machines. On each link and in each direction, packets are lost, delayed
+ * by an exponentially distributed time (and so reordered), duplicated, corrupted and replayed.
+ * Paths can be cut in one or both directions.
  */
 final class SimulatedNetwork {
     /** Packets kept for replaying; at the bound a random one is replaced. */
@@ -57,7 +57,7 @@ final class SimulatedNetwork {
         this.hearing = new ForgedHearing(world, forger);
     }
 
-    /** From now on packets arrive. */
+    /** Ends all cuts and random packet faults. */
     void heal() {
         faults = Faults.NONE;
         cutUntil.clear();
@@ -91,12 +91,12 @@ final class SimulatedNetwork {
         return left > 0;
     }
 
-    /** Everything that is remembered of this sender comes once more. */
+    /** Replays every stored packet of this sender. */
     void replayAll(int from) {
         List.copyOf(memory).stream().filter(old -> old.from() == from).forEach(this::replay);
     }
 
-    /** Not every link of that path is cut. */
+    /** Whether at least one link of that path is up. */
     boolean reaches(int from, int to) {
         for (int link = 0; link < links(); link++) {
             if (!cut(new Path(from, to, link))) {
@@ -153,7 +153,7 @@ final class SimulatedNetwork {
 
     private void deliver(Path path, byte[] packet, long heartbeat) {
         double drawn = -Math.log(1 - random.nextDouble());
-        // A Heartbeat's audit takes what overtook for the truth; good cables keep the order.
+        // Heartbeat 3's audit trusts reordered reports, so fast links to it keep the order.
         double exponential =
                 world.cast().mixed() && faults.delayMean() <= Time.MILLISECOND ? 1 : drawn;
         world.agenda()
@@ -185,8 +185,8 @@ final class SimulatedNetwork {
     }
 
     /**
-     * An old packet, perhaps of an earlier life, comes back; also to its own sender. One that comes
-     * before the original is the first that the receiver hears of it.
+     * Delivers an old packet, perhaps of an earlier generation, to all machines including its
+     * sender. If it arrives before the original, it counts as the first reception.
      */
     private void replay(Memory old) {
         byte[] packet =

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Ping nodes that answer, or do not, to each machine for itself. */
+/** Simulated ping nodes, whose reachability is set separately for each machine. */
 final class SimulatedPings {
     private static final long ROUND_TRIP = Time.MILLISECOND;
 
@@ -31,7 +31,7 @@ final class SimulatedPings {
         return names;
     }
 
-    /** What ha.cf says of them. */
+    /** The ping settings that the daemons get. */
     PingNodes policy(Duration deadping) {
         List<PingNodes.PingNode> nodes = new ArrayList<>();
         for (NodeName name : names) {
@@ -40,7 +40,7 @@ final class SimulatedPings {
         return new PingNodes(nodes, deadping, ipfail);
     }
 
-    /** The answer brings back what was sent, to the life that asked. */
+    /** Sends an echo request; only the daemon process that sent it gets the reply. */
     void ask(Machine machine, NodeName node, byte[] packet) {
         boolean dark = unplugged.contains(path(machine, node));
         boolean faked = world.sabotage() == Sabotage.ISOLATED_OWNER_STAYS;
@@ -61,7 +61,7 @@ final class SimulatedPings {
                         });
     }
 
-    /** When it was asked last by that machine and could answer. */
+    /** When the machine last pinged the node successfully. */
     long answered(Machine machine, NodeName node) {
         return answered.getOrDefault(path(machine, node), Long.MIN_VALUE);
     }
@@ -78,7 +78,7 @@ final class SimulatedPings {
         }
     }
 
-    /** No machine is better off than another. */
+    /** Whether every machine reaches every ping node. */
     boolean allPlugged() {
         return unplugged.isEmpty();
     }

@@ -38,17 +38,20 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** One life of a daemon process: it can be paused and killed, and acts upon its machine. */
+/**
+ * One daemon process, from start to exit: it feeds input to the program, applies the program's
+ * effects to the machine, and can be paused and killed.
+ */
 final class SimulatedProcess extends Told implements CHost {
     /**
-     * Packets that wait while the daemon is paused; what comes on top is lost, as in a socket. The
-     * end of a script is never lost.
+     * Packets queued while the daemon is paused; more are dropped, as by a socket. Script results
+     * are never dropped.
      */
     private static final int BACKLOG_MAX = 400;
 
     /**
-     * In a second of simulated time: one who has missed 500 messages asks for each of them once in
-     * 20 ms, where the file says so.
+     * The most wake-ups per simulated second. A node that has missed 500 messages may legitimately
+     * request each of them every 20 ms, if so configured.
      */
     private static final int WAKES_MAX = 30_000;
 
@@ -131,7 +134,7 @@ final class SimulatedProcess extends Told implements CHost {
         return program.status(machine.moment());
     }
 
-    // ---- what befalls it ----
+    // ---- input and faults ----
 
     void begin() {
         for (Group left : machine.marks().values()) {
@@ -197,7 +200,7 @@ final class SimulatedProcess extends Told implements CHost {
         planWake();
     }
 
-    /** The others have taken over by now, and one who leaves has nothing to give up. */
+    /** Whether the stall that has just ended was so long that peers may have taken over. */
     private boolean awayTooLong() {
         long away = machine.endAbsence();
         Timing timing = world.timing();
@@ -229,7 +232,7 @@ final class SimulatedProcess extends Told implements CHost {
         planWake();
     }
 
-    /** One that is woken all the time without going on is a daemon that eats a processor. */
+    /** Fails on a daemon that wakes up constantly without progress, which would be a busy loop. */
     private void countWake() {
         long second = world.now() / Time.SECOND;
         wakes = second == wakeSecond ? wakes + 1 : 1;
@@ -241,7 +244,7 @@ final class SimulatedProcess extends Told implements CHost {
         }
     }
 
-    // ---- what it does ----
+    // ---- effects ----
 
     @Override
     public void transmit(byte[] packet) {
@@ -286,7 +289,7 @@ final class SimulatedProcess extends Told implements CHost {
         return world.kind(machine.index()) == NodeProgram.Kind.OURS;
     }
 
-    /** One that is repeated on request keeps its number: it may come before the original. */
+    /** A retransmitted heartbeat keeps its number, because it may arrive before the original. */
     private long heartbeatNumber(byte[] packet) {
         OptionalInt identity = SegmentedHeartbeats.identity(packet);
         return identity.isPresent()
@@ -336,7 +339,7 @@ final class SimulatedProcess extends Told implements CHost {
 
     @Override
     public void fence(Action.Fence attempt) {
-        // Not in the midst of the step that ends it.
+        // The result is deferred so that it never arrives inside the step that cancels the attempt.
         world.fences()
                 .orElseThrow()
                 .fence(machine, attempt, r -> in(Duration.ZERO, () -> fenced(attempt, r)));
@@ -496,7 +499,7 @@ final class SimulatedProcess extends Told implements CHost {
     public void reboot(String why) {
         world.trace(machine.name(), "REBOOT: " + why);
         if (ours()) {
-            // Not in the midst of its step.
+            // Deferred, so that the engine completes its current step.
             world.agenda().in(0, this::losePower);
         } else {
             losePower();

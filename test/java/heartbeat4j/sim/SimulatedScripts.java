@@ -19,19 +19,19 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * What really runs on one machine, and the scripts that change it: slow, failing, hanging or lying.
- * It outlives the daemon, but not the machine.
+ * The resources that really run on one machine, and the scripts that start and stop them, which can
+ * be slow, fail, hang or lie. Resources survive a daemon crash, but not a power cut.
  */
 final class SimulatedScripts {
-    /** What befalls a script the next times it is called. */
+    /** A failure or hang that is injected into the next calls of a script. */
     record Misfortune(int times, boolean hangs) {}
 
     private record Turn(Verb verb, TreeSet<Place> places) {}
 
-    /** The address is there long before its script ends. */
+    /** A start script adds its address within this time, long before it ends. */
     private static final long ADDS_WITHIN = 100 * Time.MILLISECOND;
 
-    /** What dies after each start does so a moment later. */
+    /** How long a service that keeps crashing survives after a start. */
     private static final long LIVES_FOR = 300 * Time.MILLISECOND;
 
     private final World world;
@@ -39,7 +39,7 @@ final class SimulatedScripts {
     private final Random random;
     private final TreeSet<Place> running = new TreeSet<>();
 
-    /** What each group's scripts are run for, and for which of its resources. */
+    /** For each group, the operation in progress and the resources that it applies to. */
     private final TreeMap<GroupName, Turn> busy = new TreeMap<>();
 
     private final Map<String, Misfortune> misfortunes = new TreeMap<>();
@@ -67,13 +67,13 @@ final class SimulatedScripts {
         delays.clear();
     }
 
-    /** Nothing runs any more, and no script of before will end. */
+    /** Stops all resources; scripts in progress never report a result. */
     void powerCut() {
         scriptsAreGone();
         running.clear();
     }
 
-    /** The daemon starts: what the former one left running in mid-script is ended. */
+    /** Kills the scripts that the previous daemon left in progress; called at daemon start. */
     void killLeftovers() {
         scriptsAreGone();
     }
@@ -85,7 +85,7 @@ final class SimulatedScripts {
         world.verifier().attention().scriptsGone(machine);
     }
 
-    /** An operator looks after what a former daemon left running. */
+    /** An operator stops the whole group by hand. */
     void tidy(GroupName group) {
         places(group).forEach(place -> flip(place, false));
     }
@@ -99,7 +99,7 @@ final class SimulatedScripts {
         flip(place, true);
     }
 
-    /** As if a daemon had started all of it. */
+    /** Activates the whole group as if a daemon had started it. */
     void keep(GroupName group) {
         world.verifier().launched(machine, group, places(group).getFirst(), Verb.START, true);
         repair(group);
@@ -158,15 +158,15 @@ final class SimulatedScripts {
         return !running.isEmpty() && running.containsAll(places(group));
     }
 
-    /** An address goes without a script. */
+    /** Removes an address without a script. */
     void takeAway(Place place) {
         flip(place, false);
     }
 
     /**
-     * A service ends by itself, without a script.
+     * Crashes a service.
      *
-     * @param forGood it does so after each start here
+     * @param forGood it also crashes after each later start on this machine
      */
     void die(GroupName group, int index, boolean forGood) {
         die(new Place(world.group(group), index), forGood);
@@ -188,7 +188,7 @@ final class SimulatedScripts {
         dying.clear();
     }
 
-    /** It ended without a script, which the daemon may not know yet. */
+    /** Whether the service has crashed, which the daemon may not know yet. */
     boolean died(Place place) {
         return died.contains(place);
     }
@@ -258,7 +258,7 @@ final class SimulatedScripts {
         return new ScriptResult(137, false, "", "aborted");
     }
 
-    /** One at a time, but for addresses that the daemon adds or removes by itself. */
+    /** Registers a script; false if it overlaps another, which only built-in addresses may. */
     private boolean hasTurn(Action.RunScript job, Place place) {
         Turn turn = busy.computeIfAbsent(job.group(), _ -> new Turn(job.verb(), new TreeSet<>()));
         boolean first = turn.places().isEmpty();
@@ -304,7 +304,7 @@ final class SimulatedScripts {
             world.trace(machine.name(), "status " + job.resource() + " exits with " + code);
             return new ScriptResult(code, false, "", "");
         }
-        // What has added an address in time has done its work.
+        // The start of a leased address fails unless the address was added in time.
         boolean late = leased && !runs(place);
         boolean fails = killed || misfortune || late || random.nextDouble() < faults.scriptFails();
         boolean changes = !leased && (!fails || (!misfortune && random.nextInt(4) == 0));

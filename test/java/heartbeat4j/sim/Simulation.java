@@ -16,11 +16,11 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * One seed, one world: first anything may fail and nothing wrong may happen, then everything heals
- * and every group must be owned once.
+ * Runs the simulation of one seed. First, faults are injected while the safety checks must hold;
+ * then everything heals, and every group must come to run on exactly one node.
  */
 final class Simulation {
-    /** What one run was like. */
+    /** The result and statistics of one run. */
     record Report(
             long seed,
             Optional<String> failure,
@@ -88,7 +88,7 @@ final class Simulation {
         }
         transcript.accept(
                 "seed %d: %s %s groups %s%n  %s".formatted(seed, timing, cast, groups, faults));
-        // Most of the time goes into digests; they need not be in every world.
+        // Digests take most of the CPU time, so only some runs use SHA-1.
         Method method = seed % 4 == 0 && topology.isEmpty() ? Method.SHA1 : Method.CRC;
         this.world = new World(random, faults, timing, cast, groups, sabotage, method, transcript);
         this.chance = new Random(random.nextLong());
@@ -118,7 +118,7 @@ final class Simulation {
         }
     }
 
-    /** With random numbers of its own, so that the other faults of a seed stay what they were. */
+    /** Uses its own random generator, so that the other faults of a seed are unaffected. */
     private void installFencing() {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + 2);
         boolean drawn = !world.cast().mixed() && random.nextInt(4) == 0;
@@ -155,7 +155,7 @@ final class Simulation {
         return run(seed, Cast.moves(seed), sabotage, transcript);
     }
 
-    /** The same world where groups move otherwise. */
+    /** Runs the seed with the given rule for which groups move together. */
     static Report run(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
         Simulation simulation = new Simulation(seed, moves, sabotage, transcript);
         Optional<String> failure = Optional.empty();
@@ -216,7 +216,7 @@ final class Simulation {
         return groups;
     }
 
-    /** So many that heartbeats have them in short. */
+    /** Enough groups for heartbeats to use the compact ownership report. */
     private static List<Group> manyGroups() {
         return IntStream.range(0, 12)
                 .mapToObj(
@@ -310,8 +310,8 @@ final class Simulation {
     }
 
     private long livenessBound() {
-        // Two rounds of failed groups being tried again, a standby that runs into its limits, and
-        // the longest script runs that were begun before the healing.
+        // Allows for two rounds of retries of failed groups, a standby that runs into its timeouts,
+        // and the longest scripts that began before the healing.
         long retries = Duration.ofSeconds(60 * 3 + 20 * 11).plus(world.limits().stop()).toNanos();
         return timing.initdead().toNanos() * 2
                 + timing.deadtime().toNanos() * 4
@@ -320,21 +320,21 @@ final class Simulation {
                 + waitsForWorse();
     }
 
-    /** What nobody needs to move waits for calmer times, and for a node that is as well again. */
+    /** Optional moves wait for flap damping, health checks and a node's recovery from stalls. */
     private long waitsForWorse() {
         long deadtime = timing.deadtime().toNanos();
         long well = 4 * Math.max(5 * deadtime, Duration.ofSeconds(10).toNanos());
         return tiebreakChaos.longer() + healthChaos.longer() + well;
     }
 
-    /** Where it did not start, a group is not offered again for some minutes. */
+    /** A group is not offered for some minutes to a node on which it failed to start. */
     private long unfit() {
         boolean offered =
                 world.cast().council() || !world.pings().names().isEmpty() || healthChaos.present();
         return offered ? Duration.ofMinutes(5).toNanos() : 0;
     }
 
-    /** As long as some are missing, the others run everything. */
+    /** Verifies that the remaining machines run everything while some are absent. */
     private void awaitMajority(LeftOut few) {
         chaos.keepOff(few.withoutPower());
         few.leave();
@@ -354,9 +354,9 @@ final class Simulation {
                 || world.cast().council()
                 || restartChaos.restarts()
                 || topology.isPresent()) {
-            // What looks settled while they do not know of each other is not, nor where one has
-            // just stood still; a daemon may still be about to restart, and a Heartbeat gives away
-            // what did not start half a minute later.
+            // The cluster may only appear settled: nodes may not have seen each other yet, one may
+            // just have stalled or be about to restart, and Heartbeat 3 hands over a group half a
+            // minute after its start failed.
             Duration pause = Duration.ofSeconds(world.cast().mixed() ? 35 : 20);
             world.agenda().runUntil(world.now() + pause.toNanos());
         }
@@ -371,7 +371,7 @@ final class Simulation {
             world.agenda().runUntil(world.now() + timing.keepalive().toNanos());
             missing = world.verifier().missing(present);
         }
-        // What is settled stays settled, but for a failback that was said to be held.
+        // A settled cluster must stay settled, except for a failback that was reported as delayed.
         boolean held = world.cast().mixed() && present.stream().anyMatch(Simulation::holdsAMove);
         long failedStarts = failedStarts(present);
         world.agenda().runUntil(world.now() + timing.deadtime().toNanos() * 2);

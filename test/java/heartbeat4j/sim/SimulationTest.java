@@ -21,28 +21,28 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/** Tries the rules under thousands of simulated faults. */
+/** Runs the fault simulation with regression seeds, fixed seeds and, on request, new ones. */
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(value = 30, unit = TimeUnit.MINUTES) // its methods share the CPUs
 class SimulationTest {
-    /** Where nobody asks for new seeds, these are tried: the same ones each time. */
+    /** The first seed of {@link #moreSeedsHold} unless new seeds are requested. */
     private static final long MORE_FROM = 10_000_000;
 
     private static final long MORE = share(800);
 
-    /** Seeds that once failed, each with its story; they stay for ever. */
+    /** Regression seeds, each with the failure that it once exposed; never remove one. */
     private static final long[] KEPT = {
-        721, // took groups on the word of a node that had not heard us for long
-        2024368060894L, // stopped before it knew what it ran, it passed for a C node
+        721, // took groups on the report of a node that had long received nothing from it
+        2024368060894L, // shut down before it knew what it ran, and was taken for Heartbeat 3
         1404776225239L, // forgot a group that a former daemon had left to a lying status
-        2245, // tried a failed group again while the deaf other node had just taken it
+        2245, // retried a failed group just taken by a peer that received no heartbeats
         2598, // the verifier missed a heartbeat that a replay had delivered first
-        2641, // started a group before the other's new life had told what its former one left
-        2760, // an overtaken request was refused, so failback came late, time after time
+        2641, // started a group before the restarted peer had reported what was left running
+        2760, // a reordered request was refused, so failback was delayed again and again
         1501, // the verifier missed a heartbeat that was repeated on request
         10285, // the simulated machine lost the end of a script while its daemon was paused
-        10783, // replays to a former life of ours ended a hand-over too early
+        10783, // retransmissions to its previous generation ended a handover too early
         12870, // the verifier took two owners for agreement
         13377, // the late "done" of one hand-over ended the next
         14478, // as 10783, with both nodes asked to hand over at once
@@ -53,78 +53,78 @@ class SimulationTest {
         12395, // as 10363
         13008, // as 10363
         14556, // as 10363
-        71535296448187L, // asked forty times for "done" while the other was deaf, and gave it up
+        71535296448187L, // requested "done" forty times during a one-way cut, then gave up
         1_000000007900093L, // a Heartbeat heard "in flux" after "stable", and waited for ever
         1_000000007900325L, // the verifier blamed us for a Heartbeat's takeover in legacy mode
-        1_000000007900337L, // while it released all it did not come to rest
-        71535296446415L, // held a reset unneeded too early, so a group was on both
+        1_000000007900337L, // busy loop while it released all groups
+        71535296446415L, // skipped fencing too early, so a group ran on both nodes
         1_000000000700232L, // the verifier blamed us for a report that was overtaken on its way
         71535296448397L, // as 71535296446415
-        2_000000000000017L, // a node that left forgot who had to be reset, and gave a vote away
-        2_000000000010244L, // was told of the end of an older life, and waited for ever
-        2_020415254174814L, // spoke of a reset that ended when it had fallen silent for good
-        14035487245105L, // the verifier took a short absence that went on for a long one
-        -14035487247483L, // the simulator took many requests for a daemon without rest
-        -141945081956355L, // the verifier counted the turn of a node that doubts its own ear
+        2_000000000000017L, // a leaving node forgot who had to be fenced, and cast a vote
+        2_000000000010244L, // got a report on the end of an older generation, and waited for ever
+        2_020415254174814L, // reported a fencing result after it had finally stopped sending
+        14035487245105L, // the verifier took a short stall in progress for a long one
+        -14035487247483L, // the simulator took many requests for a busy loop
+        -141945081956355L, // the verifier expected the fence order despite poor reception
         -500_000000000039L, // a failback that waited for ping nodes went on when both had lost them
         14035487247516L, // forgot what a start script had begun when its address went
-        213873999575594L, // reset early by one that had been asked to wait for its restart
+        213873999575594L, // fenced early by a peer that should have awaited its restart
         83509419207182L, // an old heartbeat, replayed, counted as being in touch with the sender
         83509419209277L, // as 83509419207182
         -125335799710727L, // as 83509419207182
         -83509419213111L, // the verifier asked a dead daemon to drop an address after a suspend
         -1000000023691L, // took over from a node whose first heartbeat after a cut was overtaken
-        1000000024186L, // cut off from all, it tried a failed start again
-        -1000000008191L, // reset each other, because each expected the other one to judge later
+        1000000024186L, // retried a failed start while isolated
+        -1000000008191L, // mutual fencing: each expected the other to time out later
         1000000039956L, // as -1000000008191
         -2000000022739L, // a failback that waited went on when the other had lost its ping nodes
-        2003200000009705L, // did not come to rest when a time somewhere was over for a failed group
+        2003200000009705L, // busy loop when a timer of a failed group had expired
         2003200000002890L, // the verifier took for settled what a node had yet to give up
         2003200000008614L, // as 2003200000002890
         2003200000004643L, // as 2182306617752762, after an adoption
         2182306617752762L, // the verifier took a repair for a new takeover
         2182306617755742L, // the verifier took a replayed heartbeat for a sign of life
-        2003200000000113L, // believed an old heartbeat that came late, and reset nobody
+        2003200000000113L, // trusted an old heartbeat that came late, and fenced nobody
         2000000000130910L, // as 2003200000000113, when another node had heard it
-        2000000000131454L, // took back what it had handed over in vain, and waited for ever
-        4000000000000017L, // without quorum, did not reset a node that had taken a group meanwhile
+        2000000000131454L, // took a group back after a failed handover, and waited for ever
+        4000000000000017L, // without quorum, did not fence a node that had since taken a group
         202496194585521L, // the verifier took a heartbeat sent once more for a sign of life
         -700069L, // held a failback for ever when the other's new count of ping nodes was overtaken
-        93, // the verifier took an address behind a pulled cable for one that is reached
+        93, // the verifier took an address on a dead interface for reachable
         1798159129008L, // took an address that it had waited for, and given up meanwhile
         1798159130414L, // as 1798159129008, after a suspend
-        4002615505738493L, // a witness owned what a lying status said to run there
+        4002615505738493L, // a witness claimed a group that a lying status reported as running
         4002615506543631L, // the verifier wanted a lone witness to know who is off
-        1001798161664028L, // did not come to rest when a failed group was due, and contested
+        1001798161664028L, // busy loop when a failed, contested group was due for a retry
         1001798161662542L, // the verifier blamed us for half a group that a Heartbeat left
         -1798161781551L, // with auto_failback legacy it kept an address on a dead interface
-        -1798162163439L, // the verifier did not wait for a side without groups
+        -1798162163439L, // the verifier did not wait for an empty resource set to move
         3000040867328698L, // the verifier took a failback after a failed start for a needless move
         1001798162733015L, // a Heartbeat agreed to a cancelled hand-over, and waited for an hour
         1001798161663754L, // as 1001798162733015, and it held nothing
-        1001798160141226L, // as 1001798162733015, and its word was lost
+        1001798160141226L, // as 1001798162733015, and its reply was lost
         1001798162733428L, // as 1001798162733015, but it was the one that gave
-        1001798169595529L, // as 1001798162733015; it held nothing, and its word was lost
-        1001798170472509L, // as 1001798162733015; its word was overtaken
+        1001798169595529L, // as 1001798162733015; it held nothing, and its reply was lost
+        1001798170472509L, // as 1001798162733015; its reply was reordered
         1001798170651428L, // as 1001798169595529; the request was given up before its death
         1001798162731440L, // the verifier blamed us when a Heartbeat started what it had given
         1001798160141072L, // as 1001798162731440, when it stopped
         1001798169594596L, // as 1001798162731440, queued during the hand-over
         1001798170883627L, // as 1001798162731440, by its mach_down
-        1001798169594871L, // as 1000000007900325, in the very moment of its verdict
-        1001798169595321L, // the verifier blamed us for what a Heartbeat took from a former life
+        1001798169594871L, // as 1000000007900325, just as it declared its peer dead
+        1001798169595321L, // the verifier blamed us for a takeover from our previous daemon
         1001798169597009L, // the verifier blamed us when its mach_down ended in a failback
-        1001798170475163L, // the verifier took its look at its own group for a takeover
-        1001798170660244L, // the verifier minded what was told to a Heartbeat that stops
+        1001798170475163L, // the verifier took Heartbeat's status call for a takeover
+        1001798170660244L, // the verifier checked reports to a Heartbeat that was stopping
         1001798170880763L, // took a group on a Heartbeat's report while a later one was missing
         1001798170886123L, // as 1001798170880763, and gave one up
         1001798170883371L, // left a group to a Heartbeat that only counted it as its own
         1001798170880372L, // a Heartbeat had not heard the one report, and stayed in transition
         1001798171127755L, // called itself settled while it was about to give up everything
         1001798171135250L, // the verifier missed a Heartbeat's verdict on our former daemon
-        6001798171970269L, // tried a failed start again while a deaf peer said that it runs it
-        6001798171970400L, // took what an earlier release could not start for an operator's order
-        4002615524488518L, // without quorum, trusted the reset of a node that was back elsewhere
+        6001798171970269L, // retried a start while a peer behind a one-way cut ran the group
+        6001798171970400L, // took an earlier release's failed start for an operator command
+        4002615524488518L, // without quorum, trusted the fencing of a node that had returned
         1001798174229536L, // the verifier minded that a Heartbeat dropped an overtaken packet
         1001798174827875L, // as 1001798174229536, an acknowledgement for its former life
         1001798174830640L, // the verifier looked at the very moment of a failback that was held
@@ -222,7 +222,7 @@ class SimulationTest {
         assertEquals(List.of(), Campaign.failures(LongStream.rangeClosed(1, FIXED)));
     }
 
-    /** Most of their stories are about what is said to a peer that knows only sides. */
+    /** Most regression seeds arose with the Heartbeat 3 protocol, so pairs run with it too. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void keptSeedsOfPairsHoldBySidesToo() {
@@ -244,7 +244,7 @@ class SimulationTest {
         assertEquals(List.of(), failures);
     }
 
-    /** Their heartbeats are in short, and the groups of a dead node are spread. */
+    /** These use the compact ownership report, and spread the groups of a dead node. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsOfManyGroupsHold() {
@@ -253,7 +253,7 @@ class SimulationTest {
         assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.MANY_GROUPS_FROM + seed)));
     }
 
-    /** Negative seeds are worlds with ping nodes. */
+    /** Negative seeds have ping nodes. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsWithPingNodesHold() {
@@ -278,7 +278,7 @@ class SimulationTest {
         assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.COUNCIL_FROM + seed)));
     }
 
-    /** They have ping nodes too, and an operator moves a group when all is well. */
+    /** These have ping nodes too, and an operator moves a group after healing. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsOfMoreThanTwoNodesWithPingNodesHold() {
@@ -288,7 +288,7 @@ class SimulationTest {
                 List.of(), Campaign.failures(seeds.map(seed -> Cast.WATCHED_COUNCIL_FROM + seed)));
     }
 
-    /** No majority is needed there: whoever is left runs everything. */
+    /** With {@code quorum off}, the surviving nodes run everything. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsWithoutQuorumHold() {
@@ -297,7 +297,7 @@ class SimulationTest {
         assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.QUORUM_OFF_FROM + seed)));
     }
 
-    /** Two nodes that know only sides. */
+    /** Pairs of earlier releases, which move whole resource sets only. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsOfEarlierReleasesHold() {
@@ -306,7 +306,7 @@ class SimulationTest {
         assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.SIDES_FROM + seed)));
     }
 
-    /** Two nodes, whose operators go from such a release to this one, and back. */
+    /** Pairs whose nodes are upgraded from such a release and downgraded again. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsOfExchangedProgramsHold() {
@@ -315,7 +315,7 @@ class SimulationTest {
         assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.EXCHANGED_FROM + seed)));
     }
 
-    /** Of all kinds; new ones where so many or so much time is asked for. */
+    /** Runs seeds of all kinds; new ones if {@code sim.count} or {@code sim.seconds} is set. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS) // as long as was asked for
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")

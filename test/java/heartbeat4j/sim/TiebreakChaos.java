@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Which damping and which tie-breaker the files of a world order, and the cuts by which one machine
- * is in touch with nobody. Its numbers are its own, so that the other faults of a seed stay.
+ * Chooses the flap damping and the tie-breaker of a run, and injects cuts that isolate one machine.
+ * Uses its own random generator, so that the other faults of a seed are unaffected.
  */
 final class TiebreakChaos {
     private static final List<NodeName> ADDRESSES =
@@ -29,7 +29,7 @@ final class TiebreakChaos {
         int moves = random.nextInt(6);
         long period = deadtime() * (2 + random.nextInt(8));
         world.setFlaps(moves < 2 ? FlapLimit.OFF : new FlapLimit(moves, Duration.ofNanos(period)));
-        // A reset decides for itself, and a Heartbeat asks nobody.
+        // Fencing settles a split by itself, and Heartbeat 3 has no tie-breaker.
         boolean pair = !world.cast().council() && !world.cast().mixed();
         boolean drawn = pair && world.fences().isEmpty() && random.nextInt(4) == 0;
         if (Topology.of(seed).map(Topology::tiebreaker).orElse(drawn)) {
@@ -92,7 +92,7 @@ final class TiebreakChaos {
         }
     }
 
-    /** Groups that have moved too often go home later. */
+    /** The time that flap damping adds to the liveness bound by delaying a failback. */
     long longer() {
         return world.flaps().off() ? 0 : world.flaps().holdMax().toNanos();
     }

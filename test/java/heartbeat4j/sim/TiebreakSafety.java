@@ -9,12 +9,12 @@ import heartbeat4j.core.resource.Verb;
 import java.util.function.ToLongBiFunction;
 
 /**
- * With a tie-breaker, a node starts nothing that still runs on the other one, which it misses,
- * unless enough addresses have answered it since it misses it; and a node that is in touch with
- * nobody stops everything in time.
+ * Checks the two rules of a pair with a tie-breaker. A node starts a group that still runs on its
+ * silent peer only if enough tie-breaker addresses have replied during that silence. A node that
+ * reaches neither its peer nor a tie-breaker stops everything in time.
  */
 final class TiebreakSafety {
-    /** What is asked and answered in between, and the clocks of two machines. */
+    /** Allows for round trips and clock drift. */
     private static final double EXACT = 0.995;
 
     private final World world;
@@ -22,9 +22,9 @@ final class TiebreakSafety {
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
-     * Judges one world.
+     * Creates the check for one simulated cluster.
      *
-     * @param silence for how long the first has heard no heartbeat of the second
+     * @param silence how long the first machine has received no heartbeat from the second
      */
     TiebreakSafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;

@@ -1,6 +1,6 @@
 package heartbeat4j.sim;
 
-/** Nanoseconds in words. */
+/** Time units in nanoseconds, and their formatting as seconds. */
 final class Time {
     static final long MILLISECOND = 1_000_000L;
     static final long SECOND = 1_000 * MILLISECOND;

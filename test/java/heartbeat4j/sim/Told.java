@@ -9,7 +9,7 @@ import heartbeat4j.engine.Effects;
 
 import java.util.List;
 
-/** Those effects of an engine that change nothing but the transcript. */
+/** Implements the engine effects that change nothing but the transcript. */
 abstract class Told implements Effects {
     private final World world;
     private final NodeName teller;

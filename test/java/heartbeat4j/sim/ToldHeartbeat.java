@@ -9,7 +9,10 @@ import heartbeat4j.core.message.Message;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 
-/** What we tell a Heartbeat must be true: it starts groups on our word. */
+/**
+ * Checks that what heartbeat4j reports to a Heartbeat 3 peer is true, because that peer starts
+ * groups on the strength of it, and that the peer logs no errors in a run without faults.
+ */
 final class ToldHeartbeat {
     private final World world;
     private Generation lastLife = Generation.UNKNOWN;
@@ -21,19 +24,19 @@ final class ToldHeartbeat {
     }
 
     /**
-     * Heartbeat says that something is wrong; with all cables in order it must never. When
-     * operators ask on both nodes at once, two Heartbeats say this of each other too.
+     * Called when Heartbeat 3 logs an error, which fails a run without faults. "Ignored standby
+     * message" is exempt: two Heartbeat 3 nodes log it too after simultaneous commands on both.
      */
     void complains(Machine machine, String line) {
         boolean miscounted =
                 machine.program().orElse(null) instanceof CNode heartbeat
                         && heartbeat.resources().miscounted
                         && line.startsWith("Both machines own foreign");
-        // The last packet of one life of ours may come after the first of the next.
+        // The last packet of one heartbeat4j generation may arrive after the first of the next.
         boolean overtaken =
                 world.faults().delayMean() > Time.MILLISECOND
                         && line.startsWith("should_drop_message");
-        // So may its new life get what was meant for the one before.
+        // Likewise, a restarted Heartbeat 3 may receive an ack meant for its previous generation.
         boolean crossed =
                 line.startsWith("got ack") && world.now() - machine.startedAt() < Time.SECOND;
         require(
@@ -48,7 +51,7 @@ final class ToldHeartbeat {
                 line);
     }
 
-    /** A Heartbeat takes the other node for dead. */
+    /** Records that Heartbeat 3 has declared its peer dead. */
     void declaresDead() {
         declaredDeadAt = world.now();
     }
@@ -106,7 +109,8 @@ final class ToldHeartbeat {
     }
 
     /**
-     * A Heartbeat holds it since it has taken over from a former life, or stops, or has just died.
+     * Whether a false report is harmless: Heartbeat 3 already holds the group after a takeover from
+     * an earlier generation, is shutting down, or is not running.
      */
     private boolean othersAlready(Machine machine, Group group) {
         Machine other = world.other(machine);
@@ -127,7 +131,7 @@ final class ToldHeartbeat {
                 && heartbeat.resources().overtaken(group);
     }
 
-    /** When it last began to count as its own what a hand-over had started there; 0 for never. */
+    /** When Heartbeat 3 last began to count groups from a handover as its own; 0 if never. */
     static long tookAt(Machine machine) {
         return machine.program().orElse(null) instanceof CNode heartbeat
                 ? heartbeat.resources().tookAt

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the operators' programs on each machine believe by what they were told: each word is news,
- * and once all is settled they know what really runs.
+ * Checks the role notifications sent to operators' scripts: each reports a real change, and once
+ * the cluster has settled the last one matches what runs.
  */
 final class ToldRoles {
     private final World world;
@@ -40,7 +40,7 @@ final class ToldRoles {
                 before.map(Role::name).orElse("nothing"));
     }
 
-    /** The daemon ends in order; whoever was told anything knows that. */
+    /** After a clean exit, the last notification for each group, if any, must be STOP. */
     void ended(Machine machine) {
         for (Group group : machine.groups()) {
             Optional<Role> last = of(machine, group.name());
@@ -53,7 +53,7 @@ final class ToldRoles {
         }
     }
 
-    /** Nobody is left there who was told anything. */
+    /** Forgets the notifications: their receivers have lost power too. */
     void powerCut(Machine machine) {
         world.groups().forEach(group -> told.remove(Acquisitions.key(machine, group.name())));
     }
@@ -62,7 +62,7 @@ final class ToldRoles {
         return Optional.ofNullable(told.get(Acquisitions.key(machine, group)));
     }
 
-    /** Empty when those who were told know what runs. */
+    /** Describes a last notification that does not match what runs; empty if there is none. */
     Optional<String> wrong() {
         for (Machine machine : world.machines()) {
             for (Group group : world.groups()) {

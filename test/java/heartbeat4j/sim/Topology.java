@@ -44,7 +44,7 @@ record Topology(Row row, int machines, int witnesses, boolean quorum) {
         return Optional.of(choice.get((int) (number / rows.length % choice.size())));
     }
 
-    /** The seed of that number among those of a row. */
+    /** The {@code number}th seed of a row. */
     static long seed(Row row, long number) {
         return SEEDS_FROM + number * Row.values().length + row.ordinal();
     }

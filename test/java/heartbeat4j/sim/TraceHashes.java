@@ -3,7 +3,7 @@ package heartbeat4j.sim;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A program of its own that prints what some seeds led to, to be compared between processes. */
+/** Prints the trace hashes of the given seeds, so that runs in different JVMs can be compared. */
 final class TraceHashes {
     private TraceHashes() {}
 

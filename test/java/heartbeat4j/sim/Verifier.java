@@ -9,12 +9,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Judges from outside: it looks at what really runs on the machines, never at what nodes believe.
+ * Receives the events of a simulation and passes them to the safety and liveness checks. Whether a
+ * resource is active is taken from what really runs on the machines, never from what nodes believe.
  *
- * <p>Safety: who may run what beside whom is for {@link GuaranteeCheck} to say. Each group has one
- * script at a time, but for built-in addresses side by side; its resources start left to right and
- * stop right to left. A node that was away for longer than deadtime says nothing before it has
- * begun a new life. Liveness: see {@link Liveness}.
+ * <p>Safety: {@link GuaranteeCheck} decides when a resource may be active on two hosts. This class
+ * checks that a group runs one script at a time, except for adjacent built-in addresses, and that
+ * its resources start left to right. {@link SimulatedProcess} checks that a node that stalled for
+ * longer than deadtime claims nothing before it begins a new generation. Liveness: see {@link
+ * Liveness}.
  */
 final class Verifier {
 
@@ -60,12 +62,12 @@ final class Verifier {
         return guarantee.coverage();
     }
 
-    /** What a Heartbeat hears, says and believes. */
+    /** The check of the messages exchanged with a Heartbeat 3 peer. */
     ToldHeartbeat told() {
         return told;
     }
 
-    /** What the operators' programs were told. */
+    /** The check of role notifications. */
     ToldRoles roles() {
         return roles;
     }
@@ -86,9 +88,9 @@ final class Verifier {
         return attention;
     }
 
-    // ---- what is seen ----
+    // ---- events ----
 
-    /** A new heartbeat is under way. */
+    /** A new heartbeat was sent. */
     void sent(Machine from, long heartbeat) {
         reception.sent(from, heartbeat);
     }
@@ -142,13 +144,13 @@ final class Verifier {
         attention.launched(machine, group, place, verb);
     }
 
-    /** Nothing but addresses that the daemon adds by itself stands from the one to the other. */
+    /** Whether all resources in that index range are built-in addresses, added in parallel. */
     private boolean together(Machine machine, Group line, int from, int to) {
         return IntStream.rangeClosed(from, to)
                 .allMatch(i -> world.builtIn(machine, line.resources().get(i)));
     }
 
-    /** It puts back what has gone from a group that it has taken before. */
+    /** Whether the daemon is restoring a lost address of a group that it has already acquired. */
     private boolean repairs(Machine machine, GroupName group) {
         String key = Acquisitions.key(machine, group);
         return machine.leases().tookAwayAny(group)
@@ -171,7 +173,7 @@ final class Verifier {
         for (Machine other : world.machines()) {
             if (other != machine && answers(other, place)) {
 
-                // Behind a pulled cable it answers neither the one who asks for it nor a client.
+                // Without a carrier, a host answers neither ARP probes nor clients.
                 if (reach(machine, other, group)) {
                     lease.overlaps(machine, other, place);
                 }
@@ -179,24 +181,24 @@ final class Verifier {
         }
     }
 
-    /** Both have a carrier where that address is. */
+    /** Whether both machines have a carrier on the interface of the group's addresses. */
     private boolean reach(Machine one, Machine other, GroupName group) {
         return world.checks().cutOff(one, group) == 0 && world.checks().cutOff(other, group) == 0;
     }
 
-    /** A machine that sleeps answers for no address, and drops it when it wakes up. */
+    /** A suspended machine answers for no leased address, and removes it when it wakes up. */
     private boolean answers(Machine machine, Place place) {
         boolean sleeps = machine.suspended() && machine.leases().inForce();
         return machine.scripts().runs(place) && !(sleeps && place.address());
     }
 
-    /** What a liar's scripts say cannot be held against the nodes. */
+    /** Nodes are not blamed for the consequences of a status script that lies. */
     private boolean honest(GroupName group) {
         return !world.lies(group);
     }
 
     /**
-     * Empty when all is well; otherwise what is missing.
+     * Returns the first unmet liveness condition, or empty if the cluster has converged.
      *
      * @param present the machines that should run everything; the others run nothing
      */
@@ -204,12 +206,12 @@ final class Verifier {
         return liveness.missing(present).or(roles::wrong);
     }
 
-    /** When a resource of the group was started there last; 0 when never. */
+    /** When a resource of the group was last started on the machine; 0 if never. */
     long startedAt(Machine machine, GroupName group) {
         return acquisitions.startedAt(Acquisitions.key(machine, group));
     }
 
-    /** Looks at what must not last: called once in every keepalive. */
+    /** Checks for states that must not persist; called once per keepalive interval. */
     void audit() {
         world.machines().forEach(majority::audit);
         world.machines().forEach(tiebreak::audit);

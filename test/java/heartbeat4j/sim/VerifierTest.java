@@ -20,7 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** What the verifier must find, and what it must let pass. */
+/** Tests which scripted histories the verifier rejects and which it accepts. */
 class VerifierTest {
     private static final Timing TIMING =
             new Timing(
@@ -177,7 +177,7 @@ class VerifierTest {
         assertDoesNotThrow(() -> acquires(bob));
     }
 
-    /** It came back in time, heard what had waited for it, and took that for news. */
+    /** The daemon resumed within deadtime, and mistook its queued packets for fresh ones. */
     @Test
     void startBesideADaemonThatStoodStillAndGoesOnIsFound() {
         alice.pause();
@@ -251,9 +251,9 @@ class VerifierTest {
         found("carol is a witness", () -> acquires(carol));
     }
 
-    // ---- what happens ----
+    // ---- helpers ----
 
-    /** So many seconds pass, in which these hear each other, every second. */
+    /** Advances time; the given machines exchange a heartbeat every second. */
     private void passes(int seconds, Machine... together) {
         for (int i = 0; i < seconds; i++) {
             world.agenda().runUntil(world.now() + Time.SECOND);

@@ -1,6 +1,6 @@
 package heartbeat4j.sim;
 
-/** Something that must never happen has happened, or something that must happen has not. */
+/** Thrown when a safety or liveness check of the simulator fails. */
 final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -35,9 +35,12 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Some machines, their cables and the time they live in; everything follows from one seed. */
+/**
+ * One simulated cluster: its machines, network, clock, configuration and verifier. All its
+ * behaviour follows from one seed.
+ */
 final class World {
-    /** Nobody reads what happens, so that nothing is put into words. */
+    /** The transcript consumer that discards everything, so that no lines are formatted. */
     static final Consumer<String> UNREAD = _ -> {};
 
     private static final long WALL_START = 1_800_000_000L;
@@ -175,7 +178,7 @@ final class World {
         machines.forEach(machine -> machine.watchdog().configure(on));
     }
 
-    /** Before any daemon starts; in legacy mode ipfail does nothing. */
+    /** Configures ping nodes before any daemon starts; in legacy mode ipfail does nothing. */
     void watch(String... pingNodes) {
         List<NodeName> watched = Arrays.stream(pingNodes).map(NodeName::of).toList();
         pings =
@@ -187,7 +190,7 @@ final class World {
         return pings;
     }
 
-    /** Where both nodes run our program, their files agree. */
+    /** The first node's auto_failback; only a mixed pair can have different settings. */
     Failback failback() {
         return cast.failbacks().getFirst();
     }
@@ -196,17 +199,17 @@ final class World {
         return fences.map(SimulatedFences::rules).orElse(FenceRules.NONE);
     }
 
-    /** Each machine can switch the other's power off. */
+    /** Gives every machine a fence device that powers off its peers. */
     void installFences(SimulatedFences.Quality quality, Random random) {
         fences = Optional.of(new SimulatedFences(this, quality, random));
     }
 
-    /** Before any daemon starts. */
+    /** Sets the address lease; called before any daemon starts. */
     void setLease(AddressLease ordered) {
         lease = ordered;
     }
 
-    /** Before any daemon starts: whether nodes of ours ask for addresses before they take them. */
+    /** Sets whether heartbeat4j sends ARP probes; called before any daemon starts. */
     void setAsks(boolean ordered) {
         asks = ordered && !sabotage.hiddenByQuestions();
     }
@@ -218,42 +221,42 @@ final class World {
         return new AddressPolicy(Optional.of(probe).filter(_ -> probes), false, false);
     }
 
-    /** Its daemon adds, finds and removes that resource without a script. */
+    /** Whether the machine's daemon adds, queries and removes the resource without a script. */
     boolean builtIn(Machine machine, Resource resource) {
         return kind(machine.index()) == NodeProgram.Kind.OURS && resource.script().equals("IPaddr");
     }
 
-    /** Before any daemon starts: from now on each may be another version of our program. */
+    /** Makes each daemon start pick this release or an earlier one at random. */
     void exchangePrograms(Random random) {
         versions = Optional.of(random);
     }
 
-    /** The next daemon of that machine is of this release, or of one that knows Heartbeat's way. */
+    /** Selects the release of the next daemon: this one, or one with the Heartbeat 3 protocol. */
     void install(Machine machine, boolean current) {
         moves[machine.index()] = current ? cast.moves() : GroupMoves.AS_HEARTBEAT;
     }
 
-    /** A daemon is about to start. */
+    /** Called before each daemon start; picks its release if releases vary. */
     void install(Machine machine) {
         versions.ifPresent(random -> install(machine, random.nextInt(3) > 0));
     }
 
-    /** A machine knows only sides, or may have when the other one heard it last. */
+    /** Whether some node uses, or may have used, the Heartbeat 3 protocol of resource sets. */
     boolean bySides() {
         return cast.mixed() || versions.isPresent() || cast.moves() == GroupMoves.AS_HEARTBEAT;
     }
 
-    /** Each group moves by itself, also between two machines. */
+    /** Whether each group moves independently, even in a pair. */
     boolean groupwise() {
         return !cast.mixed() && moves[0] == GroupMoves.ALONE && moves[1] == GroupMoves.ALONE;
     }
 
-    /** Before any daemon starts. */
+    /** Sets flap damping; called before any daemon starts. */
     void setFlaps(FlapLimit ordered) {
         flaps = ordered;
     }
 
-    /** Before any daemon starts. */
+    /** Sets script timeouts and retries; called before any daemon starts. */
     void setLimits(ScriptLimits configured) {
         limits = configured;
     }
@@ -266,7 +269,7 @@ final class World {
         return flaps;
     }
 
-    /** Before any daemon starts. */
+    /** Configures health checks; called before any daemon starts. */
     void watch(HealthRules rules, long interval) {
         checks = new SimulatedChecks(this, rules, interval);
         checks.begin();
@@ -276,7 +279,7 @@ final class World {
         return checks;
     }
 
-    /** Before any daemon starts. */
+    /** Sets the tie-breaker; called before any daemon starts. */
     void setTiebreaker(Tiebreaker ordered) {
         tiebreaker = ordered;
     }
@@ -285,12 +288,12 @@ final class World {
         return tiebreaker;
     }
 
-    /** With a tie-breaker, so long in touch with nobody a node may go on. */
+    /** How long a node that reaches neither its peer nor a tie-breaker may keep its groups. */
     long hold() {
         return setup(0).policy().tiebreakHold().toNanos();
     }
 
-    /** The one that ha.cf orders whatever deadtime is. */
+    /** The lease in seconds, if ha.cf sets a fixed one. */
     OptionalInt longLease() {
         return lease instanceof AddressLease.Fixed(int seconds)
                 ? OptionalInt.of(seconds)
@@ -329,7 +332,7 @@ final class World {
         return machines;
     }
 
-    /** Of a pair. */
+    /** The peer of a machine in a pair. */
     Machine other(Machine machine) {
         Verifier.require(machines.size() == 2, "%d machines are no pair", machines.size());
         return machines.get(1 - machine.index());
@@ -360,8 +363,9 @@ final class World {
     }
 
     /**
-     * Who may own it, best first: the nodes of its line, or the ring after the only one. Lines with
-     * a common address all follow the one whose node has the lowest name.
+     * The machines that may own the group, best first: the nodes of its line, or the ring that
+     * starts at its only node. Lines with a common address all follow the one whose node has the
+     * lowest name.
      */
     List<Machine> order(Group line) {
         Group group = leader(line);
@@ -432,7 +436,7 @@ final class World {
         return new LinkName("eth" + link);
     }
 
-    /** Its status never says that it runs, as that of many a home-made script. */
+    /** Whether the group's status script never reports "running", like many a home-made one. */
     boolean lies(GroupName group) {
         return liars.contains(group);
     }
@@ -447,7 +451,7 @@ final class World {
         return heartbeats;
     }
 
-    /** For the chance within one life of a daemon. */
+    /** The random seed for one daemon process. */
     long seedOf(long life) {
         return seed + life;
     }
@@ -477,7 +481,7 @@ final class World {
         whenExited.accept(machine);
     }
 
-    // ---- what happened, for people and for comparing two runs ----
+    // ---- transcript and trace hash ----
 
     void trace(Object who, String what) {
         for (int i = 0; i < what.length(); i++) {
