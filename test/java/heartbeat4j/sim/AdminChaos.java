@@ -21,9 +21,7 @@ import java.util.function.Consumer;
  * cluster has healed, one of the three is set again and must have exactly its documented effect.
  */
 final class AdminChaos {
-    /**
-     * Seeds from here on have the clusters of {@link Topology}, plus these commands.
-     */
+    /** Seeds from here on have the clusters of {@link Topology}, plus these commands. */
     static final long SEEDS_FROM = 1_000_000_000_000_000_000L;
 
     private final World world;
@@ -124,7 +122,7 @@ final class AdminChaos {
         Machine other = any(world.order(group));
         for (int i = 0, count = random.nextInt(group.resources().size() + 1); i < count; i++) {
             world.trace(other.name(), "OPERATOR starts " + group.resources().get(i));
-            other.scripts().startByHand(new Place(group, i));
+            other.scripts().startByHand(new ResourceSlot(group, i));
         }
         pass(3);
         require(

@@ -34,7 +34,7 @@ final class AdminSafety {
         return launches;
     }
 
-    void launched(Machine machine, GroupName group, Place place, Verb verb) {
+    void launched(Machine machine, GroupName group, ResourceSlot place, Verb verb) {
         launches++;
         String key = Acquisitions.key(machine, group);
         if (verb == Verb.STATUS) {
@@ -66,7 +66,9 @@ final class AdminSafety {
     private static String target(Machine machine, GroupName group) {
         String first = Resource.parse(group.text()).key().what();
         long lines =
-                machine.groups().stream().filter(it -> new Place(it, 0).id().equals(first)).count();
+                machine.groups().stream()
+                        .filter(it -> new ResourceSlot(it, 0).id().equals(first))
+                        .count();
         return lines > 1 ? "=" + group : first;
     }
 

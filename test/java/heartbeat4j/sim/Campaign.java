@@ -10,9 +10,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/**
- * Runs many seeds on all CPUs, each in a single thread, and sums up their statistics.
- */
+/** Runs many seeds on all CPUs, each in a single thread, and sums up their statistics. */
 final class Campaign {
     private static final int FAILURES_MAX = 5;
 
@@ -107,7 +105,7 @@ final class Campaign {
             return Topology.seed(row.get(), number);
         }
         if (heartbeat) {
-            return Cast.MIXED_FROM + number;
+            return ClusterSetup.MIXED_FROM + number;
         }
         if (nodes.isPresent()) {
             return council(number, nodes.getAsInt());
@@ -129,20 +127,22 @@ final class Campaign {
         }
         return switch ((int) (number % 8)) {
             case 1 ->
-                    (number % COUNCIL_EVERY == 1 ? Cast.MANY_GROUPS_FROM : Cast.SIDES_FROM)
+                    (number % COUNCIL_EVERY == 1
+                                    ? ClusterSetup.MANY_GROUPS_FROM
+                                    : ClusterSetup.SIDES_FROM)
                             + number;
-            case 5 -> Cast.EXCHANGED_FROM + number;
+            case 5 -> ClusterSetup.EXCHANGED_FROM + number;
             case 3, 7 -> -number;
             default -> number;
         };
     }
 
     private static long council(long number, int nodes) {
-        long council = Cast.council(number, nodes);
+        long council = ClusterSetup.council(number, nodes);
         return switch ((int) (number % 3)) {
             case 0 -> council;
-            case 1 -> Cast.watched(council);
-            default -> Cast.withoutQuorum(council);
+            case 1 -> ClusterSetup.watched(council);
+            default -> ClusterSetup.withoutQuorum(council);
         };
     }
 
@@ -153,7 +153,7 @@ final class Campaign {
         simulated += report.simulatedNanos();
         coverage.merge(report.row(), report.coverage(), Coverage::plus);
         sizes.computeIfAbsent(report.row(), _ -> new TreeMap<>())
-                .merge(Cast.machines(report.seed()), 1, Integer::sum);
+                .merge(ClusterSetup.machines(report.seed()), 1, Integer::sum);
         report.failure().ifPresent(_ -> failures.add(report.replayLine()));
     }
 

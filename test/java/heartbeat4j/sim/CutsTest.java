@@ -32,7 +32,7 @@ class CutsTest {
                 new Random(1),
                 Faults.drawn(new Random(1), TIMING.deadtime().toNanos()),
                 TIMING,
-                Cast.ours(Failback.ON, machines, 0),
+                ClusterSetup.ours(Failback.ON, machines, 0),
                 List.of(World.group("alice", "web")),
                 Sabotage.NONE,
                 Method.CRC,
@@ -71,7 +71,7 @@ class CutsTest {
     }
 
     @Test
-    void healedNetworkIsWhole() {
+    void healingRestoresEveryPath() {
         World world = world(3);
         Machine bob = world.machines().get(1);
         Cuts.apart(world, List.of(bob), world.others(bob));
@@ -83,7 +83,7 @@ class CutsTest {
 
     /** The generator produces chains, isolated nodes, and nodes that only send or only receive. */
     @Test
-    void everyKindOfPartitionIsDrawn() {
+    void everyKindOfPartitionIsGenerated() {
         World world = world(3);
         Cuts cuts = new Cuts(world, new Random(7));
         TreeSet<String> shapes = new TreeSet<>();

@@ -29,12 +29,12 @@ class DeterminismTest {
     }
 
     @Test
-    void theSameSeedTakesTheSameCourse() {
+    void sameSeedProducesTheSameTrace() {
         assertEquals(firstRun, TraceHashes.lines(SEEDS));
     }
 
     @Test
-    void otherSeedsTakeOtherCourses() {
+    void differentSeedsProduceDifferentTraces() {
         assertNotEquals(
                 Simulation.run(3, Sabotage.NONE, World.UNREAD).traceHash(),
                 Simulation.run(7, Sabotage.NONE, World.UNREAD).traceHash());
@@ -42,7 +42,7 @@ class DeterminismTest {
 
     /** Detects collections whose iteration order is salted per JVM. */
     @Test
-    void anotherProcessTakesTheSameCourse() throws IOException, InterruptedException {
+    void anotherJvmProducesTheSameTrace() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath()));

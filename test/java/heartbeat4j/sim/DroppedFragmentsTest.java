@@ -15,7 +15,7 @@ class DroppedFragmentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"alice bob", "alice bob carol"})
-    void rebootedStandbyHearsTheOwner(String nodes) {
+    void rebootedStandbyReceivesTheOwnersHeartbeats(String nodes) {
         List<String> transcript = play(nodes, "kill bob", "run 10s", "start bob", "run 20s");
 
         assertJoined(transcript);

@@ -19,7 +19,7 @@ final class FenceSafety {
     private static final double EXACT = 0.998;
 
     private final World world;
-    private final Attention attention;
+    private final ActivityHistory attention;
     private final ToLongBiFunction<Machine, Machine> silence;
     private final Map<Integer, Long> begun = new TreeMap<>();
     private final Map<Integer, Long> ended = new TreeMap<>();
@@ -29,7 +29,8 @@ final class FenceSafety {
      *
      * @param silence how long the first machine has had no evidence that the second is alive
      */
-    FenceSafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
+    FenceSafety(
+            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
         this.attention = attention;
         this.silence = silence;

@@ -38,12 +38,12 @@ final class GuaranteeCheck {
     private static final class Overlap {
         final Machine taker;
         final Machine owner;
-        final Place place;
+        final ResourceSlot place;
 
         /** Time since its cause ended in which neither host worked on a stop. */
         long idleNanos;
 
-        Overlap(Machine taker, Machine owner, Place place) {
+        Overlap(Machine taker, Machine owner, ResourceSlot place) {
             this.taker = taker;
             this.owner = owner;
             this.place = place;
@@ -57,7 +57,7 @@ final class GuaranteeCheck {
 
     private final World world;
     private final Reception reception;
-    private final Attention attention;
+    private final ActivityHistory attention;
     private final Heartbeat3Faults heartbeat3;
     private final long keepalive;
     private final long deadtime;
@@ -66,7 +66,10 @@ final class GuaranteeCheck {
     private Coverage coverage = Coverage.NONE;
 
     GuaranteeCheck(
-            World world, Reception reception, Attention attention, Heartbeat3Faults heartbeat3) {
+            World world,
+            Reception reception,
+            ActivityHistory attention,
+            Heartbeat3Faults heartbeat3) {
         this.world = world;
         this.reception = reception;
         this.attention = attention;
@@ -82,7 +85,7 @@ final class GuaranteeCheck {
     }
 
     /** A start script is launched. */
-    void starts(Machine taker, Place place) {
+    void starts(Machine taker, ResourceSlot place) {
         for (Machine owner : world.others(taker)) {
             if (owner.scripts().active().contains(place)
                     && !taker.scripts().runs(place)
@@ -120,7 +123,7 @@ final class GuaranteeCheck {
     // ---- the guarantee table ----
 
     /** Whether the table's assumptions hold and the resource is meant for one node at a time. */
-    private boolean applies(Machine taker, Machine owner, Place place) {
+    private boolean applies(Machine taker, Machine owner, ResourceSlot place) {
         return !world.lies(place.group())
                 && !place.runsPerNode(world.groups())
                 && !(Row.of(world) == Row.WATCHDOG
@@ -132,7 +135,7 @@ final class GuaranteeCheck {
                 machine, world.now() - WatchdogTiming.of(world.timing()).takeoverWait().toNanos());
     }
 
-    private boolean mayBegin(Machine taker, Machine owner, Place place) {
+    private boolean mayBegin(Machine taker, Machine owner, ResourceSlot place) {
         // Either node may be the one that took over, while the other was still starting its line.
         boolean ownerLost = reception.missed(taker, owner, world.now() - deadtime);
         boolean takerLost =
@@ -170,7 +173,7 @@ final class GuaranteeCheck {
     // ---- terms of the table ----
 
     /** A dead daemon is replaced when its successor has had the time to ask for votes. */
-    private boolean hungOrDead(Machine machine, Place place) {
+    private boolean hungOrDead(Machine machine, ResourceSlot place) {
         long startup = world.timing().initdead().toNanos() + voteTimeout;
         return attention.wasAway(machine, world.now() - keepalive, world.now())
                 || justThawed(machine)
@@ -189,7 +192,7 @@ final class GuaranteeCheck {
      * sends none is silent rather than unreachable. Voters must have left it half a vote timeout
      * for the stop.
      */
-    private boolean stillStopping(Machine owner, Place place) {
+    private boolean stillStopping(Machine owner, ResourceSlot place) {
 
         long due = world.now() - voteTimeout / 2 + keepalive;
         return attention.stops(owner, place)
@@ -220,7 +223,7 @@ final class GuaranteeCheck {
         }
     }
 
-    private Coverage verdict(Machine taker, Machine owner, Place place) {
+    private Coverage verdict(Machine taker, Machine owner, ResourceSlot place) {
         if (!applies(taker, owner, place)) {
             return Coverage.EXCLUDED;
         }

@@ -17,7 +17,7 @@ final class Haresources {
     private final List<NodeName> owners;
     private int added;
 
-    Haresources(Random random, Cast cast) {
+    Haresources(Random random, ClusterSetup cast) {
         this.random = random;
         this.owners = cast.names().subList(0, cast.size() - cast.witnesses());
     }

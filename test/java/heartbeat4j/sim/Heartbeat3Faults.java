@@ -25,9 +25,9 @@ import heartbeat4j.core.resource.GroupName;
 final class Heartbeat3Faults {
     private final World world;
     private final Acquisitions acquisitions;
-    private final ToldHeartbeat told;
+    private final Heartbeat3Safety told;
 
-    Heartbeat3Faults(World world, Acquisitions acquisitions, ToldHeartbeat told) {
+    Heartbeat3Faults(World world, Acquisitions acquisitions, Heartbeat3Safety told) {
         this.world = world;
         this.acquisitions = acquisitions;
         this.told = told;
@@ -63,14 +63,14 @@ final class Heartbeat3Faults {
             return true;
         }
         if (world.faults().harmless()) {
-            return ToldHeartbeat.brokeItsWord(heartbeat, group);
+            return Heartbeat3Safety.brokeItsWord(heartbeat, group);
         }
 
-        boolean runsUnreported = !ToldHeartbeat.holds(heartbeat, world.group(group));
+        boolean runsUnreported = !Heartbeat3Safety.holds(heartbeat, world.group(group));
         boolean takesUnasked =
                 heartbeat == taker
                         || acquisitions.startedAt(key) > weBegan
-                        || ToldHeartbeat.tookAt(heartbeat) > weBegan;
+                        || Heartbeat3Safety.tookAt(heartbeat) > weBegan;
         boolean legacyTakeover =
                 world.cast().failbacks().contains(Failback.LEGACY)
                         && acquisitions.began(key) >= declaredDead;

@@ -105,12 +105,12 @@ final class HostChaos {
         world.trace(
                 machine.name(), "STOP AND STATUS of %s FAIL %d times".formatted(resource, times));
         machine.scripts()
-                .befall(resource, Verb.STOP, new SimulatedScripts.Misfortune(times, false));
+                .befall(resource, Verb.STOP, new SimulatedScripts.InjectedFailure(times, false));
         machine.scripts()
                 .befall(
                         resource,
                         Verb.STATUS,
-                        new SimulatedScripts.Misfortune(times, random.nextInt(4) == 0));
+                        new SimulatedScripts.InjectedFailure(times, random.nextInt(4) == 0));
     }
 
     private void freeze() {

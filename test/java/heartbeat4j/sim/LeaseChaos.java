@@ -50,7 +50,7 @@ final class LeaseChaos {
     private void removeOne() {
         if (!healed) {
             Machine machine = world.machines().get(random.nextInt(world.machines().size()));
-            if (new Place(world.groups().getFirst(), 0).address()) {
+            if (new ResourceSlot(world.groups().getFirst(), 0).address()) {
                 machine.leases().remove(world.groups().getFirst().name());
             }
             planRemoval();

@@ -30,7 +30,7 @@ final class LeaseSafety {
     }
 
     /** Called when {@code taker} has activated a resource that {@code owner} still has. */
-    void overlaps(Machine taker, Machine owner, Place place) {
+    void overlaps(Machine taker, Machine owner, ResourceSlot place) {
         GroupName group = place.group();
         boolean leased =
                 world.kind(owner.index()) == NodeProgram.Kind.OURS && owner.leases().inForce();

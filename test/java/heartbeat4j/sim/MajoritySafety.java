@@ -27,10 +27,11 @@ final class MajoritySafety {
 
     private final World world;
 
-    private final Attention attention;
+    private final ActivityHistory attention;
     private final ToLongBiFunction<Machine, Machine> silence;
 
-    MajoritySafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
+    MajoritySafety(
+            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
 
         this.world = world;
 

@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 
 /** Tests clusters that are too large for a readable scenario file, with up to sixteen nodes. */
 class ManyNodesTest {
-    private static final List<String> NODES = Cast.all(16);
+    private static final List<String> NODES = ClusterSetup.all(16);
 
     private static final String TAKING = ": info: Taking resource group ";
 
     @Test
-    void theySettleAtOnceAndShareTheGroupsOfADeadNode() {
+    void sixteenNodesStartAndTakeOverTheGroupsOfADeadNode() {
         List<String> story = new ArrayList<>(List.of("nodes " + String.join(" ", NODES)));
         for (int i = 0; i < NODES.size(); i++) {
             String next = NODES.get((i + 1) % NODES.size());
@@ -39,12 +39,14 @@ class ManyNodesTest {
     }
 
     @Test
-    void whereNoOrderIsNamedEachOfTheOthersTakesAsManyAndNoneGoesOnFromThere() {
+    void groupsWithoutANodeListAreSpreadEvenlyAndMoveOnce() {
         List<String> story =
                 new ArrayList<>(
-                        List.of("nodes " + String.join(" ", Cast.all(5)), "groups_move alone"));
+                        List.of(
+                                "nodes " + String.join(" ", ClusterSetup.all(5)),
+                                "groups_move alone"));
         IntStream.range(0, 12).forEach(i -> story.add("group alice service" + i));
-        Cast.all(5).forEach(node -> story.add("> start " + node));
+        ClusterSetup.all(5).forEach(node -> story.add("> start " + node));
         story.addAll(List.of("> run 2s", "> kill alice", "> run 60s"));
 
         List<String> played = Scenario.play(story);

@@ -19,7 +19,7 @@ final class PingChaos {
     PingChaos(World world, long seed) {
         this.world = world;
         this.random = new Random(seed * 31 + 5);
-        if (Cast.hasPingNodes(seed)) {
+        if (ClusterSetup.hasPingNodes(seed)) {
             world.watch(random.nextBoolean() ? new String[] {"router"} : two());
         }
     }

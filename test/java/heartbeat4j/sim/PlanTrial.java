@@ -92,8 +92,8 @@ final class PlanTrial {
         this.seed = seed;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
         Topology topology = Topology.of(Topology.SEEDS_FROM + seed / 3).orElseThrow();
-        Cast cast =
-                Cast.ours(
+        ClusterSetup cast =
+                ClusterSetup.ours(
                                 pick(List.of(Failback.ON, Failback.OFF)),
                                 topology.machines(),
                                 topology.witnesses())
@@ -108,7 +108,7 @@ final class PlanTrial {
         List<Group> groups =
                 random.nextBoolean()
                         ? files.drawn(random.nextInt(8) == 0)
-                        : Council.groups(random, cast);
+                        : MultiNodeSetups.groups(random, cast);
         this.world =
                 new World(
                         random,
@@ -236,7 +236,7 @@ final class PlanTrial {
             if (machine.scripts().runsAll(group.name())) {
                 pick(world.others(machine))
                         .scripts()
-                        .befall(last, Verb.START, new SimulatedScripts.Misfortune(1, false));
+                        .befall(last, Verb.START, new SimulatedScripts.InjectedFailure(1, false));
                 machine.order(new OperatorCommand.Standby(Holdings.ALL));
             }
         }

@@ -22,7 +22,7 @@ final class PlannedMove {
     PlannedMove(World world, long seed) {
         this.world = world;
         this.random = new Random(seed * 31 + 11);
-        this.planned = Cast.isWatchedCouncil(seed);
+        this.planned = ClusterSetup.isWatchedCouncil(seed);
     }
 
     /**

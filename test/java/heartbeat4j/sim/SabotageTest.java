@@ -58,7 +58,7 @@ class SabotageTest {
                 "DEAF_NODE_SAYS_THAT_IT_HEARS",
                 "MOVES_ARE_NOT_COUNTED"
             })
-    void everyBrokenRuleIsFound(Sabotage sabotage) {
+    void everySabotageIsDetected(Sabotage sabotage) {
         OptionalLong seed =
                 seeds(sabotage)
                         .filter(
@@ -75,7 +75,9 @@ class SabotageTest {
     private static LongStream seeds(Sabotage sabotage) {
         long first = FIRST.getOrDefault(sabotage, 1L);
         LongStream numbers = LongStream.range(first, first + SEEDS_MAX);
-        return sabotage.breaksTheCouncil() ? numbers.map(n -> Cast.COUNCIL_FROM + n) : numbers;
+        return sabotage.breaksTheCouncil()
+                ? numbers.map(n -> ClusterSetup.COUNCIL_FROM + n)
+                : numbers;
     }
 
     /** These need a sequence of events that a few hundred random seeds do not produce. */
@@ -84,7 +86,7 @@ class SabotageTest {
         "VOTE_IS_FORGOTTEN_AT_RESTART, voter-between-two-starts-again",
         "HEALTH_IS_NOT_TOLD, fence-delay-after-a-stall"
     })
-    void aRuleThatIsBrokenInAStoryIsFound(Sabotage sabotage, String name) throws IOException {
+    void sabotageIsDetectedInAScenario(Sabotage sabotage, String name) throws IOException {
         List<String> story = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
 
         assertThrows(Violation.class, () -> Scenario.play(story, sabotage));
@@ -96,7 +98,7 @@ class SabotageTest {
         "MOVES_ARE_NOT_COUNTED, flapping-is-held",
         "DEAF_NODE_SAYS_THAT_IT_HEARS, one-way-cut"
     })
-    void aRuleThatIsBrokenChangesTheStory(Sabotage sabotage, String name) throws IOException {
+    void sabotageChangesTheTranscript(Sabotage sabotage, String name) throws IOException {
         List<String> story = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
 
         assertNotEquals(story, Scenario.play(story, sabotage));

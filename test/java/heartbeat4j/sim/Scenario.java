@@ -148,10 +148,10 @@ final class Scenario {
     }
 
     /** Node names are fixed, and witnesses must come last. */
-    private Cast cast() {
+    private ClusterSetup cast() {
         List<String> named = new ArrayList<>(nodes);
         named.addAll(witnesses);
-        Cast cast = Cast.ours(failback, named.size(), witnesses.size());
+        ClusterSetup cast = ClusterSetup.ours(failback, named.size(), witnesses.size());
         List<String> names = cast.names().stream().map(NodeName::text).toList();
         if (!names.equals(named)) {
             throw new IllegalArgumentException("call them %s, not %s".formatted(names, named));
@@ -299,7 +299,7 @@ final class Scenario {
                         line ->
                                 machine.scripts()
                                         .startByHand(
-                                                new Place(
+                                                new ResourceSlot(
                                                         line, line.resources().indexOf(resource))));
     }
 
@@ -325,7 +325,7 @@ final class Scenario {
                 .befall(
                         words[1],
                         Verb.valueOf(words[4].toUpperCase(Locale.ROOT)),
-                        new SimulatedScripts.Misfortune(
+                        new SimulatedScripts.InjectedFailure(
                                 Integer.parseInt(words[5]), words[0].equals("hang")));
     }
 

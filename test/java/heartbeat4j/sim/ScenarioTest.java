@@ -35,9 +35,7 @@ class ScenarioTest {
         }
     }
 
-    /**
-     * Scenarios that end differently under the Heartbeat 3 protocol, and why that is correct.
-     */
+    /** Scenarios that end differently under the Heartbeat 3 protocol, and why that is correct. */
     private static final Map<String, String> DIFFERENT =
             Map.of(
                     "fenced-deaf-owner-retries-start.txt",
@@ -50,7 +48,7 @@ class ScenarioTest {
     /** Placement is the same with independent groups and with the Heartbeat 3 protocol. */
     @ParameterizedTest
     @MethodSource("scenarios")
-    void groupsThatMoveOtherwiseEndInTheSamePlaces(String name) throws IOException {
+    void placementIsTheSameForEveryGroupsMoveSetting(String name) throws IOException {
         List<String> written = Files.readAllLines(Path.of("test/scenarios", name));
         boolean pair = written.stream().noneMatch(line -> line.matches(OTHER_KIND));
         assumeTrue(pair && !DIFFERENT.containsKey(name), "no such story");
@@ -69,7 +67,7 @@ class ScenarioTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void happensAsItIsWritten(String name) throws IOException {
+    void transcriptMatchesTheRecordedOne(String name) throws IOException {
         Path file = Path.of("test/scenarios", name);
         List<String> expected = Files.readAllLines(file);
 

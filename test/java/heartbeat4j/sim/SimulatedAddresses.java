@@ -123,7 +123,7 @@ final class SimulatedAddresses implements AddressEffects {
         report(new AddressEvent.Probed(probe, machine.moment(), results));
     }
 
-    private Optional<ProbeResult> reply(AddressAction.Probe probe, Place place) {
+    private Optional<ProbeResult> reply(AddressAction.Probe probe, ResourceSlot place) {
         if (!hasCarrier(machine, place)) {
             return Optional.of(new ProbeResult.Failed("eth0 has no carrier"));
         }
@@ -139,7 +139,7 @@ final class SimulatedAddresses implements AddressEffects {
         return Optional.empty();
     }
 
-    private boolean hasCarrier(Machine host, Place place) {
+    private boolean hasCarrier(Machine host, ResourceSlot place) {
         return world.checks().cutOff(host, place.group()) == 0;
     }
 
@@ -149,21 +149,21 @@ final class SimulatedAddresses implements AddressEffects {
                 () -> process.engine().orElseThrow().addressEvent(machine.moment(), event));
     }
 
-    private List<Place> places(List<Vip> vips) {
+    private List<ResourceSlot> places(List<Vip> vips) {
         return vips.stream().map(this::place).toList();
     }
 
     /** Finds the line of an address; one that no line names any more gets a line of its own. */
-    private Place place(Vip vip) {
+    private ResourceSlot place(Vip vip) {
         for (Collection<Group> lines : List.of(machine.marks().values(), world.groups())) {
             for (Group line : lines) {
                 for (int i = 0; i < line.resources().size(); i++) {
                     if (line.resources().get(i).same(vip.resource())) {
-                        return new Place(line, i);
+                        return new ResourceSlot(line, i);
                     }
                 }
             }
         }
-        return new Place(World.group(machine.name().text(), vip.resource().text()), 0);
+        return new ResourceSlot(World.group(machine.name().text(), vip.resource().text()), 0);
     }
 }

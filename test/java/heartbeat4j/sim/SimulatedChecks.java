@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 /** The configured health checks and their true state on each machine, fed to the daemons. */
 final class SimulatedChecks {
     /** One check on the machine with that index. */
-    private record Place(int machine, CheckName check) implements Comparable<Place> {
+    private record CheckKey(int machine, CheckName check) implements Comparable<CheckKey> {
         @Override
-        public int compareTo(Place other) {
+        public int compareTo(CheckKey other) {
             int order = Integer.compare(machine, other.machine);
             return order == 0 ? check.compareTo(other.check) : order;
         }
@@ -29,7 +29,7 @@ final class SimulatedChecks {
     private final World world;
     private HealthRules rules;
     private final long interval;
-    private final TreeMap<Place, Long> bad = new TreeMap<>();
+    private final TreeMap<CheckKey, Long> bad = new TreeMap<>();
     private List<Check> interfaces = List.of();
     private boolean looking;
     private boolean open;
@@ -84,7 +84,7 @@ final class SimulatedChecks {
     long cutOff(Machine machine, GroupName group) {
         return interfaces.stream()
                 .filter(check -> check.groups().isEmpty() || check.groups().contains(group))
-                .map(check -> bad.get(new Place(machine.index(), check.name())))
+                .map(check -> bad.get(new CheckKey(machine.index(), check.name())))
                 .mapToLong(since -> since == null ? 0 : world.now() - since)
                 .findFirst()
                 .orElse(0);
@@ -128,13 +128,13 @@ final class SimulatedChecks {
     }
 
     boolean good(Machine machine, CheckName check) {
-        return !bad.containsKey(new Place(machine.index(), check));
+        return !bad.containsKey(new CheckKey(machine.index(), check));
     }
 
     void set(Machine machine, CheckName check, boolean good) {
         if (good != good(machine, check)) {
             world.trace(machine.name(), "CHECK %s is %s".formatted(check, good ? "good" : "bad"));
-            Place place = new Place(machine.index(), check);
+            CheckKey place = new CheckKey(machine.index(), check);
             if (good) {
                 bad.remove(place);
             } else {

@@ -25,12 +25,12 @@ final class SimulatedLeases {
     private final World world;
     private final Machine machine;
     private final Random random;
-    private final Map<Place, Long> endsAt = new TreeMap<>();
-    private final TreeSet<Place> looked = new TreeSet<>();
-    private final TreeSet<Place> taken = new TreeSet<>();
+    private final Map<ResourceSlot, Long> endsAt = new TreeMap<>();
+    private final TreeSet<ResourceSlot> looked = new TreeSet<>();
+    private final TreeSet<ResourceSlot> taken = new TreeSet<>();
 
     /** Removed by the daemon itself, while the start of a later resource may still be pending. */
-    private final TreeSet<Place> dropped = new TreeSet<>();
+    private final TreeSet<ResourceSlot> dropped = new TreeSet<>();
 
     private OptionalInt inForce = OptionalInt.empty();
     private long lastBeat;
@@ -48,14 +48,14 @@ final class SimulatedLeases {
                 .allMatch(resource -> resource.script().equals("IPaddr"));
     }
 
-    private static List<Place> addresses(Group line) {
+    private static List<ResourceSlot> addresses(Group line) {
         return IntStream.range(0, line.resources().size())
-                .mapToObj(i -> new Place(line, i))
-                .filter(Place::address)
+                .mapToObj(i -> new ResourceSlot(line, i))
+                .filter(ResourceSlot::address)
                 .toList();
     }
 
-    private boolean runs(Place address) {
+    private boolean runs(ResourceSlot address) {
         return machine.scripts().runs(address);
     }
 
@@ -83,7 +83,7 @@ final class SimulatedLeases {
     }
 
     /** Whether the address was removed without a script, which the daemon may not know yet. */
-    boolean tookAway(Place address) {
+    boolean tookAway(ResourceSlot address) {
         return taken.contains(address) || dropped.contains(address);
     }
 
@@ -94,7 +94,7 @@ final class SimulatedLeases {
     // ---- daemon restarts ----
 
     /** Extends the leases until the given time, for a planned restart. */
-    void extend(List<Place> addresses, Moment until) {
+    void extend(List<ResourceSlot> addresses, Moment until) {
         int seconds = (int) ((machine.worldTime(until) - world.now()) / Time.SECOND);
         if (seconds < 1) {
             return;
@@ -106,9 +106,10 @@ final class SimulatedLeases {
     /** A starting daemon adopts the addresses of this group that its predecessor left. */
     AddressEvent adopt(Group left) {
         boolean forgets = world.sabotage() == Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED;
-        List<Place> found = addresses(left).stream().filter(it -> runs(it) && !forgets).toList();
+        List<ResourceSlot> found =
+                addresses(left).stream().filter(it -> runs(it) && !forgets).toList();
         long lease = ordered().seconds(world.timing()).orElse(Integer.MAX_VALUE) * Time.SECOND;
-        for (Place address : found) {
+        for (ResourceSlot address : found) {
             if (endsAt.getOrDefault(address, 0L) > machine.runningTime() + lease) {
                 endsIn(address, lease);
             }
@@ -136,7 +137,7 @@ final class SimulatedLeases {
     }
 
     /** Returns false if the address is not configured. */
-    boolean renew(Place address, OptionalInt seconds) {
+    boolean renew(ResourceSlot address, OptionalInt seconds) {
         if (runs(address)) {
             applied(seconds)
                     .ifPresentOrElse(
@@ -146,18 +147,18 @@ final class SimulatedLeases {
     }
 
     /** Called when the address has been configured again. */
-    void added(Place address) {
+    void added(ResourceSlot address) {
         taken.remove(address);
         dropped.remove(address);
     }
 
     /** Called when the address has been removed, by whatever means. */
-    void removed(Place address) {
+    void removed(ResourceSlot address) {
         endsAt.remove(address);
     }
 
     /** The daemon removes it without a script. */
-    void drop(Place address) {
+    void drop(ResourceSlot address) {
         dropped.add(address);
         machine.scripts().takeAway(address);
     }
@@ -165,7 +166,7 @@ final class SimulatedLeases {
     // ---- what the kernel does ----
 
     /** Leases an address that is being added; false if the last heartbeat is too old for that. */
-    boolean add(Place address) {
+    boolean add(ResourceSlot address) {
         if (inForce.isEmpty()) {
             return true;
         }
@@ -181,7 +182,7 @@ final class SimulatedLeases {
     /**
      * Schedules the expiry, randomly late within the bound of {@link AddressLease#expiredAfter}.
      */
-    private void endsIn(Place address, long lease) {
+    private void endsIn(ResourceSlot address, long lease) {
         long late = AddressLease.expiredAfter(lease / Time.SECOND).toNanos() - lease;
         long end = machine.runningTime() + lease + (long) (late * 0.9 * random.nextDouble());
         Long before = endsAt.put(address, end);
@@ -193,7 +194,7 @@ final class SimulatedLeases {
         }
     }
 
-    private void look(Place address) {
+    private void look(ResourceSlot address) {
         if (looked.add(address)) {
             machine.in(
                     endsAt.get(address) - machine.runningTime(),
@@ -204,7 +205,7 @@ final class SimulatedLeases {
         }
     }
 
-    private void end(Place address) {
+    private void end(ResourceSlot address) {
         Long end = endsAt.get(address);
         if (end == null) {
             return;
@@ -226,10 +227,10 @@ final class SimulatedLeases {
 
     /** Removes the group's first address by hand; not under Heartbeat 3, which would not notice. */
     void remove(GroupName group) {
-        remove(new Place(world.group(group), 0));
+        remove(new ResourceSlot(world.group(group), 0));
     }
 
-    private void remove(Place address) {
+    private void remove(ResourceSlot address) {
         boolean ours = world.kind(machine.index()) == NodeProgram.Kind.OURS;
         if (ours && runs(address)) {
             world.trace(machine.name(), "SOMEBODY REMOVES " + text(address));
@@ -240,14 +241,14 @@ final class SimulatedLeases {
         }
     }
 
-    private void lost(Place address) {
+    private void lost(ResourceSlot address) {
         AddressEvent event =
                 new AddressEvent.Removed(
                         List.of(SimulatedAddresses.vipOf(address.resource())), "eth0");
         machine.input(engine -> engine.addressEvent(machine.moment(), event));
     }
 
-    private String text(Place address) {
+    private String text(ResourceSlot address) {
         return address.resource().text();
     }
 }

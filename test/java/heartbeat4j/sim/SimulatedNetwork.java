@@ -33,17 +33,17 @@ final class SimulatedNetwork {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Memory(int from, byte[] packet, long heartbeat) {}
+    private record StoredPacket(int from, byte[] packet, long heartbeat) {}
 
     private final World world;
     private final Random random;
     private final Forger forger;
     private final ForgedVotes votes;
     private final ForgedHealth health;
-    private final ForgedHearing hearing;
+    private final ForgedAcknowledgements hearing;
     private final TreeMap<Path, Long> cutUntil = new TreeMap<>();
     private final TreeMap<Path, Integer> toLose = new TreeMap<>();
-    private final List<Memory> memory = new ArrayList<>();
+    private final List<StoredPacket> memory = new ArrayList<>();
     private Faults faults;
     private int mtu = Integer.MAX_VALUE;
 
@@ -54,7 +54,7 @@ final class SimulatedNetwork {
         this.forger = world.forger();
         this.votes = new ForgedVotes(world, forger);
         this.health = new ForgedHealth(world, forger);
-        this.hearing = new ForgedHearing(world, forger);
+        this.hearing = new ForgedAcknowledgements(world, forger);
     }
 
     /** Ends all cuts and random packet faults. */
@@ -178,9 +178,9 @@ final class SimulatedNetwork {
 
     private void remember(int from, byte[] packet, long heartbeat) {
         if (memory.size() < MEMORY_MAX) {
-            memory.add(new Memory(from, packet, heartbeat));
+            memory.add(new StoredPacket(from, packet, heartbeat));
         } else if (random.nextInt(10) == 0) {
-            memory.set(random.nextInt(MEMORY_MAX), new Memory(from, packet, heartbeat));
+            memory.set(random.nextInt(MEMORY_MAX), new StoredPacket(from, packet, heartbeat));
         }
     }
 
@@ -188,7 +188,7 @@ final class SimulatedNetwork {
      * Delivers an old packet, perhaps of an earlier generation, to all machines including its
      * sender. If it arrives before the original, it counts as the first reception.
      */
-    private void replay(Memory old) {
+    private void replay(StoredPacket old) {
         byte[] packet =
                 world.sabotage() == Sabotage.REPLAYS_ARE_RENUMBERED
                         ? forger.renumbered(old.from(), old.packet())

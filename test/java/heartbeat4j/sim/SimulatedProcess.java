@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * One daemon process, from start to exit: it feeds input to the program, applies the program's
  * effects to the machine, and can be paused and killed.
  */
-final class SimulatedProcess extends Told implements CHost {
+final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host {
     /**
      * Packets queued while the daemon is paused; more are dropped, as by a socket. Script results
      * are never dropped.
@@ -88,14 +88,14 @@ final class SimulatedProcess extends Told implements CHost {
         this.addresses = new SimulatedAddresses(world, machine, this);
         this.program =
                 switch (world.kind(machine.index())) {
-                    case OURS -> new OurProgram(engine(generation));
+                    case OURS -> new EngineProgram(engine(generation));
                     case C ->
-                            new CNode(
+                            new Heartbeat3Node(
                                     this,
                                     world.setup(machine.index()),
                                     generation,
                                     world.seedOf(life));
-                    case PUPPET -> new Puppet();
+                    case PUPPET -> new PassiveProgram();
                 };
     }
 
@@ -117,7 +117,7 @@ final class SimulatedProcess extends Told implements CHost {
     }
 
     Optional<Engine> engine() {
-        return program instanceof OurProgram(Engine engine)
+        return program instanceof EngineProgram(Engine engine)
                 ? Optional.of(engine)
                 : Optional.empty();
     }

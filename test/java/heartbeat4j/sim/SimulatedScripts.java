@@ -24,9 +24,9 @@ import java.util.stream.IntStream;
  */
 final class SimulatedScripts {
     /** A failure or hang that is injected into the next calls of a script. */
-    record Misfortune(int times, boolean hangs) {}
+    record InjectedFailure(int times, boolean hangs) {}
 
-    private record Turn(Verb verb, TreeSet<Place> places) {}
+    private record RunningOperation(Verb verb, TreeSet<ResourceSlot> places) {}
 
     /** A start script adds its address within this time, long before it ends. */
     private static final long ADDS_WITHIN = 100 * Time.MILLISECOND;
@@ -37,14 +37,14 @@ final class SimulatedScripts {
     private final World world;
     private final Machine machine;
     private final Random random;
-    private final TreeSet<Place> running = new TreeSet<>();
+    private final TreeSet<ResourceSlot> running = new TreeSet<>();
 
     /** For each group, the operation in progress and the resources that it applies to. */
-    private final TreeMap<GroupName, Turn> busy = new TreeMap<>();
+    private final TreeMap<GroupName, RunningOperation> busy = new TreeMap<>();
 
-    private final Map<String, Misfortune> misfortunes = new TreeMap<>();
-    private final TreeSet<Place> died = new TreeSet<>();
-    private final TreeSet<Place> dying = new TreeSet<>();
+    private final Map<String, InjectedFailure> misfortunes = new TreeMap<>();
+    private final TreeSet<ResourceSlot> died = new TreeSet<>();
+    private final TreeSet<ResourceSlot> dying = new TreeSet<>();
     private final Map<String, Long> delays = new TreeMap<>();
 
     /** For each running script, what ends it early. */
@@ -95,7 +95,7 @@ final class SimulatedScripts {
         places(group).forEach(place -> flip(place, true));
     }
 
-    void startByHand(Place place) {
+    void startByHand(ResourceSlot place) {
         flip(place, true);
     }
 
@@ -105,7 +105,7 @@ final class SimulatedScripts {
         repair(group);
     }
 
-    void befall(String resource, Verb verb, Misfortune misfortune) {
+    void befall(String resource, Verb verb, InjectedFailure misfortune) {
         misfortunes.put(resource + " " + verb.word(), misfortune);
     }
 
@@ -114,38 +114,38 @@ final class SimulatedScripts {
         delays.put(resource + " " + verb.word(), nanos);
     }
 
-    private Optional<Misfortune> misfortune(Action.RunScript job) {
+    private Optional<InjectedFailure> misfortune(Action.RunScript job) {
         String key = job.resource() + " " + job.verb().word();
-        Misfortune now = misfortunes.get(key);
+        InjectedFailure now = misfortunes.get(key);
         if (now == null || now.times() == 0) {
             return Optional.empty();
         }
-        misfortunes.put(key, new Misfortune(now.times() - 1, now.hangs()));
+        misfortunes.put(key, new InjectedFailure(now.times() - 1, now.hangs()));
         return Optional.of(now);
     }
 
-    private List<Place> places(GroupName group) {
+    private List<ResourceSlot> places(GroupName group) {
         Group line = world.group(group);
         return IntStream.range(0, line.resources().size())
-                .mapToObj(i -> new Place(line, i))
+                .mapToObj(i -> new ResourceSlot(line, i))
                 .toList();
     }
 
     /** The resources that run, or whose start script does. */
-    Set<Place> active() {
-        TreeSet<Place> active = new TreeSet<>(running);
+    Set<ResourceSlot> active() {
+        TreeSet<ResourceSlot> active = new TreeSet<>(running);
         busy.values().stream()
                 .filter(turn -> turn.verb() == Verb.START)
                 .forEach(turn -> active.addAll(turn.places()));
         return active;
     }
 
-    boolean runs(Place place) {
+    boolean runs(ResourceSlot place) {
         return running.contains(place);
     }
 
     boolean runs(GroupName group, int index) {
-        return runs(new Place(world.group(group), index));
+        return runs(new ResourceSlot(world.group(group), index));
     }
 
     boolean runsAny(GroupName group) {
@@ -159,7 +159,7 @@ final class SimulatedScripts {
     }
 
     /** Removes an address without a script. */
-    void takeAway(Place place) {
+    void takeAway(ResourceSlot place) {
         flip(place, false);
     }
 
@@ -169,10 +169,10 @@ final class SimulatedScripts {
      * @param forGood it also crashes after each later start on this machine
      */
     void die(GroupName group, int index, boolean forGood) {
-        die(new Place(world.group(group), index), forGood);
+        die(new ResourceSlot(world.group(group), index), forGood);
     }
 
-    private void die(Place place, boolean forGood) {
+    private void die(ResourceSlot place, boolean forGood) {
         if (forGood) {
             dying.add(place);
         }
@@ -189,7 +189,7 @@ final class SimulatedScripts {
     }
 
     /** Whether the service has crashed, which the daemon may not know yet. */
-    boolean died(Place place) {
+    boolean died(ResourceSlot place) {
         return died.contains(place);
     }
 
@@ -199,16 +199,16 @@ final class SimulatedScripts {
     }
 
     void run(Action.RunScript job, Consumer<ScriptResult> whenDone) {
-        Place place = placeOf(job);
+        ResourceSlot place = placeOf(job);
         world.verifier().launched(machine, job.group(), place, job.verb(), hasTurn(job, place));
         Long slow = delays.remove(job.resource() + " " + job.verb().word());
         long length =
                 (slow == null ? 0 : slow)
                         + (long) (faults.scriptLength() * (0.2 + random.nextDouble()));
-        Optional<Misfortune> misfortune = misfortune(job);
+        Optional<InjectedFailure> misfortune = misfortune(job);
         boolean hangs =
                 random.nextDouble() < faults.scriptHangs()
-                        || misfortune.map(Misfortune::hangs).orElse(false);
+                        || misfortune.map(InjectedFailure::hangs).orElse(false);
         boolean killed = hangs || length > job.limit().toNanos();
         long bornWith = power;
         boolean address = place.address();
@@ -249,7 +249,7 @@ final class SimulatedScripts {
     }
 
     /** An aborted start may or may not have activated its resource. */
-    private ScriptResult aborted(Action.RunScript job, Place place) {
+    private ScriptResult aborted(Action.RunScript job, ResourceSlot place) {
         ended(job.group(), place);
         if (job.verb() == Verb.START && !place.address() && random.nextBoolean()) {
             flip(place, true);
@@ -259,8 +259,10 @@ final class SimulatedScripts {
     }
 
     /** Registers a script; false if it overlaps another, which only built-in addresses may. */
-    private boolean hasTurn(Action.RunScript job, Place place) {
-        Turn turn = busy.computeIfAbsent(job.group(), _ -> new Turn(job.verb(), new TreeSet<>()));
+    private boolean hasTurn(Action.RunScript job, ResourceSlot place) {
+        RunningOperation turn =
+                busy.computeIfAbsent(
+                        job.group(), _ -> new RunningOperation(job.verb(), new TreeSet<>()));
         boolean first = turn.places().isEmpty();
         turn.places().add(place);
         return first
@@ -269,15 +271,15 @@ final class SimulatedScripts {
                                 .allMatch(it -> world.builtIn(machine, it.resource())));
     }
 
-    private void addAddress(Place place, long bornWith) {
+    private void addAddress(ResourceSlot place, long bornWith) {
 
         if (bornWith == power && !runs(place) && machine.leases().add(place)) {
             flip(place, true);
         }
     }
 
-    private void ended(GroupName group, Place place) {
-        Turn turn = busy.get(group);
+    private void ended(GroupName group, ResourceSlot place) {
+        RunningOperation turn = busy.get(group);
         turn.places().remove(place);
         if (turn.places().isEmpty()) {
             busy.remove(group);
@@ -285,19 +287,23 @@ final class SimulatedScripts {
         }
     }
 
-    private void stopLate(Place place, long bornWith) {
+    private void stopLate(ResourceSlot place, long bornWith) {
         if (bornWith == power) {
             flip(place, false);
         }
     }
 
-    private Place placeOf(Action.RunScript job) {
+    private ResourceSlot placeOf(Action.RunScript job) {
         Group line = machine.line(job.group(), job.resource());
-        return new Place(line, line.resources().indexOf(job.resource()));
+        return new ResourceSlot(line, line.resources().indexOf(job.resource()));
     }
 
     private ScriptResult end(
-            Action.RunScript job, Place place, boolean killed, boolean misfortune, boolean leased) {
+            Action.RunScript job,
+            ResourceSlot place,
+            boolean killed,
+            boolean misfortune,
+            boolean leased) {
         if (job.verb() == Verb.STATUS && misfortune && !killed) {
             // In LSB, 4 means that the status is unknown.
             int code = random.nextBoolean() ? 4 : 255;
@@ -330,7 +336,7 @@ final class SimulatedScripts {
                 late && !misfortune ? AddressMachine.TOO_LATE : code, killed, text, "");
     }
 
-    private void flip(Place place, boolean on) {
+    private void flip(ResourceSlot place, boolean on) {
         if (on ? running.add(place) : running.remove(place)) {
             if (on) {
                 died.remove(place);

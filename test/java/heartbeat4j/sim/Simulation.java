@@ -51,13 +51,13 @@ final class Simulation {
     private final HealthChaos healthChaos;
     private final ServiceChaos serviceChaos;
     private final PlannedMove plannedMove;
-    private final Bystander bystander;
+    private final IdleNodeFailure bystander;
     private final Optional<Topology> topology;
     private final Optional<HostChaos> hostChaos;
     private final Optional<AdminChaos> adminChaos;
     private final Timing timing;
     private final Consumer<String> transcript;
-    private final Optional<LeftOut> leftOut;
+    private final Optional<AbsentNodes> leftOut;
     private long healedAt;
 
     private Simulation(
@@ -65,8 +65,8 @@ final class Simulation {
         this.seed = seed;
         this.transcript = transcript;
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
-        boolean mixed = Cast.isMixed(seed);
-        boolean council = Cast.isCouncil(seed);
+        boolean mixed = ClusterSetup.isMixed(seed);
+        boolean council = ClusterSetup.isCouncil(seed);
         this.topology = Topology.of(seed);
         boolean defaults = topology.isPresent() && random.nextInt(5) == 0;
         this.timing =
@@ -79,7 +79,7 @@ final class Simulation {
         Faults drawn = Faults.drawn(random, timing.deadtime().toNanos());
         boolean calm = mixed && random.nextInt(3) == 0;
         Faults faults = calm ? drawn.calm() : mixed ? drawn.withHonestScripts() : drawn;
-        Cast cast = cast(random, seed).with(moves);
+        ClusterSetup cast = cast(random, seed).with(moves);
         List<Group> groups = groups(random, cast, seed);
         if (topology.isPresent()
                 && moves != GroupMoves.AS_HEARTBEAT
@@ -101,11 +101,11 @@ final class Simulation {
         this.healthChaos = new HealthChaos(world, seed);
         this.serviceChaos = new ServiceChaos(world, seed);
         this.plannedMove = new PlannedMove(world, seed);
-        this.bystander = new Bystander(world, seed);
-        if (Cast.isExchanged(seed)) {
+        this.bystander = new IdleNodeFailure(world, seed);
+        if (ClusterSetup.isExchanged(seed)) {
             world.exchangePrograms(new Random(seed * 0x9E3779B97F4A7C15L + 7));
         }
-        this.leftOut = council ? LeftOut.drawn(world, chance) : Optional.empty();
+        this.leftOut = council ? AbsentNodes.drawn(world, chance) : Optional.empty();
         this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
         this.adminChaos =
                 Optional.of(new AdminChaos(world, seed, chaos::start))
@@ -141,18 +141,18 @@ final class Simulation {
         world.setAsks(DefaultPolicy.POLICY.probesAddresses());
     }
 
-    private static Cast cast(Random random, long seed) {
-        if (Cast.isMixed(seed)) {
-            return Cast.mixed(random, seed % 2 == 0);
+    private static ClusterSetup cast(Random random, long seed) {
+        if (ClusterSetup.isMixed(seed)) {
+            return ClusterSetup.mixed(random, seed % 2 == 0);
         }
-        if (Cast.isCouncil(seed)) {
-            return Council.cast(random, seed);
+        if (ClusterSetup.isCouncil(seed)) {
+            return MultiNodeSetups.cast(random, seed);
         }
-        return Cast.ours(Failback.values()[random.nextInt(3)]);
+        return ClusterSetup.ours(Failback.values()[random.nextInt(3)]);
     }
 
     static Report run(long seed, Sabotage sabotage, Consumer<String> transcript) {
-        return run(seed, Cast.moves(seed), sabotage, transcript);
+        return run(seed, ClusterSetup.moves(seed), sabotage, transcript);
     }
 
     /** Runs the seed with the given rule for which groups move together. */
@@ -192,18 +192,18 @@ final class Simulation {
                 Duration.ofMillis(retransmitMillisMin + random.nextInt(250 - retransmitMillisMin)));
     }
 
-    private static List<Group> groups(Random random, Cast cast, long seed) {
+    private static List<Group> groups(Random random, ClusterSetup cast, long seed) {
         if (seed >= Topology.SEEDS_FROM) {
             Random separate = new Random(seed * 0x9E3779B97F4A7C15L + 31);
             // Heartbeat 3 takes its own lines whatever its peer holds, so the manual excludes that.
             boolean tied = cast.moves() != GroupMoves.AS_HEARTBEAT && separate.nextInt(12) == 0;
             return new Haresources(random, cast).drawn(tied);
         }
-        if (Cast.hasManyGroups(seed)) {
+        if (ClusterSetup.hasManyGroups(seed)) {
             return manyGroups();
         }
         if (cast.council()) {
-            return Council.groups(random, cast);
+            return MultiNodeSetups.groups(random, cast);
         }
         List<Group> groups = new ArrayList<>();
         groups.add(World.group("alice", "192.0.2.10", "web", "log"));
@@ -335,7 +335,7 @@ final class Simulation {
     }
 
     /** Verifies that the remaining machines run everything while some are absent. */
-    private void awaitMajority(LeftOut few) {
+    private void awaitMajority(AbsentNodes few) {
         chaos.keepOff(few.withoutPower());
         few.leave();
         awaitLiveness(few.present());
@@ -348,7 +348,7 @@ final class Simulation {
     }
 
     private void awaitLiveness(List<Machine> present) {
-        Operators operators = new Operators(world, healedAt, chaos::start);
+        Heartbeat3Repairs operators = new Heartbeat3Repairs(world, healedAt, chaos::start);
         long end = world.now() + livenessBound();
         if (world.cast().mixed()
                 || world.cast().council()
@@ -392,7 +392,7 @@ final class Simulation {
     }
 
     private static long failedStarts(List<Machine> machines) {
-        return machines.stream().mapToLong(Bystander::failedStarts).sum();
+        return machines.stream().mapToLong(IdleNodeFailure::failedStarts).sum();
     }
 
     private static boolean holdsAMove(Machine machine) {

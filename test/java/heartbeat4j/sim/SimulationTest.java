@@ -204,7 +204,9 @@ class SimulationTest {
     void oneSeedIsReplayedWithItsTranscript() {
         long seed = Long.getLong("sim.seed");
         GroupMoves moves =
-                Boolean.getBoolean("sim.sides") ? GroupMoves.AS_HEARTBEAT : Cast.moves(seed);
+                Boolean.getBoolean("sim.sides")
+                        ? GroupMoves.AS_HEARTBEAT
+                        : ClusterSetup.moves(seed);
         Simulation.Report report = Simulation.run(seed, moves, Sabotage.NONE, System.out::println);
 
         assertEquals(Optional.empty(), report.failure(), report::replayLine);
@@ -212,24 +214,24 @@ class SimulationTest {
 
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void keptSeedsHold() {
+    void regressionSeedsPass() {
         assertEquals(List.of(), Campaign.failures(LongStream.of(KEPT)));
     }
 
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsHold() {
+    void fixedSeedsPass() {
         assertEquals(List.of(), Campaign.failures(LongStream.rangeClosed(1, FIXED)));
     }
 
     /** Most regression seeds arose with the Heartbeat 3 protocol, so pairs run with it too. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void keptSeedsOfPairsHoldBySidesToo() {
+    void regressionSeedsOfPairsPassWithTheHeartbeat3Protocol() {
         List<String> failures =
                 LongStream.of(KEPT)
                         .parallel()
-                        .filter(seed -> !Cast.isCouncil(seed))
+                        .filter(seed -> !ClusterSetup.isCouncil(seed))
                         .mapToObj(
                                 seed ->
                                         Simulation.run(
@@ -247,72 +249,82 @@ class SimulationTest {
     /** These use the compact ownership report, and spread the groups of a dead node. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsOfManyGroupsHold() {
+    void fixedSeedsWithManyGroupsPass() {
         LongStream seeds = LongStream.range(0, FIXED_MANY_GROUPS);
 
-        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.MANY_GROUPS_FROM + seed)));
+        assertEquals(
+                List.of(),
+                Campaign.failures(seeds.map(seed -> ClusterSetup.MANY_GROUPS_FROM + seed)));
     }
 
     /** Negative seeds have ping nodes. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsWithPingNodesHold() {
+    void fixedSeedsWithPingNodesPass() {
         assertEquals(List.of(), Campaign.failures(LongStream.range(-FIXED_WITH_PINGS, 0)));
     }
 
     /** One node is a Heartbeat 3.0.6, by turns the first and the second. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsWithAHeartbeatHold() {
+    void fixedSeedsWithAHeartbeat3PeerPass() {
         LongStream seeds = LongStream.rangeClosed(1, FIXED_MIXED);
 
-        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.MIXED_FROM + seed)));
+        assertEquals(
+                List.of(), Campaign.failures(seeds.map(seed -> ClusterSetup.MIXED_FROM + seed)));
     }
 
     /** Three nodes and more, and two with a witness. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsOfMoreThanTwoNodesHold() {
+    void fixedSeedsOfMoreThanTwoNodesPass() {
         LongStream seeds = LongStream.range(0, FIXED_COUNCILS);
 
-        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.COUNCIL_FROM + seed)));
+        assertEquals(
+                List.of(), Campaign.failures(seeds.map(seed -> ClusterSetup.COUNCIL_FROM + seed)));
     }
 
     /** These have ping nodes too, and an operator moves a group after healing. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsOfMoreThanTwoNodesWithPingNodesHold() {
+    void fixedSeedsOfMoreThanTwoNodesWithPingNodesPass() {
         LongStream seeds = LongStream.range(0, FIXED_WATCHED_COUNCILS);
 
         assertEquals(
-                List.of(), Campaign.failures(seeds.map(seed -> Cast.WATCHED_COUNCIL_FROM + seed)));
+                List.of(),
+                Campaign.failures(seeds.map(seed -> ClusterSetup.WATCHED_COUNCIL_FROM + seed)));
     }
 
     /** With {@code quorum off}, the surviving nodes run everything. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsWithoutQuorumHold() {
+    void fixedSeedsWithoutQuorumPass() {
         LongStream seeds = LongStream.range(0, FIXED_WITHOUT_QUORUM);
 
-        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.QUORUM_OFF_FROM + seed)));
+        assertEquals(
+                List.of(),
+                Campaign.failures(seeds.map(seed -> ClusterSetup.QUORUM_OFF_FROM + seed)));
     }
 
     /** Pairs of earlier releases, which move whole resource sets only. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsOfEarlierReleasesHold() {
+    void fixedSeedsOfEarlierReleasesPass() {
         LongStream seeds = LongStream.range(0, FIXED_SIDES);
 
-        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.SIDES_FROM + seed)));
+        assertEquals(
+                List.of(), Campaign.failures(seeds.map(seed -> ClusterSetup.SIDES_FROM + seed)));
     }
 
     /** Pairs whose nodes are upgraded from such a release and downgraded again. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsOfExchangedProgramsHold() {
+    void fixedSeedsWithUpgradesAndDowngradesPass() {
         LongStream seeds = LongStream.range(0, FIXED_EXCHANGED);
 
-        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.EXCHANGED_FROM + seed)));
+        assertEquals(
+                List.of(),
+                Campaign.failures(seeds.map(seed -> ClusterSetup.EXCHANGED_FROM + seed)));
     }
 
     /** Runs seeds of all kinds; new ones if {@code sim.count} or {@code sim.seconds} is set. */

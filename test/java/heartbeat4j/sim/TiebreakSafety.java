@@ -18,7 +18,7 @@ final class TiebreakSafety {
     private static final double EXACT = 0.995;
 
     private final World world;
-    private final Attention attention;
+    private final ActivityHistory attention;
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
@@ -26,7 +26,8 @@ final class TiebreakSafety {
      *
      * @param silence how long the first machine has received no heartbeat from the second
      */
-    TiebreakSafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
+    TiebreakSafety(
+            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
         this.attention = attention;
         this.silence = silence;

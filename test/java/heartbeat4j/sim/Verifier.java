@@ -22,32 +22,32 @@ final class Verifier {
 
     private final World world;
     private final Acquisitions acquisitions = new Acquisitions();
-    private final Attention attention;
-    private final ToldHeartbeat told;
+    private final ActivityHistory attention;
+    private final Heartbeat3Safety told;
     private final Reception reception;
     private final GuaranteeCheck guarantee;
     private final MajoritySafety majority;
     private final Liveness liveness;
     private final LeaseSafety lease;
     private final FenceSafety fence;
-    private final HealthSafety health;
-    private final CableSafety cables;
+    private final StallSafety health;
+    private final DeadInterfaceSafety cables;
     private final TiebreakSafety tiebreak;
-    private final ToldRoles roles;
+    private final RoleNotificationSafety roles;
     private final AdminSafety admin;
 
     Verifier(World world) {
         this.world = world;
         this.reception = new Reception(world);
-        this.told = new ToldHeartbeat(world);
-        this.roles = new ToldRoles(world);
+        this.told = new Heartbeat3Safety(world);
+        this.roles = new RoleNotificationSafety(world);
         this.admin = new AdminSafety(world);
-        this.attention = new Attention(world);
+        this.attention = new ActivityHistory(world);
         this.liveness = new Liveness(world);
         this.lease = new LeaseSafety(world, acquisitions, reception::sinceAlive);
         this.fence = new FenceSafety(world, attention, reception::sinceAlive);
-        this.health = new HealthSafety(world, attention, reception::silence);
-        this.cables = new CableSafety(world, attention, reception::silence);
+        this.health = new StallSafety(world, attention, reception::silence);
+        this.cables = new DeadInterfaceSafety(world, attention, reception::silence);
         this.tiebreak = new TiebreakSafety(world, attention, reception::silence);
         this.majority = new MajoritySafety(world, attention, reception::silence);
         this.guarantee =
@@ -63,12 +63,12 @@ final class Verifier {
     }
 
     /** The check of the messages exchanged with a Heartbeat 3 peer. */
-    ToldHeartbeat told() {
+    Heartbeat3Safety told() {
         return told;
     }
 
     /** The check of role notifications. */
-    ToldRoles roles() {
+    RoleNotificationSafety roles() {
         return roles;
     }
 
@@ -80,11 +80,11 @@ final class Verifier {
         return fence;
     }
 
-    HealthSafety health() {
+    StallSafety health() {
         return health;
     }
 
-    Attention attention() {
+    ActivityHistory attention() {
         return attention;
     }
 
@@ -107,7 +107,8 @@ final class Verifier {
         world.trace(machine.name(), "daemon starts");
     }
 
-    void launched(Machine machine, GroupName group, Place place, Verb verb, boolean onlyOne) {
+    void launched(
+            Machine machine, GroupName group, ResourceSlot place, Verb verb, boolean onlyOne) {
         int index = place.index();
         require(onlyOne, "%s: two scripts of %s at once", machine.name(), group);
         if (!repairs(machine, group)) {
@@ -125,7 +126,7 @@ final class Verifier {
         }
         if (verb == Verb.START && honest(group)) {
             for (int i = 0; i < index; i++) {
-                Place left = new Place(place.line(), i);
+                ResourceSlot left = new ResourceSlot(place.line(), i);
                 boolean lost =
                         machine.scripts().died(left)
                                 || machine.leases().tookAway(left)
@@ -162,7 +163,7 @@ final class Verifier {
         return world.machines().stream().mapToLong(of -> reception.sinceAlive(by, of)).toArray();
     }
 
-    void flipped(Machine machine, Place place, boolean on) {
+    void flipped(Machine machine, ResourceSlot place, boolean on) {
         GroupName group = place.group();
         int index = place.index();
         world.trace(machine.name(), group + "[" + index + "] " + (on ? "runs" : "stopped"));
@@ -187,7 +188,7 @@ final class Verifier {
     }
 
     /** A suspended machine answers for no leased address, and removes it when it wakes up. */
-    private boolean answers(Machine machine, Place place) {
+    private boolean answers(Machine machine, ResourceSlot place) {
         boolean sleeps = machine.suspended() && machine.leases().inForce();
         return machine.scripts().runs(place) && !(sleeps && place.address());
     }

@@ -38,8 +38,8 @@ class VerifierTest {
     private long beats;
 
     private static World world(int witnesses) {
-        Cast cast =
-                new Cast(
+        ClusterSetup cast =
+                new ClusterSetup(
                         Collections.nCopies(3, NodeProgram.Kind.PUPPET),
                         Collections.nCopies(3, Failback.ON),
                         witnesses,
@@ -82,7 +82,7 @@ class VerifierTest {
     }
 
     @Test
-    void startBesideAnOwnerThatWasHeardIsFound() {
+    void startWhileTheOwnerIsReachableFails() {
         passes(2, alice, bob, carol);
 
         found("while it is active on alice", () -> acquires(bob));
@@ -90,7 +90,7 @@ class VerifierTest {
 
     /** The owner has lost its majority and does not give way. */
     @Test
-    void startBesideAnOwnerThatWasSilentButGoesOnIsFound() {
+    void startWhileAnUnreachableOwnerKeepsRunningFails() {
         passes(9, bob, carol);
 
         found("while it is active on alice", () -> acquires(bob));
@@ -106,7 +106,7 @@ class VerifierTest {
     }
 
     @Test
-    void startJustAfterTheOwnersStopBeganIsFound() {
+    void startJustAfterTheOwnersStopBeganFails() {
         passes(7, bob, carol);
         launches(alice, Verb.STOP);
         passes(2, bob, carol);
@@ -116,7 +116,7 @@ class VerifierTest {
     }
 
     @Test
-    void startWhileAStoppingOwnerSendsNoHeartbeatsIsFound() {
+    void startWhileAStoppingOwnerSendsNoHeartbeatsFails() {
         launches(alice, Verb.STOP);
         passes(9, bob, carol);
 
@@ -124,7 +124,7 @@ class VerifierTest {
     }
 
     @Test
-    void withAFencingDeviceStartBesideAHungDaemonIsFound() {
+    void withAFenceDeviceStartWhileTheOwnerHangsFails() {
         world.installFences(
                 SimulatedFences.Quality.drawn(new Random(1), Time.SECOND), new Random(1));
         alice.freeze();
@@ -134,7 +134,7 @@ class VerifierTest {
     }
 
     @Test
-    void withAWatchdogStartBesideAHungDaemonIsFound() {
+    void withAWatchdogStartWhileTheOwnerHangsFails() {
         world.setSelfFence(true);
         alice.pause();
         passes(9, bob, carol);
@@ -143,7 +143,7 @@ class VerifierTest {
     }
 
     @Test
-    void startOfTheSameResourceInARenamedGroupIsFound() {
+    void startOfTheSameResourceInARenamedGroupFails() {
         Group renamed = World.group("alice", "mail", "web");
         bob.reload(List.of(renamed));
 
@@ -154,13 +154,13 @@ class VerifierTest {
                                 .launched(
                                         bob,
                                         renamed.name(),
-                                        new Place(renamed, 1),
+                                        new ResourceSlot(renamed, 1),
                                         Verb.START,
                                         true));
     }
 
     @Test
-    void overlapThatOutlastsItsCauseIsFound() {
+    void overlapThatOutlastsItsCauseFails() {
         alice.pause();
         passes(9, bob, carol);
         acquires(bob);
@@ -170,7 +170,7 @@ class VerifierTest {
     }
 
     @Test
-    void startBesideADaemonThatStandsStillPasses() {
+    void startWhileTheOwnerIsStalledPasses() {
         alice.pause();
         passes(9, bob, carol);
 
@@ -179,7 +179,7 @@ class VerifierTest {
 
     /** The daemon resumed within deadtime, and mistook its queued packets for fresh ones. */
     @Test
-    void startBesideADaemonThatStoodStillAndGoesOnIsFound() {
+    void startAfterAStalledOwnerHasResumedFails() {
         alice.pause();
         passes(4, bob, carol);
         alice.resume();
@@ -189,7 +189,7 @@ class VerifierTest {
     }
 
     @Test
-    void startBesideWhatACrashedDaemonLeftPasses() {
+    void startWhileACrashedDaemonsResourceRunsPasses() {
         alice.crashDaemon();
         passes(6, bob, carol);
         alice.start();
@@ -199,7 +199,7 @@ class VerifierTest {
     }
 
     @Test
-    void startBesideTheLeftoverOfALifeThatIsHeardIsFound() {
+    void startWhileARestartedOwnerIsReachableFails() {
         alice.crashDaemon();
         passes(3, bob, carol);
         alice.start();
@@ -211,7 +211,7 @@ class VerifierTest {
     // ---- majorities ----
 
     @Test
-    void startWithoutAMajorityIsFound() {
+    void startWithoutAMajorityFails() {
         alice.powerCut();
         passes(11, bob);
 
@@ -219,7 +219,7 @@ class VerifierTest {
     }
 
     @Test
-    void whoHasHeardNobodySinceItsStartHasNoMajority() {
+    void restartedNodeWithoutHeartbeatsHasNoMajority() {
         alice.powerCut();
         passes(3, bob, carol);
         bob.crashDaemon();
@@ -229,14 +229,14 @@ class VerifierTest {
     }
 
     @Test
-    void ownerThatKeepsItsGroupsWithoutAMajorityIsFound() {
+    void ownerThatKeepsItsGroupsWithoutAMajorityFails() {
         passes(11, bob, carol);
 
         found("alice keeps web", () -> world.verifier().audit());
     }
 
     @Test
-    void ownerThatStopsForWantOfAMajorityPasses() {
+    void ownerThatStopsAfterLosingItsMajorityPasses() {
         passes(5, bob, carol);
         launches(alice, Verb.STOP);
         passes(6, bob, carol);
@@ -245,7 +245,7 @@ class VerifierTest {
     }
 
     @Test
-    void witnessThatStartsIsFound() {
+    void startOnAWitnessFails() {
         begin(world(1));
 
         found("carol is a witness", () -> acquires(carol));
@@ -277,7 +277,7 @@ class VerifierTest {
     }
 
     private void launches(Machine machine, Verb verb) {
-        world.verifier().launched(machine, WEB.name(), new Place(WEB, 0), verb, true);
+        world.verifier().launched(machine, WEB.name(), new ResourceSlot(WEB, 0), verb, true);
     }
 
     private void ends(Machine machine) {

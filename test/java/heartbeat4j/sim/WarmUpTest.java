@@ -33,7 +33,7 @@ class WarmUpTest {
                     new Random(1),
                     Faults.NONE,
                     TIMING,
-                    Cast.ours(Failback.OFF),
+                    ClusterSetup.ours(Failback.OFF),
                     List.of(World.group("alice", "web")),
                     Sabotage.NONE,
                     Method.CRC,

@@ -48,7 +48,7 @@ final class World {
             new EncodingOptions(false, EncodingOptions.DEFAULT.compression(), 2048, false);
     private static final byte[] SECRET = "simulated".getBytes(StandardCharsets.US_ASCII);
 
-    private final Agenda agenda = new Agenda();
+    private final SimulatedScheduler agenda = new SimulatedScheduler();
     private final Keyring keyring;
     private final List<Machine> machines = new ArrayList<>();
     private final List<NodeName> names;
@@ -59,7 +59,7 @@ final class World {
     private final Faults faults;
     private final Sabotage sabotage;
     private final Timing timing;
-    private final Cast cast;
+    private final ClusterSetup cast;
     private final TreeSet<GroupName> liars = new TreeSet<>();
     private final Consumer<String> transcript;
     private SimulatedPings pings = new SimulatedPings(this, List.of(), false);
@@ -90,7 +90,7 @@ final class World {
             Random random,
             Faults faults,
             Timing timing,
-            Cast cast,
+            ClusterSetup cast,
             List<Group> groups,
             Sabotage sabotage,
             Method method,
@@ -316,7 +316,7 @@ final class World {
         return new Forger(keyring, SENDING);
     }
 
-    Agenda agenda() {
+    SimulatedScheduler agenda() {
         return agenda;
     }
 
@@ -416,7 +416,7 @@ final class World {
         return sabotage;
     }
 
-    Cast cast() {
+    ClusterSetup cast() {
         return cast;
     }
 

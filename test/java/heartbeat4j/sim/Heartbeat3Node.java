@@ -26,19 +26,19 @@ import java.util.Random;
 /**
  * A reduced model of Heartbeat 3.0.6, the C implementation, as one node of a pair. It covers
  * heartbeats, failure detection, delayed reading of input, local delivery of its own messages
- * before they are sent, and restarting itself. {@link CResources} manages its resources.
+ * before they are sent, and restarting itself. {@link Heartbeat3Resources} manages its resources.
  */
-final class CNode implements NodeProgram {
+final class Heartbeat3Node implements NodeProgram {
     private static final long NEVER = Long.MAX_VALUE;
     private static final long POLL = 250 * Time.MILLISECOND;
     private static final int LATENCY_MAX = 490;
 
-    private final CHost host;
+    private final Heartbeat3Host host;
     private final Policy policy;
     private final Random random;
-    private final CVoice voice;
-    private final CHearing peer;
-    private final CResources resources;
+    private final Heartbeat3Transport voice;
+    private final Heartbeat3PeerState peer;
+    private final Heartbeat3Resources resources;
     private final Deque<Runnable> inbox = new ArrayDeque<>();
     private final NodeName other;
     private final long deadtime;
@@ -57,19 +57,19 @@ final class CNode implements NodeProgram {
     private boolean startsAgain;
     private boolean ended;
 
-    CNode(CHost host, EngineConfig setup, Generation generation, long seed) {
+    Heartbeat3Node(Heartbeat3Host host, EngineConfig setup, Generation generation, long seed) {
         this.host = host;
         this.policy = setup.policy();
         this.random = new Random(seed);
-        this.voice = new CVoice(host, setup, generation);
+        this.voice = new Heartbeat3Transport(host, setup, generation);
         this.other = policy.peers().getFirst();
         this.deadtime = policy.timing().deadtime().toNanos();
         this.began = now();
-        this.peer = new CHearing(random, began, deadtime);
+        this.peer = new Heartbeat3PeerState(random, began, deadtime);
         this.beatAt = began;
         this.pollAt = began;
         this.ownBeatAt = began;
-        this.resources = new CResources(this, policy, peer, host);
+        this.resources = new Heartbeat3Resources(this, policy, peer, host);
     }
 
     long now() {
@@ -391,7 +391,7 @@ final class CNode implements NodeProgram {
         return policy.failback() == Failback.LEGACY;
     }
 
-    CResources resources() {
+    Heartbeat3Resources resources() {
         return resources;
     }
 

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * groups in sequence; notifications queue until no child runs. Unlike the real ones, two children
  * never work on one group at a time: the damage would not be the peer's fault.
  */
-final class CJobs {
+final class Heartbeat3Jobs {
     private static final int STOPS_MAX = 11;
     private static final Duration STOP_PAUSE = Duration.ofSeconds(1);
     private static final Duration FAILED_START_PAUSE = Duration.ofSeconds(30);
@@ -33,7 +33,7 @@ final class CJobs {
 
     private record Child(Consumer<Runnable> work, Runnable whenDone) {}
 
-    private final CHost host;
+    private final Heartbeat3Host host;
     private final Consumer<Runnable> daemon;
     private final Runnable afterFailedStart;
     private final Deque<Child> notifications = new ArrayDeque<>();
@@ -47,7 +47,7 @@ final class CJobs {
      *
      * @param daemon delivers a child's message to the daemon
      */
-    CJobs(CHost host, Consumer<Runnable> daemon, Runnable afterFailedStart) {
+    Heartbeat3Jobs(Heartbeat3Host host, Consumer<Runnable> daemon, Runnable afterFailedStart) {
         this.host = host;
         this.daemon = daemon;
         this.afterFailedStart = afterFailedStart;

@@ -12,7 +12,7 @@ import heartbeat4j.engine.Engine;
 import java.util.Optional;
 
 /** Runs the real heartbeat4j engine as the program of a simulated machine. */
-record OurProgram(Engine engine) implements NodeProgram {
+record EngineProgram(Engine engine) implements NodeProgram {
     @Override
     public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
         engine.packetArrived(now, packet, link, sender);

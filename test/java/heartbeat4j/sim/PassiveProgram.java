@@ -11,7 +11,7 @@ import heartbeat4j.core.step.RequestId;
 import java.util.Optional;
 
 /** A daemon that does nothing, so that a test of the verifier can script all its actions. */
-record Puppet() implements NodeProgram {
+record PassiveProgram() implements NodeProgram {
     @Override
     public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {}
 

@@ -17,7 +17,7 @@ import java.util.Optional;
  * The resource state of the simulated Heartbeat 3: its phase, both nodes' holdings and the handover
  * in progress. Also acquires the local groups.
  */
-abstract class CAccount {
+abstract class Heartbeat3ResourceState {
     enum Phase {
         INIT,
         STARTING,
@@ -27,7 +27,7 @@ abstract class CAccount {
         SHUTDOWN
     }
 
-    enum Place {
+    enum StandbyState {
         NOT,
         ME,
         OTHER,
@@ -39,11 +39,11 @@ abstract class CAccount {
     static final long ANSWER_LIMIT = 10 * Time.SECOND;
     static final long STEP_LIMIT = 3600 * Time.SECOND;
 
-    final CNode node;
+    final Heartbeat3Node node;
     final Policy policy;
-    final CHearing peer;
-    final CHost host;
-    final CJobs jobs;
+    final Heartbeat3PeerState peer;
+    final Heartbeat3Host host;
+    final Heartbeat3Jobs jobs;
     final NodeName other;
     final boolean legacy;
     Phase phase = Phase.INIT;
@@ -53,7 +53,7 @@ abstract class CAccount {
     boolean peerStable;
     boolean peerLeft;
     boolean takeoverRunning;
-    Place standby = Place.NOT;
+    StandbyState standby = StandbyState.NOT;
     long deadline = UNSET;
     Generation standbyWith = Generation.UNKNOWN;
     boolean needFailback;
@@ -65,14 +65,15 @@ abstract class CAccount {
     /** The end of its takeover script made it count groups as its own that it had handed over. */
     boolean miscounted;
 
-    CAccount(CNode node, Policy policy, CHearing peer, CHost host) {
+    Heartbeat3ResourceState(
+            Heartbeat3Node node, Policy policy, Heartbeat3PeerState peer, Heartbeat3Host host) {
         this.node = node;
         this.policy = policy;
         this.peer = peer;
         this.host = host;
         this.other = policy.peers().getFirst();
         this.legacy = policy.failback() == Failback.LEGACY;
-        this.jobs = new CJobs(host, node::fifo, this::afterFailedStart);
+        this.jobs = new Heartbeat3Jobs(host, node::fifo, this::afterFailedStart);
     }
 
     List<Group> groups(Holdings scope) {
@@ -96,7 +97,7 @@ abstract class CAccount {
                 ? jobs.idle()
                 : peerStable
                         && !takeoverRunning
-                        && standby == Place.NOT
+                        && standby == StandbyState.NOT
                         && deadline == UNSET
                         && jobs.idle()
                         && phaseSettled;
@@ -132,7 +133,7 @@ abstract class CAccount {
             return;
         }
         boolean needless = theirs.foreign() || mine.local();
-        if (!legacy && !forced && needless && standby == Place.NOT) {
+        if (!legacy && !forced && needless && standby == StandbyState.NOT) {
             log(Notice.Level.INFO, "Local Resource acquisition completed. (none)");
             return;
         }

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Sabotage that rewrites heartbeats to acknowledge the receiver's latest one, received or not. */
-final class ForgedHearing {
+final class ForgedAcknowledgements {
     private final World world;
     private final Forger forger;
     private final Map<Integer, Message.Header> newest = new TreeMap<>();
 
-    ForgedHearing(World world, Forger forger) {
+    ForgedAcknowledgements(World world, Forger forger) {
         this.world = world;
         this.forger = forger;
     }

@@ -21,11 +21,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The packet layer of the simulated Heartbeat 3: numbering, signing, history and decoding. */
-final class CVoice {
+final class Heartbeat3Transport {
     private static final int HISTORY = 500;
     private static final long REPEAT_PAUSE = 240 * Time.MILLISECOND;
 
-    private final CHost host;
+    private final Heartbeat3Host host;
     private final EngineConfig setup;
     private final Generation generation;
     private final TreeMap<Long, byte[]> history = new TreeMap<>();
@@ -34,7 +34,7 @@ final class CVoice {
     private long acknowledged;
     private long last;
 
-    CVoice(CHost host, EngineConfig setup, Generation generation) {
+    Heartbeat3Transport(Heartbeat3Host host, EngineConfig setup, Generation generation) {
         this.host = host;
         this.setup = setup;
         this.generation = generation;
@@ -135,7 +135,7 @@ final class CVoice {
     }
 
     /** Handles acknowledgements and retransmission messages; returns the reply, if any. */
-    Optional<Body> channel(long now, Body body, CHearing peer) {
+    Optional<Body> channel(long now, Body body, Heartbeat3PeerState peer) {
         switch (body) {
             case Body.Ack(long number) -> {
                 if (number > last) {

@@ -9,19 +9,19 @@ import java.util.function.Consumer;
 /**
  * Performs the manual repairs that Heartbeat 3 needs, and would need with a Heartbeat 3 peer too.
  */
-final class Operators {
+final class Heartbeat3Repairs {
     private final World world;
     private final long healedAt;
     private final Consumer<Machine> start;
 
-    Operators(World world, long healedAt, Consumer<Machine> start) {
+    Heartbeat3Repairs(World world, long healedAt, Consumer<Machine> start) {
         this.world = world;
         this.healedAt = healedAt;
         this.start = start;
     }
 
     void repair(Machine machine) {
-        if (!(machine.program().orElse(null) instanceof CNode node)) {
+        if (!(machine.program().orElse(null) instanceof Heartbeat3Node node)) {
             return;
         }
         if (node.resources().hangsInFormerLife()) {
@@ -48,7 +48,7 @@ final class Operators {
      * Heartbeat 3 neither completes nor stops what a killed daemon left running, and does not stop
      * a group that it started after handing it over.
      */
-    private void repairLeftOver(Machine machine, CNode node, Machine other) {
+    private void repairLeftOver(Machine machine, Heartbeat3Node node, Machine other) {
         if (world.now() < healedAt + Duration.ofMinutes(3).toNanos()) {
             return;
         }
@@ -57,7 +57,7 @@ final class Operators {
             boolean left =
                     machine.scripts().runsAny(name)
                             && (world.verifier().startedAt(machine, name) < machine.startedAt()
-                                    || ToldHeartbeat.brokeItsWord(machine, name));
+                                    || Heartbeat3Safety.brokeItsWord(machine, name));
             boolean there = other.scripts().runsAny(name);
             if (left && there && !node.resources().holds(group)) {
                 world.trace(machine.name(), "OPERATOR stops " + name);

@@ -10,21 +10,23 @@ import java.util.List;
 import java.util.Random;
 
 /** Generates the setup and the groups of clusters with more than two machines. */
-final class Council {
+final class MultiNodeSetups {
     private static final String[][] GROUPS = {
         {"192.0.2.10", "web", "log"}, {"mail"}, {"floatip::a"}, {"db", "192.0.2.11"}, {"dns"}
     };
 
-    private Council() {}
+    private MultiNodeSetups() {}
 
-    static Cast cast(Random random, long seed) {
+    static ClusterSetup cast(Random random, long seed) {
         Failback failback = random.nextBoolean() ? Failback.ON : Failback.OFF;
-        Cast cast = Cast.ours(failback, Cast.machines(seed), Cast.witnesses(seed));
-        return Cast.needsQuorum(seed) ? cast : cast.withoutQuorum();
+        ClusterSetup cast =
+                ClusterSetup.ours(
+                        failback, ClusterSetup.machines(seed), ClusterSetup.witnesses(seed));
+        return ClusterSetup.needsQuorum(seed) ? cast : cast.withoutQuorum();
     }
 
     /** Preferred nodes differ, so that a death spreads the groups. */
-    static List<Group> groups(Random random, Cast cast) {
+    static List<Group> groups(Random random, ClusterSetup cast) {
         List<Group> groups = new ArrayList<>();
         int owners = cast.size() - cast.witnesses();
         List<NodeName> names = cast.names().subList(0, owners);

@@ -12,9 +12,9 @@ import java.util.function.ToLongBiFunction;
  * Checks that a node gives up a virtual IP when its interface is down and it receives no
  * heartbeats. Another node will have the address by the time the link is back.
  */
-final class CableSafety {
+final class DeadInterfaceSafety {
     private final World world;
-    private final Attention attention;
+    private final ActivityHistory attention;
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
@@ -22,7 +22,8 @@ final class CableSafety {
      *
      * @param silence how long the first machine has received no heartbeat from the second
      */
-    CableSafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
+    DeadInterfaceSafety(
+            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
         this.attention = attention;
         this.silence = silence;

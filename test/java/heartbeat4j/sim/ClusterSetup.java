@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * @param quorum whether, with more than two nodes, only a majority may own groups
  * @param moves which groups move together
  */
-record Cast(
+record ClusterSetup(
         List<Kind> kinds,
         List<Failback> failbacks,
         int witnesses,
@@ -39,9 +39,7 @@ record Cast(
     /** Seeds from here on are pairs of earlier releases, which move whole resource sets only. */
     static final long SIDES_FROM = 5_000_000_000_000_000L;
 
-    /**
-     * Seeds from here on are pairs whose nodes switch between this and such an earlier release.
-     */
+    /** Seeds from here on are pairs whose nodes switch between this and such an earlier release. */
     static final long EXCHANGED_FROM = 6_000_000_000_000_000L;
 
     /** Seeds from here on are clusters of any size with a dozen groups that move independently. */
@@ -142,12 +140,12 @@ record Cast(
     }
 
     /** A pair of heartbeat4j nodes. */
-    static Cast ours(Failback failback) {
+    static ClusterSetup ours(Failback failback) {
         return ours(failback, 2, 0);
     }
 
-    static Cast ours(Failback failback, int machines, int witnesses) {
-        return new Cast(
+    static ClusterSetup ours(Failback failback, int machines, int witnesses) {
+        return new ClusterSetup(
                 Collections.nCopies(machines, Kind.OURS),
                 Collections.nCopies(machines, failback),
                 witnesses,
@@ -159,24 +157,24 @@ record Cast(
      * A pair of heartbeat4j and Heartbeat 3. Their auto_failback settings sometimes differ, but
      * both or neither are legacy: otherwise even two Heartbeat 3 nodes lose groups.
      */
-    static Cast mixed(Random random, boolean firstIsC) {
+    static ClusterSetup mixed(Random random, boolean firstIsC) {
         Failback[] values = Failback.values();
         Failback first = values[random.nextInt(values.length)];
         Failback drawn = random.nextInt(5) == 0 ? values[random.nextInt(values.length)] : first;
         boolean alike = (first == Failback.LEGACY) == (drawn == Failback.LEGACY);
         Failback second = alike ? drawn : first;
         List<Kind> kinds = firstIsC ? List.of(Kind.C, Kind.OURS) : List.of(Kind.OURS, Kind.C);
-        return new Cast(kinds, List.of(first, second), 0, true, GroupMoves.TOGETHER);
+        return new ClusterSetup(kinds, List.of(first, second), 0, true, GroupMoves.TOGETHER);
     }
 
     /** As with {@code quorum off}. */
-    Cast withoutQuorum() {
-        return new Cast(kinds, failbacks, witnesses, false, moves);
+    ClusterSetup withoutQuorum() {
+        return new ClusterSetup(kinds, failbacks, witnesses, false, moves);
     }
 
     /** A copy with another rule for which groups move together. */
-    Cast with(GroupMoves other) {
-        return new Cast(kinds, failbacks, witnesses, quorum, other);
+    ClusterSetup with(GroupMoves other) {
+        return new ClusterSetup(kinds, failbacks, witnesses, quorum, other);
     }
 
     boolean mixed() {

@@ -10,11 +10,11 @@ import heartbeat4j.engine.Effects;
 import java.util.List;
 
 /** Implements the engine effects that change nothing but the transcript. */
-abstract class Told implements Effects {
+abstract class TranscriptEffects implements Effects {
     private final World world;
     private final NodeName teller;
 
-    Told(World world, NodeName teller) {
+    TranscriptEffects(World world, NodeName teller) {
         this.world = world;
         this.teller = teller;
     }

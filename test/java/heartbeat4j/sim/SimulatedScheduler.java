@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
  * The simulated clock and its queue of tasks, which run in order of time and then of submission.
  * Ties never depend on hashing.
  */
-final class Agenda {
+final class SimulatedScheduler {
     private record Entry(long at, long order, Runnable what) implements Comparable<Entry> {
         @Override
         public int compareTo(Entry other) {

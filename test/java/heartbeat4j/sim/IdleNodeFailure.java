@@ -13,13 +13,13 @@ import java.util.function.Consumer;
  * Checks that no group is affected when a node that runs nothing loses power and comes back. Runs
  * after healing, in some clusters of more than two nodes.
  */
-final class Bystander {
+final class IdleNodeFailure {
     private final World world;
     private final boolean planned;
 
-    Bystander(World world, long seed) {
+    IdleNodeFailure(World world, long seed) {
         this.world = world;
-        this.planned = Cast.isWatchedCouncil(seed);
+        this.planned = ClusterSetup.isWatchedCouncil(seed);
     }
 
     /**

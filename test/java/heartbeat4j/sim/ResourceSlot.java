@@ -10,7 +10,7 @@ import java.util.List;
  * A resource at its position in a line of haresources. Instances are ordered by {@link #id}, so a
  * sorted collection holds a resource once, whichever lines name it.
  */
-record Place(Group line, int index) implements Comparable<Place> {
+record ResourceSlot(Group line, int index) implements Comparable<ResourceSlot> {
     GroupName group() {
         return line.name();
     }
@@ -41,7 +41,7 @@ record Place(Group line, int index) implements Comparable<Place> {
     }
 
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(ResourceSlot other) {
         return id().compareTo(other.id());
     }
 }

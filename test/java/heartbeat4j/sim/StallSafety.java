@@ -13,14 +13,14 @@ import java.util.regex.Pattern;
 /**
  * Checks that a node that has recently stalled waits 1.5 deadtimes before declaring a peer dead.
  */
-final class HealthSafety {
+final class StallSafety {
     private static final Pattern DEATH = Pattern.compile("node (\\S+): is dead");
 
     /** Allows for clock drift. */
     private static final double EXACT = 0.998;
 
     private final World world;
-    private final Attention attention;
+    private final ActivityHistory attention;
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
@@ -28,7 +28,8 @@ final class HealthSafety {
      *
      * @param silence how long the first machine has received no heartbeat from the second
      */
-    HealthSafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
+    StallSafety(
+            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
         this.attention = attention;
         this.silence = silence;

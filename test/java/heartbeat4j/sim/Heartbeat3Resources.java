@@ -21,10 +21,11 @@ import java.util.function.Consumer;
  * Holdings are announced before scripts have run, only the local and foreign resource sets exist,
  * and each step waits for its reply.
  */
-final class CResources extends CAccount {
+final class Heartbeat3Resources extends Heartbeat3ResourceState {
     private final TreeSet<GroupName> overtaken = new TreeSet<>();
 
-    CResources(CNode node, Policy policy, CHearing peer, CHost host) {
+    Heartbeat3Resources(
+            Heartbeat3Node node, Policy policy, Heartbeat3PeerState peer, Heartbeat3Host host) {
         super(node, policy, peer, host);
     }
 
@@ -71,7 +72,7 @@ final class CResources extends CAccount {
             log(
                     Notice.Level.WARN,
                     "No reply to standby request.  Standby request cancelled. " + standby);
-            standby = Place.NOT;
+            standby = StandbyState.NOT;
             peerStable = true;
             deadline = UNSET;
         }
@@ -220,9 +221,9 @@ final class CResources extends CAccount {
     // ---- the peer has died or left ----
 
     void peerDied() {
-        if (standby != Place.NOT) {
+        if (standby != StandbyState.NOT) {
             log(Notice.Level.INFO, "Cancelling pending standby operation");
-            standby = Place.NOT;
+            standby = StandbyState.NOT;
             deadline = UNSET;
         }
         if (phase == Phase.SHUTDOWN) {
@@ -271,7 +272,7 @@ final class CResources extends CAccount {
         log(Notice.Level.INFO, "Received shutdown notice from " + other);
         if (!legacy && mine != Holdings.ALL) {
             Holdings scope = mine == Holdings.NONE ? Holdings.ALL : Holdings.FOREIGN;
-            standby = Place.DONE;
+            standby = StandbyState.DONE;
             standbyWith = peer.generation;
             List<Group> taken = groups(scope == Holdings.ALL ? scope : Holdings.LOCAL);
             jobs.run(jobs.takeAll(taken), () -> node.send(new Body.AskResources(scope, Step.DONE)));
@@ -307,7 +308,7 @@ final class CResources extends CAccount {
                 || !needFailback
                 || policy.failback() != Failback.ON) {
             needFailback = false;
-        } else if (standby != Place.NOT || !peerStable || phase != Phase.STABLE) {
+        } else if (standby != StandbyState.NOT || !peerStable || phase != Phase.STABLE) {
             failbackAt = node.now() + Time.SECOND;
         } else {
             needFailback = false;
@@ -341,7 +342,7 @@ final class CResources extends CAccount {
     }
 
     private void begin(Holdings scope, boolean byUs) {
-        if (deadline != UNSET || standby != Place.NOT) {
+        if (deadline != UNSET || standby != StandbyState.NOT) {
             log(Notice.Level.WARN, "Standby in progress- new request ignored");
             return;
         }
@@ -351,7 +352,7 @@ final class CResources extends CAccount {
         }
         peerStable = false;
         standbyWith = peer.generation;
-        standby = byUs ? Place.ME : Place.OTHER;
+        standby = byUs ? StandbyState.ME : StandbyState.OTHER;
         deadline = node.now() + (byUs ? ANSWER_LIMIT : STEP_LIMIT);
         if (!byUs) {
             node.send(new Body.AskResources(scope, Step.OTHER));
@@ -363,7 +364,7 @@ final class CResources extends CAccount {
             case NOT -> {}
             case ME -> {
                 if (byUs) {
-                    standby = Place.DONE;
+                    standby = StandbyState.DONE;
                 } else {
                     deadline = node.now() + STEP_LIMIT;
                     mine = mine.minus(scope);
@@ -372,7 +373,7 @@ final class CResources extends CAccount {
                 }
             }
             case OTHER -> {
-                standby = Place.DONE;
+                standby = StandbyState.DONE;
                 if (scope == Holdings.NONE) {
                     log(Notice.Level.ERROR, "no resources to acquire");
                 } else {
@@ -380,7 +381,7 @@ final class CResources extends CAccount {
                 }
             }
             case DONE -> {
-                standby = Place.NOT;
+                standby = StandbyState.NOT;
                 deadline = UNSET;
                 if (byUs) {
                     mine = mine.plus(scope.swapped());
@@ -410,7 +411,7 @@ final class CResources extends CAccount {
      * Whether it awaits a reply from an earlier peer generation, as two Heartbeat 3 nodes would.
      */
     boolean hangsInFormerLife() {
-        return standby != Place.NOT && !standbyWith.equals(peer.generation);
+        return standby != StandbyState.NOT && !standbyWith.equals(peer.generation);
     }
 
     /** Whether this daemon ran a queued start of the group after it had given the group up. */

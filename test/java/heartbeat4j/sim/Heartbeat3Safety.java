@@ -13,13 +13,13 @@ import heartbeat4j.core.resource.GroupName;
  * Checks that what heartbeat4j reports to a Heartbeat 3 peer is true, because that peer starts
  * groups on the strength of it, and that the peer logs no errors in a run without faults.
  */
-final class ToldHeartbeat {
+final class Heartbeat3Safety {
     private final World world;
     private Generation lastLife = Generation.UNKNOWN;
     private long lastNumber;
     private long declaredDeadAt = Long.MAX_VALUE;
 
-    ToldHeartbeat(World world) {
+    Heartbeat3Safety(World world) {
         this.world = world;
     }
 
@@ -29,7 +29,7 @@ final class ToldHeartbeat {
      */
     void complains(Machine machine, String line) {
         boolean miscounted =
-                machine.program().orElse(null) instanceof CNode heartbeat
+                machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
                         && heartbeat.resources().miscounted
                         && line.startsWith("Both machines own foreign");
         // The last packet of one heartbeat4j generation may arrive after the first of the next.
@@ -64,7 +64,8 @@ final class ToldHeartbeat {
         if (!world.cast().mixed()) {
             return;
         }
-        Message message = CVoice.open(world.setup(machine.index()), packet).orElseThrow();
+        Message message =
+                Heartbeat3Transport.open(world.setup(machine.index()), packet).orElseThrow();
         if (message.header().sequence() > 0 && !(message.body() instanceof Body.Status)) {
             world.trace(
                     machine.name(), "says " + message.header().sequence() + " " + message.body());
@@ -115,25 +116,25 @@ final class ToldHeartbeat {
     private boolean othersAlready(Machine machine, Group group) {
         Machine other = world.other(machine);
         boolean stops =
-                other.program().orElse(null) instanceof CNode heartbeat
-                        && heartbeat.resources().phase == CAccount.Phase.SHUTDOWN;
+                other.program().orElse(null) instanceof Heartbeat3Node heartbeat
+                        && heartbeat.resources().phase == Heartbeat3ResourceState.Phase.SHUTDOWN;
         return !other.daemonRuns() || stops || holds(other, group);
     }
 
     static boolean holds(Machine machine, Group group) {
-        return machine.program().orElse(null) instanceof CNode heartbeat
+        return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
                 && heartbeat.resources().holds(group);
     }
 
-    /** See {@link CResources#overtaken}. */
+    /** See {@link Heartbeat3Resources#overtaken}. */
     static boolean brokeItsWord(Machine machine, GroupName group) {
-        return machine.program().orElse(null) instanceof CNode heartbeat
+        return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
                 && heartbeat.resources().overtaken(group);
     }
 
     /** When Heartbeat 3 last began to count groups from a handover as its own; 0 if never. */
     static long tookAt(Machine machine) {
-        return machine.program().orElse(null) instanceof CNode heartbeat
+        return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
                 ? heartbeat.resources().tookAt
                 : 0;
     }

@@ -15,11 +15,11 @@ import java.util.TreeMap;
  * Checks the role notifications sent to operators' scripts: each reports a real change, and once
  * the cluster has settled the last one matches what runs.
  */
-final class ToldRoles {
+final class RoleNotificationSafety {
     private final World world;
     private final Map<String, Role> told = new TreeMap<>();
 
-    ToldRoles(World world) {
+    RoleNotificationSafety(World world) {
         this.world = world;
     }
 

@@ -12,19 +12,19 @@ import java.util.function.Consumer;
  * a minority, so the others must run every group and they none. With quorum off they may be more,
  * but are always powered off: behind a partition they would run every group too.
  */
-final class LeftOut {
+final class AbsentNodes {
     private final World world;
     private final List<Machine> few;
     private final boolean dead;
 
-    private LeftOut(World world, List<Machine> few, boolean dead) {
+    private AbsentNodes(World world, List<Machine> few, boolean dead) {
         this.world = world;
         this.few = List.copyOf(few);
         this.dead = dead;
     }
 
     /** Chooses such a set in one run out of three. */
-    static Optional<LeftOut> drawn(World world, Random random) {
+    static Optional<AbsentNodes> drawn(World world, Random random) {
         List<Machine> machines = new ArrayList<>(world.machines());
         Collections.shuffle(machines, random);
         boolean quorum = world.cast().quorum();
@@ -32,7 +32,7 @@ final class LeftOut {
         List<Machine> few = machines.subList(0, 1 + random.nextInt(most));
         boolean dead = random.nextBoolean() || !quorum;
         return random.nextInt(3) == 0
-                ? Optional.of(new LeftOut(world, few, dead))
+                ? Optional.of(new AbsentNodes(world, few, dead))
                 : Optional.empty();
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The history that the safety checks consult: when each daemon could not run, when scripts were
  * running, since when a group is being stopped, and what a previous daemon left running.
  */
-final class Attention {
+final class ActivityHistory {
     /**
      * The fraction of deadtime by which a daemon may be late before it must treat that as a stall.
      */
@@ -29,9 +29,9 @@ final class Attention {
     private final Map<String, Intervals> busy = new TreeMap<>();
     private final Map<String, Long> lastStop = new TreeMap<>();
     private final Map<String, Long> firstStop = new TreeMap<>();
-    private final Map<Integer, Set<Place>> orphans = new TreeMap<>();
+    private final Map<Integer, Set<ResourceSlot>> orphans = new TreeMap<>();
 
-    Attention(World world) {
+    ActivityHistory(World world) {
         this.world = world;
     }
 
@@ -61,7 +61,7 @@ final class Attention {
         orphans.put(machine.index(), machine.scripts().active());
     }
 
-    void launched(Machine machine, GroupName group, Place place, Verb verb) {
+    void launched(Machine machine, GroupName group, ResourceSlot place, Verb verb) {
         String key = Acquisitions.key(machine, group);
         busy(key).begin(world.now());
         switch (verb) {
@@ -88,11 +88,11 @@ final class Attention {
         world.allLines().forEach(group -> ended(machine, group.name()));
     }
 
-    void stopped(Machine machine, Place place) {
+    void stopped(Machine machine, ResourceSlot place) {
         orphans(machine).remove(place);
     }
 
-    private Set<Place> orphans(Machine machine) {
+    private Set<ResourceSlot> orphans(Machine machine) {
         return orphans.computeIfAbsent(machine.index(), _ -> new TreeSet<>());
     }
 
@@ -128,7 +128,7 @@ final class Attention {
     /**
      * Whether a previous daemon left the resource running and no start in its line has followed.
      */
-    boolean orphan(Machine machine, Place place) {
+    boolean orphan(Machine machine, ResourceSlot place) {
         return orphans(machine).contains(place);
     }
 
@@ -142,12 +142,12 @@ final class Attention {
     }
 
     /** When the resource's start script was last launched on the machine; 0 if never. */
-    long startedAt(Machine machine, Place place) {
+    long startedAt(Machine machine, ResourceSlot place) {
         return startedAt.getOrDefault(machine.name() + " " + place.id(), 0L);
     }
 
     /** Whether a line with this resource is being stopped, or waits for a status call to return. */
-    boolean stops(Machine machine, Place place) {
+    boolean stops(Machine machine, ResourceSlot place) {
         return groupsOf(place)
                 .anyMatch(
                         group ->
@@ -157,13 +157,13 @@ final class Attention {
     }
 
     /** Whether by {@code due} the stop had begun, or had to wait for a script or for the daemon. */
-    boolean beganStopBy(Machine machine, Place place, long due) {
+    boolean beganStopBy(Machine machine, ResourceSlot place, long due) {
         long voteTimeout = MajoritySafety.voteTimeout(world.timing());
         return orphan(machine, place)
                 || wasAway(machine, due - voteTimeout / 2, world.now())
                 || groupsOf(place)
                         .map(world::group)
-                        .flatMap(Attention::places)
+                        .flatMap(ActivityHistory::places)
                         .flatMap(this::groupsOf)
                         .anyMatch(
                                 it ->
@@ -194,8 +194,8 @@ final class Attention {
                         it -> !it.equals(line.name()) && wasBusy(machine, it, since, world.now()));
     }
 
-    private static Stream<Place> places(Group line) {
-        return IntStream.range(0, line.resources().size()).mapToObj(i -> new Place(line, i));
+    private static Stream<ResourceSlot> places(Group line) {
+        return IntStream.range(0, line.resources().size()).mapToObj(i -> new ResourceSlot(line, i));
     }
 
     /**
@@ -219,7 +219,7 @@ final class Attention {
                                                                         world.now())));
     }
 
-    private Stream<GroupName> groupsOf(Place place) {
+    private Stream<GroupName> groupsOf(ResourceSlot place) {
         return world.allLines().stream()
                 .filter(line -> line.resources().stream().anyMatch(place.resource()::same))
                 .map(Group::name);

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /** What the simulated Heartbeat 3 knows of its peer: state, generation and missing packets. */
-final class CHearing {
+final class Heartbeat3PeerState {
     private static final long GAP_MAX = 250;
     private static final long ASK_EVERY = 250 * Time.MILLISECOND;
     private static final long NEVER = Long.MIN_VALUE;
@@ -26,7 +26,7 @@ final class CHearing {
     long deadtime;
     private long highest = NEVER;
 
-    CHearing(Random random, long now, long deadtime) {
+    Heartbeat3PeerState(Random random, long now, long deadtime) {
         this.random = random;
         this.ackTrigger = random.nextInt(10);
         this.lastStatusAt = now;
