@@ -13,7 +13,7 @@ import heartbeat4j.core.resource.GroupName;
  *   <li>stops nothing when it finds a second owner, so the length of an overlap is checked only
  *       after healing (always)
  *   <li>finishes a takeover although its peer is back (always)
- *   <li>acts on the death of a daemon whose successor it already hears (always)
+ *   <li>acts on the death of a daemon whose successor already reaches it (always)
  *   <li>starts a group after it has handed it over (in runs without faults)
  *   <li>does not report what a killed daemon left running, or what it is still starting (in runs
  *       with faults)

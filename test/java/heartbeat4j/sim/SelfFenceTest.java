@@ -122,7 +122,7 @@ class SelfFenceTest {
                 TAKEOVER);
     }
 
-    /** Only carol still hears alice, and then forgets her vote. */
+    /** Only carol still receives alice's heartbeats, and then forgets her vote. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -113,7 +113,7 @@ final class SimulatedNetwork {
     /**
      * Sends on all links.
      *
-     * @param heartbeat numbers the sender's heartbeats, so that the verifier knows which was heard;
+     * @param heartbeat numbers the sender's heartbeats, so that the verifier knows which one came;
      *     0 for anything else
      */
     void send(int from, byte[] packet, long heartbeat) {

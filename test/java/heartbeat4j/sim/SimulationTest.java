@@ -126,7 +126,7 @@ class SimulationTest {
         6001798171970400L, // took an earlier release's failed start for an operator command
         4002615524488518L, // without quorum, trusted the fencing of a node that had returned
         1001798174229536L, // the verifier minded that a Heartbeat dropped an overtaken packet
-        1001798174827875L, // as 1001798174229536, an acknowledgement for its former life
+        1001798174827875L, // as 1001798174229536, an ack for its previous generation
         1001798174830640L, // the verifier looked at the very moment of a failback that was held
         1001798175384909L, // as 1001798170880763, when a failed start was tried again
         8000000000000034L, // an isolated owner sent no heartbeats during a slow stop
