@@ -174,7 +174,9 @@ class DirectorIT {
         try (Lab lab = build()) {
             behind(lab.host("web1"));
             behind(lab.host("web2"));
-            start(lab, "passive = yes\n" + SERVICES.replace("interval = 1", "interval = 3600"));
+            // No fallback yet: the imported one must not depend on what another has set up.
+            String services = SERVICES.replaceFirst(" +fallback = .*\n", "");
+            start(lab, "passive = yes\n" + services.replace("interval = 1", "interval = 3600"));
 
             clientsFindADeadServerBeforeTheNextCheck(lab);
             serve(lab.host("web1"), "200 ok");
@@ -299,6 +301,12 @@ class DirectorIT {
                 SERVICES.replace(VIRTUAL, SECOND_VIRTUAL)
                         .replaceFirst("(?s)^.*?virtual", "virtual");
         reloadBoth(lab, SERVICES + second, SECOND_VIRTUAL + ":80 ");
+        // The node that takes over reads the file at its start and has never been the owner.
+        LabHost standby = lab.host(owner(lab).name().equals("alice") ? "bob" : "alice");
+        standby.command("heartbeat", "-k").mustSucceed();
+        standby.startDaemon();
+        awaitView(lab, standby, "standby here");
+        lab.await("the standby has rejoined", () -> standby.holdings().matches("none|foreign"));
         lab.await("the new service works", () -> page(lab, SECOND_VIRTUAL).startsWith("web"));
         download(lab, VIRTUAL);
         download(lab, SECOND_VIRTUAL);

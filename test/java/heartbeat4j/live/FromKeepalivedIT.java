@@ -72,12 +72,7 @@ class FromKeepalivedIT {
             host.write(
                     "ha.d/floatip.conf",
                     "rw-------",
-                    """
-                    api_url=%s
-                    ip_address=%s
-                    token_file=/etc/ha.d/floatip.token
-                    retry_delay=1
-                    """
+                    "api_url=%s\nip_address=%s\ntoken_file=/etc/ha.d/floatip.token\n"
                             .formatted(LabCloud.API, LabCloud.RESERVED));
         }
     }

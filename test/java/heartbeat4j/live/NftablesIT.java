@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The nftables data plane under real traffic. Servers answer with a letter: a, b, 1 and 2. */
@@ -151,7 +152,7 @@ class NftablesIT {
         // The new service comes first, so a new daemon would number the services differently.
         reload(persistent + udp.replace("real = 192.0.2.7", "real = 192.0.2.8"));
         lab.await("it leaves a removed server", () -> ask(flow) == '2');
-        lab.await("both are in", () -> count(view(alice), "weight 1") == 3);
+        awaitView(alice, "both are in", view -> count(view, "weight 1") == 3);
         String before = serversByClient(SECOND_PORT, 0);
         assertTrue(before.matches("[12]+") && before.contains("1") && before.contains("2"), before);
 
@@ -164,7 +165,7 @@ class NftablesIT {
         first.fail();
         lab.await("all move", () -> serversByClient(SECOND_PORT, 0).equals("2".repeat(CLIENTS)));
         first.recover();
-        lab.await("both are in again", () -> count(view(alice), "weight 1") == 3);
+        awaitView(alice, "both are in again", view -> count(view, "weight 1") == 3);
         assertEquals(
                 "2".repeat(CLIENTS),
                 serversByClient(SECOND_PORT, 0),
@@ -215,7 +216,7 @@ class NftablesIT {
                         });
         Thread.ofPlatform().daemon().start(busy);
         alice.command("hb_standby", "all").mustSucceed();
-        awaitActive(bob);
+        awaitView(bob, "bob is active", view -> view.contains("active here"));
         moved.set(true);
         assertTrue(busy.get(), "busy connections are not reset during the move");
         awaitServers(lab.client(), VIRTUAL, PORT, "11aabb");
@@ -302,7 +303,17 @@ class NftablesIT {
         lab.await(
                 "the rules are rewritten",
                 () -> !alice.run("nft", "list set inet heartbeat4j marks4").text().contains("0x"));
-        lab.await("all are checked", () -> !view(alice).contains("unknown"));
+        awaitView(alice, "all are checked", view -> !view.contains("unknown"));
+    }
+
+    /**
+     * Confirms the state with the real command. The daemon shows a verdict before the kernel has
+     * it, so traffic must not follow the first poll that succeeds.
+     */
+    private void awaitView(LabHost host, String fact, Predicate<String> holds) {
+        lab.await(
+                fact,
+                () -> holds.test(view(host)) && holds.test(host.command("ha", "director").text()));
     }
 
     private String view(LabHost host) {

@@ -142,12 +142,16 @@ class ReleaseIT {
 
             upgradeWithoutAMove(lab, gamma);
             // The upgraded node needs the vote of an old one, and hands back to an old one.
-            // Alpha keeps receiving: otherwise its local health would be degraded, and failback
-            // would wait five deadtimes for it to recover.
-            alpha.cut("eth0", "out");
+            alpha.cut("eth0", "both");
             ThreeNodesIT.awaitOwner(lab, "a", "gamma");
             alpha.heal("eth0");
-            // A busy machine can still degrade it, by up to four levels.
+            lab.await(
+                    "alpha has rejoined",
+                    () -> lab.hosts().stream().allMatch(host -> seeEachOther(alpha, host)));
+            // The cut has degraded alpha's local health, and failback would wait five deadtimes
+            // for each level. A new daemon starts healthy, unless a busy machine degrades it.
+            command(alpha, "heartbeat", "-k");
+            alpha.startDaemon();
             Await.until(
                     "a has failed back",
                     Duration.ofMinutes(5),
@@ -166,6 +170,10 @@ class ReleaseIT {
 
             SvcLog.of(lab).assertNeverOnTwoHosts();
         }
+    }
+
+    private static boolean seeEachOther(LabHost one, LabHost other) {
+        return one.sees(other).equals("active") && other.sees(one).equals("active");
     }
 
     private void upgradeWithoutAMove(Lab lab, LabHost host) {

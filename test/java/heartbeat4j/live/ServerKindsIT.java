@@ -11,10 +11,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -256,33 +253,37 @@ class ServerKindsIT {
     }
 
     /**
-     * Waits until each real server has shown its verdict. They need not do so in the same poll: on
-     * a busy machine, one of so many checks is usually timing out.
+     * Waits until one poll shows all verdicts.
      *
      * @param in the state of the good servers; those with a wrong answer are always out
      */
     private static void awaitAll(
             Lab lab, LabHost alice, String fact, Function<Check, String> reason, boolean in) {
-        Map<Integer, Predicate<String>> pending = new TreeMap<>();
-        int port = FIRST_PORT;
-        for (Check check : CHECKS) {
-            pending.put(
-                    port++,
-                    line ->
-                            line.contains(in ? " in " : " out ")
-                                    && line.contains(reason.apply(check)));
-            pending.put(
-                    port++,
-                    line -> line.contains(" out ") && (!in || line.contains(check.reason())));
-        }
         Await.until(
                 fact,
-                () -> "ports " + pending.keySet() + " of\n" + view(lab, alice) + lab.diagnostics(),
-                () -> {
-                    String view = view(lab, alice);
-                    pending.entrySet().removeIf(it -> it.getValue().test(line(view, it.getKey())));
-                    return pending.isEmpty();
-                });
+                () -> mismatches(view(lab, alice), reason, in) + "\n" + lab.diagnostics(),
+                () -> mismatches(view(lab, alice), reason, in).isEmpty());
+    }
+
+    private static String mismatches(String view, Function<Check, String> reason, boolean in) {
+        StringBuilder mismatches = new StringBuilder();
+        int port = FIRST_PORT;
+        for (Check check : CHECKS) {
+            String good = line(view, port++);
+            if (!shows(good, in ? "in" : "out", reason.apply(check))) {
+                mismatches.append("\n%s: %s".formatted(check.service(), good));
+            }
+            String wrong = line(view, port++);
+            if (!shows(wrong, "out", in ? check.reason() : "")) {
+                mismatches.append("\nwrong %s: %s".formatted(check.service(), wrong));
+            }
+        }
+        return mismatches.toString();
+    }
+
+    /** Matches the state by its column, because a result such as "logged in as" contains one. */
+    private static boolean shows(String line, String state, String result) {
+        return line.matches(".* weight \\d+ +" + state + " .*") && line.contains(result);
     }
 
     /** A real server is listed below its virtual service. */

@@ -182,11 +182,11 @@ class SystemdIT {
     void operatorErrorsAndAManualStopAreReportedAndCauseNoRestart() {
         try (Cluster cluster = Cluster.withSystemd("off", "initdead 6")) {
             LabHost host = cluster.primary;
-            install(host);
+            // Only here: a later daemon-reload could reset the unit's start counter.
+            install(host, "WatchdogSec=2");
             aConfigurationErrorNeverReachesTheStartLimit(host);
             aDaemonOutsideTheUnitIsReported(host);
 
-            install(host, "WatchdogSec=2");
             systemctl(host, "start").mustSucceed();
             cluster.awaitAll(host);
             theUnitIsDeactivatingWhileAManualStopStopsTheGroups(cluster.lab, host);
