@@ -175,7 +175,10 @@ class DirectorIT {
             behind(lab.host("web1"));
             behind(lab.host("web2"));
             // No fallback yet: the imported one must not depend on what another has set up.
-            String services = SERVICES.replaceFirst(" +fallback = .*\n", "");
+            // The timeout is long because a server that fails its first check is out for an hour.
+            String services =
+                    SERVICES.replaceFirst(" +fallback = .*\n", "")
+                            .replace("checktimeout = 2", "checktimeout = 30");
             start(lab, "passive = yes\n" + services.replace("interval = 1", "interval = 3600"));
 
             clientsFindADeadServerBeforeTheNextCheck(lab);
@@ -185,6 +188,8 @@ class DirectorIT {
     }
 
     private static void clientsFindADeadServerBeforeTheNextCheck(Lab lab) {
+        // Connections that begin before the group has started would count against the servers.
+        awaitView(lab, lab.host("alice"), "active here");
         awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
 
         WebServer.run(lab.host("web1"), "-s", "stop");
