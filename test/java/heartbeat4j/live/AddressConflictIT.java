@@ -102,7 +102,7 @@ class AddressConflictIT {
     }
 
     private static void addressConflictTakeAcquiresTheAddressAnyway(Cluster cluster) {
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         reloadWithConflictTake(cluster);
         conflictingHost(cluster, "add", Cluster.FLOATING);
 
@@ -167,12 +167,12 @@ class AddressConflictIT {
     /** The host of a killed Heartbeat 3 keeps the address and answers for it. */
     @Test
     void aDeadHeartbeat3ThatStillAnswersIsWaitedForAndThenOverridden() {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(Pair.CJ, "off"),
                 rows -> {
                     rows.resources(Cluster.RESOURCES);
                     rows.start();
-                    rows.awaitHoldings("local", "local");
+                    rows.awaitRscStatus("local", "local");
                     rows.assertAddressOn(rows.primary);
 
                     killAndLeaveTheAddress(rows.primary);
@@ -277,7 +277,7 @@ class AddressConflictIT {
 
             cluster.lab.await(
                     "it gives up", () -> log(cluster.secondary).contains("was released meanwhile"));
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             assertFalse(
                     log(cluster.secondary).contains("still answers for it"),
                     cluster.lab::diagnostics);

@@ -14,25 +14,26 @@ class AddressIT {
     @ParameterizedTest
     @Pairs
     void addressAndServiceMoveTogether(Pair pair) {
-        RowCluster.play(() -> RowCluster.build(pair, "on"), AddressIT::live);
+        RowCluster.run(() -> RowCluster.build(pair, "on"), AddressIT::live);
     }
 
     private static void live(RowCluster rows) {
         rows.resources(Cluster.RESOURCES);
         rows.start();
         rows.await("p runs", () -> rows.runsOnce("p") && rows.runsOnce("s"));
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.assertAddressOn(rows.primary);
         rows.lab
                 .client()
-                .runBehind("arp", "tcpdump", "-nlei", "br0", "arp and host " + Cluster.FLOATING);
+                .runInBackground(
+                        "arp", "tcpdump", "-nlei", "br0", "arp and host " + Cluster.FLOATING);
         rows.await("the tap is open", () -> rows.lab.client().log("arp").contains("listening on"));
         ClientProbe probe = ClientProbe.start(rows.lab, Cluster.FLOATING);
         probe.awaitAnswerFrom("primary");
 
         rows.primary.command("hb_standby", "all").mustSucceed();
         probe.awaitAnswerFrom("secondary");
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         rows.assertAddressOn(rows.secondary);
         rows.await("secondary has announced it", () -> announced(rows));
 

@@ -33,13 +33,13 @@ class AgentsIT {
     @ParameterizedTest
     @Pairs({Pair.CJ, Pair.JC})
     void addressFileSystemAndOcfAgentMoveWithTheirGroup(Pair pair) {
-        Lives.play(
+        ScenarioRetry.run(
                 () -> Cluster.build(pair, "off", 1),
                 cluster -> {
                     cluster.lab.hosts().forEach(AgentsIT::prepare);
                     cluster.lab
                             .client()
-                            .runBehind(
+                            .runInBackground(
                                     "arp.log",
                                     "tcpdump",
                                     "-lnei",

@@ -146,9 +146,9 @@ final class BlackBox implements AutoCloseable {
                             others.stream().filter(h -> h != peer || others.size() == 1).toList(),
                             "out");
             case SERVICE_DEATH -> {
-                target.order("web", "start", "exit", "1");
+                target.setBehavior("web", "start", "exit", "1");
                 note(target.run("rm", "-f", "/run/svc-web"));
-                yield () -> target.cancelOrder("web", "start", "exit");
+                yield () -> target.clearBehavior("web", "start", "exit");
             }
             case RELOAD -> {
                 renameGroups(others);

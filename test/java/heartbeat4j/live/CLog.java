@@ -88,7 +88,7 @@ final class CLog {
      * Counts the corrupted messages that C read from its FIFO on that host. Each means that a
      * request or report of its scripts was lost.
      */
-    static long spoiledMessages(LabHost host) {
+    static long corruptedMessages(LabHost host) {
         return SPOILED.matcher(host.log("ha-log")).results().count();
     }
 

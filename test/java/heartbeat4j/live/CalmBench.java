@@ -17,10 +17,10 @@ final class CalmBench {
     /** Arguments: minutes, heartbeat interval in ms (0 for the default), busy processes. */
     public static void main(String[] arguments) throws InterruptedException {
         Duration time = Duration.ofMinutes(Integer.parseInt(arguments[0]));
-        Contender.Settings settings =
+        Product.Settings settings =
                 Trial.of(Trial.Course.POWER_CUT, Integer.parseInt(arguments[1]), 1).settings();
-        try (Lab ours = Contender.HEARTBEAT4J.build(settings);
-                Lab theirs = Contender.KEEPALIVED.build(settings)) {
+        try (Lab ours = Product.HEARTBEAT4J.build(settings);
+                Lab theirs = Product.KEEPALIVED.build(settings)) {
             for (Lab lab : List.of(ours, theirs)) {
                 lab.hosts().forEach(LabHost::startDaemon);
                 lab.await(
@@ -29,7 +29,7 @@ final class CalmBench {
             Thread.sleep(Duration.ofSeconds(10));
             for (int i = 0; i < Integer.parseInt(arguments[2]); i++) {
                 ours.client()
-                        .runBehind(
+                        .runInBackground(
                                 "busy",
                                 "timeout",
                                 "" + time.toSeconds(),

@@ -55,7 +55,8 @@ class ClRespawnIT {
             assertEquals(2, starts(host).size());
             host.remove("log/starts");
 
-            host.runBehind("code", "sh", "-c", "$0 -p /run/pid $1; echo $?", respawn, SERVICE);
+            host.runInBackground(
+                    "code", "sh", "-c", "$0 -p /run/pid $1; echo $?", respawn, SERVICE);
             lab.await("it has started", () -> starts(host).size() == 1);
             assertEquals(0, host.run(respawn, "-p", "/run/pid", SERVICE).exit());
             assertEquals(1, starts(host).size());

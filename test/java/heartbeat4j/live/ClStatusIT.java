@@ -139,7 +139,7 @@ class ClStatusIT {
     @ParameterizedTest
     @Pairs
     void bothProgramsSayTheSameOfTheSameDaemon(Pair pair) {
-        Lives.play(
+        ScenarioRetry.run(
                 () -> Cluster.build(pair, "off", 2).started(),
                 cluster -> {
                     LabHost primary = cluster.primary;

@@ -12,7 +12,7 @@ import java.util.List;
  * The standard test cluster: two hosts with short timeouts. Group p (a virtual IP and service p)
  * prefers primary, group s (service s) prefers secondary.
  */
-final class Cluster implements Lives.Life {
+final class Cluster implements ScenarioRetry.Fixture {
     static final String FLOATING = "198.51.100.100";
 
     /** The range of the virtual IPs; it contains no host's own address. */
@@ -88,12 +88,12 @@ final class Cluster implements Lives.Life {
                 // Start again with rebooted hosts, empty logs and the same configuration.
                 for (LabHost host : lab.hosts()) {
                     host.powerCut();
-                    host.forget();
+                    host.deleteLogs();
                     host.powerOn();
                 }
                 startDaemons();
             }
-            awaitHoldings("local", "local");
+            awaitRscStatus("local", "local");
             awaitOwner("p", primary);
             awaitOwner("s", secondary);
             return this;
@@ -115,14 +115,14 @@ final class Cluster implements Lives.Life {
                 "each holds its own group",
                 () ->
                         eachHasItsOwn()
-                                || CLog.spoiledMessages(primary) > 0
-                                || CLog.spoiledMessages(secondary) > 0);
+                                || CLog.corruptedMessages(primary) > 0
+                                || CLog.corruptedMessages(secondary) > 0);
         return eachHasItsOwn();
     }
 
     private boolean eachHasItsOwn() {
-        return primary.holdings().equals("local")
-                && secondary.holdings().equals("local")
+        return primary.rscStatus().equals("local")
+                && secondary.rscStatus().equals("local")
                 && owners("p").equals(List.of("primary"))
                 && owners("s").equals(List.of("secondary"));
     }
@@ -156,21 +156,22 @@ final class Cluster implements Lives.Life {
     }
 
     /** Waits until both nodes have settled on these answers of cl_status rscstatus. */
-    void awaitHoldings(String ofPrimary, String ofSecondary) {
+    void awaitRscStatus(String ofPrimary, String ofSecondary) {
         lab.await(
                 "primary holds " + ofPrimary + ", secondary holds " + ofSecondary,
                 () ->
-                        primary.holdings().equals(ofPrimary)
-                                && secondary.holdings().equals(ofSecondary));
+                        primary.rscStatus().equals(ofPrimary)
+                                && secondary.rscStatus().equals(ofSecondary));
     }
 
     /** Waits until that node, the only live one, has settled on holding everything. */
     void awaitAll(LabHost host) {
         lab.await(
                 host.name() + " holds all",
-                () -> host.holdings().equals("all") || CLog.spoiledMessages(host) > 0);
-        if (!host.holdings().equals("all")) {
-            throw new Lives.LostByC(host.name() + " holds all", lab.diagnostics());
+                () -> host.rscStatus().equals("all") || CLog.corruptedMessages(host) > 0);
+        if (!host.rscStatus().equals("all")) {
+            throw new ScenarioRetry.LostScriptMessage(
+                    host.name() + " holds all", lab.diagnostics());
         }
     }
 

@@ -37,7 +37,7 @@ class ConnectivityIT {
             long cut = System.nanoTime();
             cluster.primary.cut("eth0", "both");
 
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
             double seconds = (System.nanoTime() - cut) / 1e9;
             awaitRouter(cluster, cluster.primary, "dead");
             assertEquals("active", status(cluster.secondary, "primary"));
@@ -48,7 +48,7 @@ class ConnectivityIT {
                     "the counts are compared again",
                     () -> balanced(cluster.secondary) > balancedBefore);
 
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
             SvcLog log = SvcLog.of(cluster.lab);
             log.assertNeverOnTwoHosts();
             assertEquals(1, log.count("secondary", "p", "start"), cluster.lab::diagnostics);
@@ -58,7 +58,7 @@ class ConnectivityIT {
 
             if (pair == Pair.JJ) {
                 cluster.primary.command("hb_takeover", "local").mustSucceed();
-                cluster.awaitHoldings("local", "local");
+                cluster.awaitRscStatus("local", "local");
                 cluster.awaitOwner("p", cluster.primary);
                 nothingMovesWhenBothLoseTheRouter(cluster);
             }
@@ -76,7 +76,7 @@ class ConnectivityIT {
         awaitRouter(cluster, cluster.primary, "ping");
         awaitRouter(cluster, cluster.secondary, "ping");
 
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         // The cold start, and the two earlier moves of p.
         assertEquals(
                 List.of(

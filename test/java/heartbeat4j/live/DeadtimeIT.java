@@ -28,7 +28,7 @@ class DeadtimeIT {
 
             java.powerOn();
             java.startDaemon();
-            cluster.awaitHoldings("all", "none");
+            cluster.awaitRscStatus("all", "none");
             c.powerCut();
             cluster.lab.await(
                     "we find C dead by its own limit",

@@ -18,7 +18,7 @@ class DeathAndReturnIT {
     @ParameterizedTest
     @Pairs
     void withFailbackEachGroupReturnsToItsPreferredNode(Pair pair) {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(pair, "on", "initdead " + INITDEAD.toSeconds()),
                 rows -> {
                     startAlone(rows);
@@ -46,7 +46,7 @@ class DeathAndReturnIT {
         rows.mark();
         rows.secondary.startDaemon();
         rows.awaitMoves("s", "primary s1 stop", "secondary s1 start");
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.awaitMoves("p");
         rows.record(3, rows.took());
     }
@@ -60,11 +60,11 @@ class DeathAndReturnIT {
         rows.awaitMoves("s");
 
         rows.primary.powerOn();
-        rows.forgetWhatRan(rows.primary);
+        rows.recordPowerCut(rows.primary);
         rows.mark();
         rows.primary.startDaemon();
         rows.awaitMoves("p", PlannedMovesIT.HOME);
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.awaitMoves("s");
         rows.record(5, rows.took());
     }
@@ -73,12 +73,12 @@ class DeathAndReturnIT {
         rows.mark();
         rows.primary.command("hb_standby", "all").mustSucceed();
         rows.awaitMoves("p", PlannedMovesIT.AWAY);
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         rows.assertMovedAfter(Duration.ofSeconds(8), 4);
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         rows.record(15, "ok");
         rows.secondary.command("hb_standby", "failback").mustSucceed();
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
     }
 
     private static void powerCutOfSecondaryAndReturn(RowCluster rows) {
@@ -88,11 +88,11 @@ class DeathAndReturnIT {
         standbyWithoutPeer(rows);
 
         rows.secondary.powerOn();
-        rows.forgetWhatRan(rows.secondary);
+        rows.recordPowerCut(rows.secondary);
         rows.mark();
         rows.secondary.startDaemon();
         rows.awaitMoves("s", "primary s1 stop", "secondary s1 start");
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.awaitMoves("p");
     }
 
@@ -113,7 +113,7 @@ class DeathAndReturnIT {
     @ParameterizedTest
     @Pairs
     void withoutFailbackNothingMovesBack(Pair pair) {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(pair, "off"),
                 rows -> {
                     rows.coldStart();
@@ -138,7 +138,7 @@ class DeathAndReturnIT {
 
         rows.mark();
         rows.primary.startDaemon();
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         if (rows.primary.program() == Program.JAVA) {
             rows.await("one p1", () -> rows.runsOnce("p1") && rows.runsOnce("p2"));
             assertEquals(List.of("primary p2 stop", "primary p1 stop"), rows.moves("p"));
@@ -153,7 +153,7 @@ class DeathAndReturnIT {
         rows.mark();
         rows.primary.command("hb_takeover", "local").mustSucceed();
         rows.assertMoved(rows.primary.program() == Program.JAVA ? 4 : 2);
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
     }
 
     private static void killOfSecondaryAndReturn(RowCluster rows) {
@@ -165,7 +165,7 @@ class DeathAndReturnIT {
         rows.awaitMoves("p");
 
         rows.secondary.startDaemon();
-        rows.awaitHoldings("all", "none");
+        rows.awaitRscStatus("all", "none");
         if (rows.secondary.program() == Program.JAVA) {
             rows.awaitOneOwnerEach();
         }

@@ -174,8 +174,8 @@ final class DirectorBench {
             reload(alice);
             reload(bob);
             say(what, slowest(this::isIn));
-            if (BalancerRivals.installed(alice)) {
-                BalancerRivals rival = BalancerRivals.start(alice, file);
+            if (LdirectordRunner.installed(alice)) {
+                LdirectordRunner rival = LdirectordRunner.start(alice, file);
                 say(what + ": ldirectord", slowest(() -> rival.has("192.0.2.7:80")));
                 rival.end();
             }
@@ -241,7 +241,7 @@ final class DirectorBench {
         LabHost owner = alice.holds(VIRTUAL) ? alice : bob;
         LabHost next = owner == alice ? bob : alice;
         owner.command("hb_standby", "all").mustSucceed();
-        lab.await("all is at " + next.name(), () -> next.holdings().equals("all"));
+        lab.await("all is at " + next.name(), () -> next.rscStatus().equals("all"));
         // Pause as an operator would, so that the previous owner has dropped its connection state.
         pause(7000);
     }
@@ -264,7 +264,7 @@ final class DirectorBench {
         alice.command("ha", "restart", "--within", "60").mustSucceed();
         setFile(before);
         reload(alice);
-        alice.runBehind("rules", "stdbuf", "-oL", "nft", "monitor", "rules");
+        alice.runInBackground("rules", "stdbuf", "-oL", "nft", "monitor", "rules");
         pause(5000);
         say("heartbeat -r itself takes", seconds(() -> reload(alice)));
         String all = "%d services with %d servers".formatted(SERVICES, SERVICES * SERVERS_EACH);

@@ -266,7 +266,7 @@ class DirectorIT {
             LabHost former = owner(lab);
             LabHost next = lab.host(former.name().equals("alice") ? "bob" : "alice");
             former.command("hb_standby", "all").mustSucceed();
-            lab.await(next.name() + " holds all", () -> next.holdings().equals("all"));
+            lab.await(next.name() + " holds all", () -> next.rscStatus().equals("all"));
             lab.await(
                     former.name() + " has flushed its connections",
                     () ->
@@ -311,7 +311,7 @@ class DirectorIT {
         standby.command("heartbeat", "-k").mustSucceed();
         standby.startDaemon();
         awaitView(lab, standby, "standby here");
-        lab.await("the standby has rejoined", () -> standby.holdings().matches("none|foreign"));
+        lab.await("the standby has rejoined", () -> standby.rscStatus().matches("none|foreign"));
         lab.await("the new service works", () -> page(lab, SECOND_VIRTUAL).startsWith("web"));
         download(lab, VIRTUAL);
         download(lab, SECOND_VIRTUAL);
@@ -428,7 +428,7 @@ class DirectorIT {
 
     private static void download(Lab lab, String address) {
         lab.client()
-                .runBehind(
+                .runInBackground(
                         "download-" + address,
                         "curl",
                         "-sS",

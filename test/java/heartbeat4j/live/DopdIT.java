@@ -192,7 +192,8 @@ class DopdIT {
         assertEquals(20, outdate(cluster.primary, "secondary", "exit0"));
 
         int earlier = calls(peer).size();
-        cluster.primary.runBehind("result", "sh", "-c", OUTDATER + " -p secondary -r r0; echo $?");
+        cluster.primary.runInBackground(
+                "result", "sh", "-c", OUTDATER + " -p secondary -r r0; echo $?");
         cluster.lab.await("dopd tries again", () -> calls(peer).size() > earlier + 1);
         assertEquals("", cluster.primary.log("result"));
         shell(peer, "rm /run/mock/connected");
@@ -214,7 +215,8 @@ class DopdIT {
 
     /** Asks in the background for the resource "slow" to be outdated. */
     private static void request(Cluster cluster, String log) {
-        cluster.primary.runBehind(log, "sh", "-c", OUTDATER + " -p secondary -r slow; echo $?");
+        cluster.primary.runInBackground(
+                log, "sh", "-c", OUTDATER + " -p secondary -r slow; echo $?");
     }
 
     private static String result(Cluster cluster, String log) {

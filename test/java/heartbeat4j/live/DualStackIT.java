@@ -66,7 +66,7 @@ class DualStackIT {
         conflictingHost("del", V4);
         cluster.primary.command("hb_takeover", "local").mustSucceed();
         cluster.awaitOwner("p", cluster.primary);
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
 
         theMissingAddressIsAddedWithoutARestart(V6, logged);
     }

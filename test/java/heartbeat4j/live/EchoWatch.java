@@ -101,7 +101,7 @@ final class EchoWatch implements AutoCloseable {
     }
 
     /** Discards all observations so far. */
-    synchronized void forget() {
+    synchronized void reset() {
         seen.replaceAll((_, _) -> new Seen());
     }
 

@@ -32,7 +32,7 @@ class FailoverSafeguardsIT {
                         cluster.primary.command("hb_takeover", "local").exit() == 0
                                 && cluster.primary.serves("p"));
         cluster.awaitOwner("p", cluster.primary);
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
     }
 
     private static void anIsolatedOwnerStopsBeforeTheTakeover(Cluster cluster) {
@@ -46,7 +46,7 @@ class FailoverSafeguardsIT {
 
             cluster.awaitOwner("p", cluster.secondary);
             cluster.primary.heal("eth0");
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
             watch.awaitOwners("secondary");
             watch.assertNeverOnTwoHosts();
             SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
@@ -101,7 +101,7 @@ class FailoverSafeguardsIT {
                 () -> cluster.primary.log("ha-log").contains("(level 2 of 4): event loop"));
         cluster.lab.await(
                 "status reports the stalls", () -> shows(cluster.primary, " of 4): event loop"));
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         cluster.lab.await(
                 "the node has recovered",
                 () -> cluster.primary.log("ha-log").contains("local health is back to normal"));
@@ -122,7 +122,7 @@ class FailoverSafeguardsIT {
     void failbackOfAFlappingGroupIsDeferred() {
         try (Cluster cluster = Cluster.running(Pair.JJ, "on", "flap_damping 3 60")) {
             diesAndReturns(cluster);
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
 
             diesAndReturns(cluster);
 
@@ -130,7 +130,7 @@ class FailoverSafeguardsIT {
             cluster.awaitOwner("p", cluster.secondary);
             // Polling for the owner starts no process, and the hold lasts a minute.
             cluster.awaitOwner("p", cluster.primary);
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
         }
     }
 

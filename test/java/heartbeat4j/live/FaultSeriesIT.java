@@ -116,7 +116,7 @@ class FaultSeriesIT {
 
     private static boolean settled(LabHost host) {
         return host.daemonRuns()
-                && Set.of("all", "local", "foreign", "none").contains(host.holdings());
+                && Set.of("all", "local", "foreign", "none").contains(host.rscStatus());
     }
 
     private static void sleepUntil(long nanos) {

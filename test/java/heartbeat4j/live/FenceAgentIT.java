@@ -84,7 +84,7 @@ class FenceAgentIT {
         LabHost host = cluster.lab.client();
         String folder = cluster.lab.folder().resolve("bmc").toString();
         host.run("mkdir", folder).mustSucceed();
-        host.runBehind("bmc.log", "sh", "-c", BMC, folder, "1", Lab.ROUTER, PASSWORD);
+        host.runInBackground("bmc.log", "sh", "-c", BMC, folder, "1", Lab.ROUTER, PASSWORD);
         cluster.lab.await(
                 "the BMC listens", () -> host.run("ss", "-Hlun").text().contains(":623 "));
     }

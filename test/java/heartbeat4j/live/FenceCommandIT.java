@@ -21,10 +21,10 @@ class FenceCommandIT {
     private static void restorePrimary(Cluster cluster, PowerSwitch power) {
         power.exclusively(cluster.primary::powerOn);
         cluster.primary.startDaemon();
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
         cluster.primary.command("hb_takeover", "local").mustSucceed();
         cluster.awaitOwner("p", cluster.primary);
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
     }
 
     @Test
@@ -65,7 +65,7 @@ class FenceCommandIT {
         try (Cluster cluster = pair(PowerSwitch.LINE, "fence_delay 8");
                 PowerSwitch power = PowerSwitch.of(cluster.lab)) {
             cluster.secondary.command("hb_takeover", "all").mustSucceed();
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
 
             cluster.primary.cut("eth0", "both");
             cluster.lab.await("primary is off", () -> cluster.primary.power().equals("off"));
@@ -99,7 +99,7 @@ class FenceCommandIT {
             aStopFailureRebootsTheHostByDefault(cluster, power);
 
             LabHost primary = cluster.primary;
-            primary.cancelOrder("p", "stop", "exit");
+            primary.clearBehavior("p", "stop", "exit");
             primary.write(
                     "ha.d/ha.cf",
                     "rw-r--r--",
@@ -110,7 +110,7 @@ class FenceCommandIT {
     }
 
     private static void aStopFailureRebootsTheHostByDefault(Cluster cluster, PowerSwitch power) {
-        cluster.primary.order("p", "stop", "exit", "1");
+        cluster.primary.setBehavior("p", "stop", "exit", "1");
         cluster.primary.command("hb_standby", "all").mustSucceed();
 
         // In the lab, a reboot ends the host's first process, and the host stays off.
@@ -125,7 +125,7 @@ class FenceCommandIT {
 
     private static void aStopFailureRequestsFencingWithFenceMe(Cluster cluster, PowerSwitch power) {
         int logged = cluster.secondary.log("fence").length();
-        cluster.primary.order("p", "stop", "exit", "1");
+        cluster.primary.setBehavior("p", "stop", "exit", "1");
         cluster.primary.command("hb_standby", "all").mustSucceed();
 
         cluster.awaitAll(cluster.secondary);

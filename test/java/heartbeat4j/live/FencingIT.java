@@ -44,14 +44,14 @@ class FencingIT {
     @ParameterizedTest
     @Pairs
     void deadNodeIsFencedOnlyIfItHeldResources(Pair pair) {
-        Lives.play(
+        ScenarioRetry.run(
                 () -> cluster(pair, "stonith_host * null primary secondary"),
                 cluster -> {
                     nodeWithoutResourcesIsNotFenced(cluster);
                     cluster.primary.startDaemon();
-                    cluster.awaitHoldings("none", "all");
+                    cluster.awaitRscStatus("none", "all");
                     cluster.primary.command("hb_takeover", "local").mustSucceed();
-                    cluster.awaitHoldings("local", "local");
+                    cluster.awaitRscStatus("local", "local");
                     cluster.awaitOwner("p", cluster.primary);
                     ownerIsFencedBeforeTheTakeover(cluster);
                     CLog.assertClean(cluster.lab);
@@ -61,7 +61,7 @@ class FencingIT {
 
     private static void nodeWithoutResourcesIsNotFenced(Cluster cluster) {
         cluster.primary.command("hb_standby", "all").mustSucceed();
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
 
         cluster.primary.kill();
 
@@ -85,7 +85,7 @@ class FencingIT {
     @ParameterizedTest
     @Pairs
     void takeoverWaitsForManualFencing(Pair pair) {
-        Lives.play(
+        ScenarioRetry.run(
                 () -> cluster(pair, "stonith_host * meatware primary secondary"),
                 cluster -> {
                     cluster.primary.kill();
@@ -98,7 +98,7 @@ class FencingIT {
                                             == 0);
                     // Long enough for a takeover that does not wait.
                     for (int i = 0; i < 5; i++) {
-                        Safety.check(() -> assertNotEquals("all", cluster.secondary.holdings()));
+                        Safety.check(() -> assertNotEquals("all", cluster.secondary.rscStatus()));
                     }
                     SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");
                     assertEquals(List.of(), results(cluster.secondary));

@@ -44,7 +44,7 @@ class FloodIT {
                             + memoryKilobytes(flooded, pid)
                             + " kB");
             assertEquals(pid, cluster.lab.script("daemon", flooded.name()).line());
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             assertEquals(before, SvcLog.of(cluster.lab).done());
             for (LabHost host : cluster.lab.hosts()) {
                 String log = host.log("ha-log");

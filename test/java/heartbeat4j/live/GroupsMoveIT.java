@@ -41,7 +41,7 @@ class GroupsMoveIT {
             cluster.awaitOwner("q", cluster.primary);
             cluster.primary.write("ha.d/broken", "rw-r--r--", "");
             cluster.awaitOwner("q", cluster.secondary);
-            cluster.awaitHoldings("local", "all");
+            cluster.awaitRscStatus("local", "all");
             assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
 
             String why = cluster.secondary.command("ha", "explain", MOVED).text();
@@ -51,7 +51,7 @@ class GroupsMoveIT {
 
             cluster.primary.run("rm", "/etc/ha.d/broken").mustSucceed();
             cluster.awaitOwner("q", cluster.primary);
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
         }
     }
 
@@ -113,7 +113,7 @@ class GroupsMoveIT {
             assertTrue(
                     refused.text().contains("the groups of a node move together"), refused::text);
             cluster.primary.command("hb_standby", "all").mustSucceed();
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
             cluster.awaitOwner("p", cluster.secondary);
             cluster.awaitOwner("q", cluster.secondary);
         }

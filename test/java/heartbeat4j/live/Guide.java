@@ -51,7 +51,7 @@ final class Guide {
         if (step.answer().isEmpty()) {
             if (ORDER.matcher(step.command()).find()) {
                 order = Optional.of(step);
-                spoiled = spoiledMessages();
+                spoiled = corruptedMessages();
             }
             run(step).mustSucceed();
             return;
@@ -73,15 +73,15 @@ final class Guide {
      * either node. The command is then repeated.
      */
     private void repeatWhenSpoiled(Step given) {
-        long now = spoiledMessages();
+        long now = corruptedMessages();
         if (now > spoiled) {
             spoiled = now;
             run(given).mustSucceed();
         }
     }
 
-    private long spoiledMessages() {
-        return lab.hosts().stream().mapToLong(CLog::spoiledMessages).sum();
+    private long corruptedMessages() {
+        return lab.hosts().stream().mapToLong(CLog::corruptedMessages).sum();
     }
 
     private Shell.Output run(Step step) {

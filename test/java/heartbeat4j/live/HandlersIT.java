@@ -40,7 +40,7 @@ class HandlersIT {
     @ParameterizedTest
     @Pairs
     void handlersSeeTheSameUnderBothPrograms(Pair pair) {
-        Lives.play(
+        ScenarioRetry.run(
                 () -> Cluster.build(pair, "off", 1),
                 cluster -> {
                     for (LabHost host : cluster.lab.hosts()) {
@@ -101,15 +101,15 @@ class HandlersIT {
     /** A C node forgets an order that meets it in flux: asks as often as an operator would. */
     private static int takeOver(Cluster cluster) {
         int asked = 0;
-        while (!cluster.primary.holdings().equals("all")) {
+        while (!cluster.primary.rscStatus().equals("all")) {
             assertTrue(asked < 5, cluster.lab::diagnostics);
             cluster.primary.command("hb_takeover", "all").mustSucceed();
             asked++;
-            for (int i = 0; i < 50 && !cluster.primary.holdings().equals("all"); i++) {
+            for (int i = 0; i < 50 && !cluster.primary.rscStatus().equals("all"); i++) {
                 cluster.primary.run("sleep", "0.2");
             }
         }
-        cluster.awaitHoldings("all", "none");
+        cluster.awaitRscStatus("all", "none");
         return asked;
     }
 

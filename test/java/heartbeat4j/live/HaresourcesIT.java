@@ -65,7 +65,7 @@ class HaresourcesIT {
     @ParameterizedTest
     @Pairs
     void groupsAreReadAsTheyAreWritten(Pair pair) {
-        RowCluster.play(() -> RowCluster.build(pair, "off"), HaresourcesIT::live);
+        RowCluster.run(() -> RowCluster.build(pair, "off"), HaresourcesIT::live);
     }
 
     private static void live(RowCluster rows) {
@@ -78,9 +78,9 @@ class HaresourcesIT {
         }
         refuseUnknownNode(rows);
         rows.resources(FILE);
-        rows.primary.order("p1", "start", "sleep", "2");
-        rows.primary.order("q1", "start", "sleep", "2");
-        rows.primary.order("old", "start", "sleep", "2");
+        rows.primary.setBehavior("p1", "start", "sleep", "2");
+        rows.primary.setBehavior("q1", "start", "sleep", "2");
+        rows.primary.setBehavior("old", "start", "sleep", "2");
         // p2 runs already: it is asked, and not started.
         rows.primary.run("touch", "/run/svc-p2").mustSucceed();
         rows.mark();
@@ -108,7 +108,7 @@ class HaresourcesIT {
         rows.awaitMoves("old", "primary old start");
         rows.awaitMoves("both", "primary both start");
         rows.awaitMoves("s", "secondary s1 start");
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.record(32, rows.primary, "a wrong line is named with its number and all nodes");
         assertEquals("", rows.primary.log("wrong-script") + rows.secondary.log("wrong-script"));
         rows.record(33, "ok");
@@ -136,7 +136,7 @@ class HaresourcesIT {
         }
         rows.primary.command("hb_takeover", "all").mustSucceed();
         rows.await("new runs", () -> rows.primary.serves("new") && rows.runsOnce("new"));
-        rows.awaitHoldings("all", "none");
+        rows.awaitRscStatus("all", "none");
         rows.record(37, "ok");
     }
 }

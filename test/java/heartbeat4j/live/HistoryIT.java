@@ -55,9 +55,9 @@ class HistoryIT {
                     "primary .*node secondary fenced",
                     "secondary .*daemon started");
 
-            cluster.awaitHoldings("all", "none");
+            cluster.awaitRscStatus("all", "none");
             primary.command("ha", "restart").mustSucceed();
-            cluster.awaitHoldings("all", "none");
+            cluster.awaitRscStatus("all", "none");
             awaitOutput(primary, List.of("explain", Cluster.FLOATING), failover);
 
             secondary.endDaemon();
@@ -72,7 +72,7 @@ class HistoryIT {
         LabHost primary = cluster.primary;
         String standby = primary.program().command("hb_standby");
         primary.run("env", "SUDO_USER=carol", standby, "all").mustSucceed();
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
 
         for (LabHost reader : cluster.lab.hosts()) {
             awaitHistory(
@@ -97,9 +97,9 @@ class HistoryIT {
             cluster.started();
 
             primary.command("ha", "restart").mustSucceed();
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             primary.command("hb_takeover", "all").mustSucceed();
-            cluster.awaitHoldings("all", "none");
+            cluster.awaitRscStatus("all", "none");
             assertOnlyRootSeesFreeText(cluster, directory);
 
             awaitHistory(

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Measures the memory and CPU use of an idle node under each {@link Contender}, all at the same
- * time, and the response time of status commands. Started by test/bench/run.
+ * Measures the memory and CPU use of an idle node under each {@link Product}, all at the same time,
+ * and the response time of status commands. Started by test/bench/run.
  */
 final class IdleBench {
-    private static final Contender.Settings SETTINGS =
-            new Contender.Settings(
+    private static final Product.Settings SETTINGS =
+            new Product.Settings(
                     "keepalive 200ms\ndeadtime 3600ms\nwarntime 1800ms\ninitdead 10",
                     "version 3\n    advert_int 0.2",
                     List.of(Cluster.FLOATING));
@@ -65,7 +65,7 @@ final class IdleBench {
 
     private static final Map<String, List<String>> QUESTIONS = questions();
 
-    private final Map<Contender, Lab> labs = new EnumMap<>(Contender.class);
+    private final Map<Product, Lab> labs = new EnumMap<>(Product.class);
 
     /** Totals of the daemon's processes: memory in kilobytes, CPU time in milliseconds. */
     record Cost(int processes, long rss, long pss, long busy) {
@@ -97,15 +97,15 @@ final class IdleBench {
 
     private void run(Duration time) throws InterruptedException {
         try {
-            for (Contender contender : Contender.values()) {
-                Lab lab = contender.build(SETTINGS);
-                labs.put(contender, lab);
+            for (Product product : Product.values()) {
+                Lab lab = product.build(SETTINGS);
+                labs.put(product, lab);
                 lab.hosts().forEach(LabHost::startDaemon);
             }
             labs.forEach(
-                    (contender, lab) ->
+                    (product, lab) ->
                             Await.until(
-                                    contender + " has the address",
+                                    product + " has the address",
                                     lab::diagnostics,
                                     () -> owner(lab).holds(Cluster.FLOATING)));
             Thread.sleep(REST);
@@ -121,17 +121,17 @@ final class IdleBench {
     }
 
     private void printCosts(Duration time) throws InterruptedException {
-        Map<Contender, Cost> before = costs();
+        Map<Product, Cost> before = costs();
         Thread.sleep(time);
         System.out.println(
                 "| an idle owner | processes | RSS MB | PSS MB | processor time, percent |");
         System.out.println("| --- | ---: | ---: | ---: | ---: |");
         costs().forEach(
-                        (contender, cost) -> {
-                            long busy = cost.busy() - before.get(contender).busy();
+                        (product, cost) -> {
+                            long busy = cost.busy() - before.get(product).busy();
                             print(
                                     "| %s | %d | %.1f | %.1f | %.2f |",
-                                    contender,
+                                    product,
                                     cost.processes(),
                                     cost.rss() / 1024.0,
                                     cost.pss() / 1024.0,
@@ -139,9 +139,9 @@ final class IdleBench {
                         });
     }
 
-    private Map<Contender, Cost> costs() {
-        Map<Contender, Cost> costs = new EnumMap<>(Contender.class);
-        labs.forEach((contender, lab) -> costs.put(contender, Cost.of(owner(lab))));
+    private Map<Product, Cost> costs() {
+        Map<Product, Cost> costs = new EnumMap<>(Product.class);
+        labs.forEach((product, lab) -> costs.put(product, Cost.of(owner(lab))));
         return costs;
     }
 
@@ -150,16 +150,16 @@ final class IdleBench {
         System.out.println();
         System.out.println("| ms more than an empty command: least, median, most | | |");
         System.out.println("| --- | ---: | ---: |");
-        Set<Contender> asked = Set.of(Contender.HEARTBEAT4J, Contender.HEARTBEAT);
-        print("| | %s | %s |", Contender.HEARTBEAT4J, Contender.HEARTBEAT);
+        Set<Product> asked = Set.of(Product.HEARTBEAT4J, Product.HEARTBEAT);
+        print("| | %s | %s |", Product.HEARTBEAT4J, Product.HEARTBEAT);
         QUESTIONS.forEach(
                 (name, words) -> {
-                    Map<Contender, List<Double>> all = new EnumMap<>(Contender.class);
+                    Map<Product, List<Double>> all = new EnumMap<>(Product.class);
                     for (int i = 0; i < ROUNDS; i++) {
-                        for (Contender contender : asked) {
-                            LabHost host = owner(labs.get(contender));
+                        for (Product product : asked) {
+                            LabHost host = owner(labs.get(product));
                             if (host.run("test", "-x", command(host, words)).exit() == 0) {
-                                all.computeIfAbsent(contender, _ -> new ArrayList<>())
+                                all.computeIfAbsent(product, _ -> new ArrayList<>())
                                         .add(answer(host, words));
                             }
                         }
@@ -167,8 +167,8 @@ final class IdleBench {
                     print(
                             "| %s | %s | %s |",
                             name,
-                            shown(all.get(Contender.HEARTBEAT4J)),
-                            shown(all.get(Contender.HEARTBEAT)));
+                            shown(all.get(Product.HEARTBEAT4J)),
+                            shown(all.get(Product.HEARTBEAT)));
                 });
     }
 

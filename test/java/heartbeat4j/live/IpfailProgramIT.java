@@ -30,7 +30,7 @@ class IpfailProgramIT {
     }
 
     private static void start(LabHost host) {
-        host.runBehind(
+        host.runInBackground(
                 "ipfail",
                 "setpriv",
                 "--reuid=hacluster",
@@ -68,7 +68,7 @@ class IpfailProgramIT {
 
             primary.cut("eth0", "both");
 
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
             cluster.awaitOwner("p", secondary);
             awaitRouter(cluster, primary, "dead");
             primary.heal("eth0");
@@ -76,7 +76,7 @@ class IpfailProgramIT {
             SvcLog log = SvcLog.of(cluster.lab);
             log.assertNeverOnTwoHosts();
             assertEquals(1, log.count("secondary", "p", "start"), cluster.lab::diagnostics);
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
             CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.PING_NODE_BACK);
         }
     }

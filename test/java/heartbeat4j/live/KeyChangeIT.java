@@ -26,7 +26,7 @@ class KeyChangeIT {
     @Pairs({Pair.CJ, Pair.JC})
     void methodAndSecretAreChangedNodeByNodeWithoutAFailover(Pair pair) {
         try (Cluster cluster = Cluster.build(pair, "off", 1, "deadtime 10", "warntime 9")) {
-            Words words = Words.on(cluster.lab);
+            TestMessages words = TestMessages.on(cluster.lab);
             cluster.started();
             methodChangesWithoutRejectedPackets(cluster, words);
             secretChangesAndRejectedPacketsAreRetransmitted(cluster, words);
@@ -37,7 +37,7 @@ class KeyChangeIT {
      * Heartbeat 3.0.6 can do this without a gap: it takes the method from the packet's key number,
      * but the secret always from its own signing key.
      */
-    private void methodChangesWithoutRejectedPackets(Cluster cluster, Words words) {
+    private void methodChangesWithoutRejectedPackets(Cluster cluster, TestMessages words) {
         cluster.lab.hosts().forEach(host -> change(host, "auth 1\n" + OLD + MD5));
         sayEach(cluster, words);
         for (LabHost host : cluster.lab.hosts()) {
@@ -50,14 +50,15 @@ class KeyChangeIT {
     }
 
     /** Between the two reloads a C node rejects its peer's packets, whichever program sent them. */
-    private void secretChangesAndRejectedPacketsAreRetransmitted(Cluster cluster, Words words) {
+    private void secretChangesAndRejectedPacketsAreRetransmitted(
+            Cluster cluster, TestMessages words) {
         String fresh = "3 sha1 a-fresh-secret\n";
         cluster.lab.hosts().forEach(host -> change(host, "auth 1\n" + OLD + MD5 + fresh));
         for (LabHost host : cluster.lab.hosts()) {
             change(host, "auth 3\n" + OLD + fresh);
-            words.say(host, "while-keys-differ-" + host.name());
+            words.send(host, "while-keys-differ-" + host.name());
         }
-        words.awaitHeardOnce();
+        words.awaitDeliveredOnce();
         cluster.lab.hosts().forEach(host -> change(host, "auth 3\n" + fresh));
         sayEach(cluster, words);
 
@@ -65,9 +66,9 @@ class KeyChangeIT {
         CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.KEYS);
     }
 
-    private static void sayEach(Cluster cluster, Words words) {
-        cluster.lab.hosts().forEach(host -> words.say(host, "word-" + words.count()));
-        words.awaitHeardOnce();
+    private static void sayEach(Cluster cluster, TestMessages words) {
+        cluster.lab.hosts().forEach(host -> words.send(host, "word-" + words.count()));
+        words.awaitDeliveredOnce();
     }
 
     private static void assertNobodyDied(Cluster cluster) {

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A cluster of hosts in namespaces, made by test/lab/hosts.sh; closing removes it. */
-final class Lab implements Lives.Life {
+final class Lab implements ScenarioRetry.Fixture {
     static final Path FOLDER = Path.of("test/lab").toAbsolutePath();
 
     /** The address of the switch, which is both the client and the hosts' router. */
@@ -194,19 +194,21 @@ final class Lab implements Lives.Life {
     }
 
     /**
-     * Waits for a condition. After a timeout, {@link Lives} retries the scenario if a C node has
-     * lost a message of its own scripts.
+     * Waits for a condition. After a timeout, {@link ScenarioRetry} retries the scenario if a C
+     * node has lost a message of its own scripts.
      */
     void await(String fact, BooleanSupplier holds) {
         try {
             Await.until(fact, this::diagnostics, holds);
         } catch (Await.Never never) {
-            throw cLostAMessage() ? new Lives.LostByC(fact, never.getMessage()) : never;
+            throw cLostAMessage()
+                    ? new ScenarioRetry.LostScriptMessage(fact, never.getMessage())
+                    : never;
         }
     }
 
     boolean cLostAMessage() {
-        return hosts.stream().anyMatch(host -> CLog.spoiledMessages(host) > 0);
+        return hosts.stream().anyMatch(host -> CLog.corruptedMessages(host) > 0);
     }
 
     /** The state and the latest log lines of all hosts, for failure messages. */
@@ -215,7 +217,7 @@ final class Lab implements Lives.Life {
         for (LabHost host : hosts) {
             text.append("===== ").append(host.name()).append(": ").append(host.power());
             if (host.power().equals("on")) {
-                text.append(", rscstatus ").append(host.holdings()).append('\n');
+                text.append(", rscstatus ").append(host.rscStatus()).append('\n');
                 text.append(host.run("ip", "-br", "addr").text());
             } else {
                 text.append('\n');

@@ -38,7 +38,7 @@ final class LabBrowser {
     LabBrowser(Lab lab, LabHost host) {
         this.host = host;
         host.run("mkdir", "-p", HOME).mustSucceed();
-        host.runBehind(
+        host.runInBackground(
                 "chromedriver",
                 "env",
                 "HOME=" + HOME,

@@ -26,7 +26,7 @@ final class LabCloud {
         LabCloud cloud = new LabCloud(lab);
         List<LabHost> hosts = lab.hosts();
         lab.client()
-                .runBehind(
+                .runInBackground(
                         "cloud.log",
                         LabTool.CLOUD.command(
                                 "cloud",
@@ -41,7 +41,7 @@ final class LabCloud {
     /** Does what a droplet does at boot: adds the reserved IP and starts the web server. */
     void openPage(LabHost host) {
         addAnchor(host);
-        host.runBehind("page.log", LabTool.CLOUD.command("page", host.name()));
+        host.runInBackground("page.log", LabTool.CLOUD.command("page", host.name()));
         lab.await(
                 "the page of " + host.name(),
                 () -> lab.client().run("curl", "-s", "http://" + host.address()).exit() == 0);

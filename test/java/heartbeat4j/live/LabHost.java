@@ -94,7 +94,7 @@ final class LabHost {
     }
 
     /** Deletes all logs of the host. */
-    void forget() {
+    void deleteLogs() {
         try (Stream<Path> logs = Files.list(disk().resolve("log"))) {
             for (Path log : logs.toList()) {
                 Files.delete(log);
@@ -142,7 +142,7 @@ final class LabHost {
     }
 
     /** Runs a command in the background; its output goes to that file below /var/log. */
-    void runBehind(String log, String... command) {
+    void runInBackground(String log, String... command) {
         List<String> words =
                 new ArrayList<>(
                         List.of("sh", "-c", "exec setsid \"$@\" </dev/null >$0 2>&1 &", file(log)));
@@ -283,7 +283,7 @@ final class LabHost {
     // --- what an operator sees ----------------------------------------------------------------
 
     /** The answer of cl_status rscstatus: none, local, foreign, all or transition. */
-    String holdings() {
+    String rscStatus() {
         return clStatus("rscstatus");
     }
 
@@ -317,11 +317,11 @@ final class LabHost {
      * Configures an action of test/lab/Svc. The arguments "p", "start", "exit", "1" make the start
      * of service p fail.
      */
-    void order(String service, String action, String what, String value) {
+    void setBehavior(String service, String action, String what, String value) {
         write("ha.d/svc/" + service + "." + action + "." + what, "rw-r--r--", value + "\n");
     }
 
-    void cancelOrder(String service, String action, String what) {
+    void clearBehavior(String service, String action, String what) {
         remove("ha.d/svc/" + service + "." + action + "." + what);
     }
 }

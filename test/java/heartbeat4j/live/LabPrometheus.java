@@ -35,7 +35,7 @@ final class LabPrometheus {
                         .map(it -> "'" + it.address() + ":" + port + "'")
                         .collect(Collectors.joining(", "));
         host.write("lib/prometheus.yml", "rw-r--r--", CONFIGURATION.formatted(RULES, JOB, targets));
-        host.runBehind(
+        host.runInBackground(
                 "prometheus",
                 "prometheus",
                 "--config.file=/var/lib/heartbeat/prometheus.yml",

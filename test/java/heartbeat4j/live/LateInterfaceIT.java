@@ -74,7 +74,7 @@ class LateInterfaceIT {
                 ip(late, "addr", "add", late.address() + "/24", "brd", "+", "dev", "eth0");
             }
 
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             cluster.awaitOwner("p", cluster.primary);
             cluster.assertAddressOn(cluster.primary);
         }

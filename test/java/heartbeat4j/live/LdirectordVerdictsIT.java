@@ -150,7 +150,7 @@ class LdirectordVerdictsIT {
         host.write("ha.d/reference/ldirectord.cf", "rw-r--r--", services() + LAST);
         host.write("ha.d/reference/ipvsadm", "rwxr-xr-x", IPVSADM);
         host.write("ha.d/reference/checked", "rwxr-xr-x", "#!/bin/sh\n: >/var/log/checked\n");
-        host.runBehind(
+        host.runInBackground(
                 "ldirectord",
                 "sh",
                 "-c",

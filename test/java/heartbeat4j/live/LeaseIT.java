@@ -50,7 +50,7 @@ class LeaseIT {
 
             // A new daemon has no local health penalty that would extend its deadtime.
             cluster.primary.startDaemon();
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
             cluster.awaitOwner("p", cluster.secondary);
             stall(watch, Fault.FREEZE, cluster.secondary, 5, cluster.primary);
         }

@@ -10,7 +10,7 @@ class LegacyFailbackIT {
     @ParameterizedTest
     @Pairs
     void groupGoesToThePeerAndHomeAgain(Pair pair) {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(pair, "legacy"),
                 rows -> {
                     rows.mark();
@@ -36,7 +36,7 @@ class LegacyFailbackIT {
         host.powerCut();
         rows.awaitRuns(other, services);
         host.powerOn();
-        rows.forgetWhatRan(host);
+        rows.recordPowerCut(host);
         rows.mark();
         host.startDaemon();
         rows.awaitRuns(host, services);

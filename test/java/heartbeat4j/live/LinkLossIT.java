@@ -12,10 +12,10 @@ class LinkLossIT {
     @ParameterizedTest
     @Pairs
     void onlyTheLossOfBothLinksCausesATakeover(Pair pair) {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(pair, "off", 2),
                 rows -> {
-                    Words words = Words.on(rows.lab);
+                    TestMessages words = TestMessages.on(rows.lab);
                     rows.coldStart();
                     if (pair == Pair.CJ) {
                         messagesArriveOnceOverTwoLinksAndOverOne(rows, words);
@@ -25,7 +25,8 @@ class LinkLossIT {
                 });
     }
 
-    private static void messagesArriveOnceOverTwoLinksAndOverOne(RowCluster rows, Words words) {
+    private static void messagesArriveOnceOverTwoLinksAndOverOne(
+            RowCluster rows, TestMessages words) {
         sendFromEach(rows, words, "two");
         rows.secondary.cut("eth0", "both");
         sendFromEach(rows, words, "one");
@@ -40,11 +41,11 @@ class LinkLossIT {
         assertTrue(rows.primary.serves("p1") && rows.primary.serves("p2"));
     }
 
-    private static void sendFromEach(RowCluster rows, Words words, String prefix) {
+    private static void sendFromEach(RowCluster rows, TestMessages words, String prefix) {
         for (int i = 0; i < 5; i++) {
-            rows.lab.hosts().forEach(host -> words.say(host, prefix + words.count()));
+            rows.lab.hosts().forEach(host -> words.send(host, prefix + words.count()));
         }
-        words.awaitHeardOnce();
+        words.awaitDeliveredOnce();
     }
 
     private static boolean upAgain(LabHost host) {
@@ -63,7 +64,7 @@ class LinkLossIT {
             rows.primary.heal(link);
             rows.lab.hosts().forEach(h -> awaitLink(rows, h, link, "up"));
         }
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.assertMoved(0);
         // What the lost link should have brought comes late by the other one.
         rows.assertClean(CLog.Tolerated.LOSS);

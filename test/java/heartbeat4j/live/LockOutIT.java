@@ -25,7 +25,7 @@ class LockOutIT {
     void rootCanStillQueryAndControlTheDaemon() {
         try (Cluster cluster = Cluster.running(Pair.JJ, "off")) {
             LabHost host = cluster.primary;
-            host.runBehind(
+            host.runInBackground(
                     "holder",
                     "setpriv",
                     "--reuid=65534",
@@ -43,7 +43,7 @@ class LockOutIT {
             host.command("heartbeat", "-r").mustSucceed();
             assertEquals("active", host.command("cl_status", "nodestatus", "primary").line());
             host.command("hb_standby").mustSucceed();
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
         }
     }
 }

@@ -19,7 +19,7 @@ class LossIT {
     void everyMessageArrivesOnceThoughUpToHalfOfThePacketsAreLost(Pair pair) {
         // Thirty beats long: that half of the packets takes them all is not to be expected.
         try (Cluster cluster = Cluster.build(pair, "off", 1, "deadtime 6", "warntime 5")) {
-            Words words = Words.on(cluster.lab);
+            TestMessages words = TestMessages.on(cluster.lab);
             cluster.started();
             WireTap tap = WireTap.open(cluster.lab);
             LabHost c = pair == Pair.CJ ? cluster.primary : cluster.secondary;
@@ -28,10 +28,10 @@ class LossIT {
             for (int percent : new int[] {20, 50}) {
                 cluster.lab.lose(percent);
                 for (int i = 0; i < 20; i++) {
-                    words.say(c, "c" + percent + "-" + i);
-                    words.say(java, "j" + percent + "-" + i);
+                    words.send(c, "c" + percent + "-" + i);
+                    words.send(java, "j" + percent + "-" + i);
                 }
-                words.awaitHeardOnce();
+                words.awaitDeliveredOnce();
             }
             cluster.lab.lose(0);
 

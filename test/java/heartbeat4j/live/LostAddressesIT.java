@@ -92,7 +92,7 @@ class LostAddressesIT {
         ip(cluster.primary, "addr add " + cluster.primary.address() + "/24 brd + dev eth0");
 
         awaitSource(cluster, cluster.primary);
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         cluster.assertAddressOn(cluster.primary);
         assertEquals(done, SvcLog.of(cluster.lab).done());
     }

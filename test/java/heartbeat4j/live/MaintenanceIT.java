@@ -41,7 +41,7 @@ class MaintenanceIT {
     void maintenanceStandbyAndDisabledGroupsSurviveRestarts() {
         try (Cluster cluster = Cluster.running("on", MONITORS)) {
             aServiceInMaintenanceIsLeftAloneAcrossARestartAndThenRepaired(cluster);
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             standbyAndADisabledGroupSurviveAPowerCutOfBothNodes(cluster);
         }
     }
@@ -53,7 +53,7 @@ class MaintenanceIT {
 
             cluster.secondary.command("hb_takeover", "local").mustSucceed();
             cluster.awaitOwner("s", cluster.secondary);
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             waitExitsWithTheResultOfAMove(cluster);
         }
     }
@@ -67,7 +67,7 @@ class MaintenanceIT {
         primary.run("rm", "/run/svc-p").mustSucceed();
         awaitHealthChecks(cluster);
         ha(primary, "restart");
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         awaitHealthChecks(cluster);
 
         assertEquals(before, SvcLog.of(cluster.lab).done(), cluster.lab::diagnostics);
@@ -93,7 +93,7 @@ class MaintenanceIT {
 
         ha(cluster.secondary, "maintenance", "--off", "--wait");
 
-        cluster.awaitHoldings("all", "none");
+        cluster.awaitRscStatus("all", "none");
         assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "s", "start"));
         assertEquals(0, SvcLog.of(cluster.lab).count("primary", "s", "stop"));
         assertTrue(cluster.primary.serves("s"));
@@ -118,7 +118,7 @@ class MaintenanceIT {
         cluster.lab.hosts().forEach(LabHost::powerOn);
         cluster.lab.hosts().forEach(LabHost::startDaemon);
         cluster.awaitOwner("p", secondary);
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
 
         assertEquals(startsOfP, SvcLog.of(cluster.lab).count("primary", "p", "start"));
         assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "s", "start"));
@@ -138,7 +138,7 @@ class MaintenanceIT {
         cluster.primary.command("hb_takeover", "--wait", "local").mustSucceed();
         assertTrue(cluster.primary.serves("p"));
 
-        cluster.secondary.order("p", "start", "exit", "1");
+        cluster.secondary.setBehavior("p", "start", "exit", "1");
         Shell.Output failed = cluster.primary.command("hb_standby", "--wait");
 
         assertEquals(1, failed.exit(), failed.text());

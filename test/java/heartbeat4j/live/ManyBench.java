@@ -99,7 +99,7 @@ final class ManyBench {
         host.write("ha.d/ha.cf", readable, SETTINGS.formatted(nodes));
         host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-benchmark\n");
         host.write("ha.d/haresources", readable, resources);
-        host.runBehind(MONITOR, "ip", "-ts", "-o", "monitor", "address");
+        host.runInBackground(MONITOR, "ip", "-ts", "-o", "monitor", "address");
     }
 
     private static long now() {
@@ -116,7 +116,7 @@ final class ManyBench {
     private static void watchNeighbour(LabHost client) {
         client.run("ip", "addr", "add", "10.1.255.254/16", "dev", "br0").mustSucceed();
         client.run("sysctl", "-w", "net.ipv4.conf.br0.arp_accept=1").mustSucceed();
-        client.runBehind(MONITOR, "ip", "-ts", "-o", "monitor", "neigh");
+        client.runInBackground(MONITOR, "ip", "-ts", "-o", "monitor", "neigh");
     }
 
     private List<Long> awaitTold(Lab lab) {

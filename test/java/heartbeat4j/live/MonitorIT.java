@@ -31,7 +31,7 @@ class MonitorIT {
             dies(cluster.primary, "p");
 
             cluster.awaitOwner("p", cluster.primary);
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             assertEquals(2, SvcLog.of(cluster.lab).count("primary", "p", "start"));
             assertEquals(0, SvcLog.of(cluster.lab).count("secondary", "p", "start"));
             watch.awaitOwners("primary");
@@ -43,14 +43,14 @@ class MonitorIT {
 
         cluster.awaitOwner("p", cluster.secondary);
         cluster.assertAddressOn(cluster.secondary);
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
         String why = cluster.primary.command("ha", "status", "--verbose").text();
         assertEquals(true, why.contains("Svc::p"), why);
 
         cluster.primary.command("ha", "clear", Cluster.FLOATING + "/24/eth0").mustSucceed();
 
         cluster.awaitOwner("p", cluster.primary);
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
     }
 
@@ -73,7 +73,7 @@ class MonitorIT {
                         exec /etc/ha.d/resource.d/Svc agent $1
                         """);
             }
-            primary.order("p", "status", "exit", "3");
+            primary.setBehavior("p", "status", "exit", "3");
             cluster.started();
             cluster.lab.await(
                     "many checks have failed",
@@ -82,7 +82,7 @@ class MonitorIT {
             String status = primary.command("ha", "status", "--verbose").text();
             assertTrue(status.contains("in its start grace period"), status);
 
-            primary.cancelOrder("p", "status", "exit");
+            primary.clearBehavior("p", "status", "exit");
             cluster.lab.await(
                     "it is ready", () -> primary.log("ha-log").contains("Svc::p is ready"));
             primary.write(

@@ -104,7 +104,7 @@ class NftablesIT {
 
         // A table with an owner cannot be changed by other processes.
         String seize = "delete table inet heartbeat4j; add table inet heartbeat4j { flags owner; }";
-        alice.runBehind("owner", "sh", "-c", "{ echo '" + seize + "'; sleep 300; } | nft -i");
+        alice.runInBackground("owner", "sh", "-c", "{ echo '" + seize + "'; sleep 300; } | nft -i");
         awaitActive(bob);
         awaitServers(lab.client(), VIRTUAL, PORT, "1122");
         awaitLog(alice, "check director.dataplane is failing");

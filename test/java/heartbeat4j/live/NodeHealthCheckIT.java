@@ -23,7 +23,7 @@ class NodeHealthCheckIT {
 
     private static void serve(LabHost host) {
         String server = "python3 -m http.server -b 127.0.0.1 -d /etc/ha.d 8080";
-        host.runBehind("web.log", "sh", "-c", "echo $$ >/run/web.pid; exec " + server);
+        host.runInBackground("web.log", "sh", "-c", "echo $$ >/run/web.pid; exec " + server);
     }
 
     private static JsonObject check(LabHost host, String name) {
@@ -77,7 +77,7 @@ class NodeHealthCheckIT {
             cluster.primary.run("sh", "-c", "kill $(cat /run/web.pid)").mustSucceed();
 
             awaitCheck(cluster, "web", false, "exit code 7: curl: (7) Failed to connect");
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
             awaitNotified(
                     cluster, cluster.secondary, call.formatted("MASTER 99", "BACKUP", "primary"));
             awaitNotified(
@@ -86,7 +86,7 @@ class NodeHealthCheckIT {
             serve(cluster.primary);
 
             awaitCheck(cluster, "web", true, "");
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             awaitNotified(
                     cluster, cluster.secondary, call.formatted("BACKUP 99", "MASTER", "primary"));
             cluster.primary.command("heartbeat", "-k").mustSucceed();
@@ -134,13 +134,13 @@ class NodeHealthCheckIT {
     private static void aPulledCableMovesTheAddressToThePeer(Cluster cluster) {
         cluster.primary.cut("eth0", "both");
 
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
         cluster.awaitOwner("p", cluster.secondary);
         cluster.assertAddressOn(cluster.secondary);
 
         cluster.primary.heal("eth0");
 
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         cluster.assertAddressOn(cluster.primary);
     }
 

@@ -63,15 +63,15 @@ class ObserveIT {
     private static void startBoth(Lab lab, LabHost primary, LabHost secondary) {
         primary.startDaemon();
         secondary.startDaemon();
-        awaitHoldings(lab, "local", "local");
+        awaitRscStatus(lab, "local", "local");
     }
 
-    private static void awaitHoldings(Lab lab, String ofPrimary, String ofSecondary) {
+    private static void awaitRscStatus(Lab lab, String ofPrimary, String ofSecondary) {
         lab.await(
                 "primary holds " + ofPrimary + ", secondary holds " + ofSecondary,
                 () ->
-                        lab.host("primary").holdings().equals(ofPrimary)
-                                && lab.host("secondary").holdings().equals(ofSecondary));
+                        lab.host("primary").rscStatus().equals(ofPrimary)
+                                && lab.host("secondary").rscStatus().equals(ofSecondary));
     }
 
     private static void assertUndisturbed(LabHost node) {
@@ -84,7 +84,7 @@ class ObserveIT {
     /** On a node and on a third host, through all that an operator and fate do to a pair. */
     @Test
     void foretellsWhatAClusterDoesThatItCannotDisturb() {
-        Lives.play(
+        ScenarioRetry.run(
                 () -> lab(BROADCAST, "primary", "secondary", "third"),
                 ObserveIT::followABroadcastPair);
     }
@@ -105,18 +105,18 @@ class ObserveIT {
         assertEquals(0, ha(third, "status").exit(), () -> ha(third, "status").text());
 
         primary.command("hb_standby", "local").mustSucceed();
-        awaitHoldings(lab, "none", "all");
+        awaitRscStatus(lab, "none", "all");
         awaitSaid(lab, secondary, "Completed: primary handing over [local]");
         primary.command("hb_takeover", "local").mustSucceed();
-        awaitHoldings(lab, "local", "local");
+        awaitRscStatus(lab, "local", "local");
         awaitSaid(lab, secondary, "Completed: secondary handing over [foreign]");
 
         primary.kill();
         awaitSaid(lab, secondary, "secondary took group " + Cluster.FLOATING);
         awaitSaid(lab, third, "secondary took group " + Cluster.FLOATING);
-        lab.await("secondary holds all", () -> secondary.holdings().equals("all"));
+        lab.await("secondary holds all", () -> secondary.rscStatus().equals("all"));
         primary.startDaemon();
-        awaitHoldings(lab, "local", "local");
+        awaitRscStatus(lab, "local", "local");
         awaitSaid(lab, third, "why: auto_failback on: preferred node primary is available again");
 
         primary.run(Program.C.daemon(), "-k").mustSucceed();
@@ -138,7 +138,8 @@ class ObserveIT {
     /** Unicast packets go to the socket that was bound last: the observer must bind none. */
     @Test
     void unicastPacketsStillReachTheDaemonBesideIt() {
-        Lives.play(() -> lab(UNICAST, "primary", "secondary"), ObserveIT::followAUnicastPair);
+        ScenarioRetry.run(
+                () -> lab(UNICAST, "primary", "secondary"), ObserveIT::followAUnicastPair);
     }
 
     private static void followAUnicastPair(Lab lab) {
@@ -149,7 +150,7 @@ class ObserveIT {
         lab.await("both nodes are heard", () -> !ha(secondary, "status").text().contains("never"));
 
         primary.command("hb_standby", "local").mustSucceed();
-        awaitHoldings(lab, "none", "all");
+        awaitRscStatus(lab, "none", "all");
         awaitSaid(lab, secondary, "Completed: primary handing over [local]");
         assertEquals(List.of(), differences(secondary));
         assertUndisturbed(primary);

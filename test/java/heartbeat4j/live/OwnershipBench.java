@@ -23,7 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Injects faults into the owner of a virtual IP under each {@link Contender}, and measures at the
+ * Injects faults into the owner of a virtual IP under each {@link Product}, and measures at the
  * switch how long two hosts answered for the address and how long none did. Started by
  * test/bench/ownership.sh.
  */
@@ -96,10 +96,10 @@ final class OwnershipBench {
     }
 
     private void print() throws Exception {
-        Map<Contender, List<Result>> results = measure();
+        Map<Product, List<Result>> results = measure();
         StringBuilder table =
                 new StringBuilder("\n" + times + "\n\n| seconds with two owners / with none |");
-        results.keySet().forEach(contender -> table.append(' ').append(contender).append(" |"));
+        results.keySet().forEach(product -> table.append(' ').append(product).append(" |"));
         table.append("\n| --- |").repeat(" --- |", results.size()).append('\n');
         for (int i = 0; i < cases.size(); i++) {
             int row = i;
@@ -111,34 +111,34 @@ final class OwnershipBench {
     }
 
     /** Measures all products in parallel, since they are mostly waiting. */
-    private Map<Contender, List<Result>> measure() throws Exception {
-        Map<Contender, Future<List<Result>>> running = new EnumMap<>(Contender.class);
-        Map<Contender, List<Result>> results = new EnumMap<>(Contender.class);
+    private Map<Product, List<Result>> measure() throws Exception {
+        Map<Product, Future<List<Result>>> running = new EnumMap<>(Product.class);
+        Map<Product, List<Result>> results = new EnumMap<>(Product.class);
         try (ExecutorService threads =
                 Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
-            for (Contender contender : Contender.values()) {
-                Callable<List<Result>> task = () -> measure(contender);
-                running.put(contender, threads.submit(task));
+            for (Product product : Product.values()) {
+                Callable<List<Result>> task = () -> measure(product);
+                running.put(product, threads.submit(task));
             }
-            for (Map.Entry<Contender, Future<List<Result>>> entry : running.entrySet()) {
+            for (Map.Entry<Product, Future<List<Result>>> entry : running.entrySet()) {
                 results.put(entry.getKey(), entry.getValue().get());
             }
         }
         return results;
     }
 
-    private List<Result> measure(Contender contender) throws IOException {
+    private List<Result> measure(Product product) throws IOException {
         List<Result> results = new ArrayList<>();
         int starts = 0;
         while (results.size() < cases.size()) {
             // Build new hosts after a case that did not recover, or after a failed start.
-            check(starts++ < STARTS_MAX, "%s: %d starts were not enough", contender, STARTS_MAX);
-            try (Lab lab = contender.build(times.settings());
+            check(starts++ < STARTS_MAX, "%s: %d starts were not enough", product, STARTS_MAX);
+            try (Lab lab = product.build(times.settings());
                     ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
                 lab.hosts().forEach(LabHost::startDaemon);
-                boolean settled = settles(contender, lab, watch);
+                boolean settled = settles(product, lab, watch);
                 while (settled && results.size() < cases.size()) {
-                    Result result = measure(contender, cases.get(results.size()), lab, watch);
+                    Result result = measure(product, cases.get(results.size()), lab, watch);
                     results.add(result);
                     settled = result.settled();
                 }
@@ -147,25 +147,24 @@ final class OwnershipBench {
         return results;
     }
 
-    private Result measure(Contender contender, Case what, Lab lab, ArpWatch watch)
-            throws IOException {
+    private Result measure(Product product, Case what, Lab lab, ArpWatch watch) throws IOException {
         LabHost primary = lab.host("primary");
         long begin = ArpWatch.mark();
         what.fault().strike(primary);
         sleep(what.length().minusNanos(ArpWatch.mark() - begin));
         what.fault().repair(primary);
-        boolean settled = settles(contender, lab, watch);
+        boolean settled = settles(product, lab, watch);
         Result result = new Result(watch.since(begin), settled);
-        log(contender, what, result);
+        log(product, what, result);
         return result;
     }
 
     /** Waits for a lasting recovery: Heartbeat 3 restarts itself after a partition. */
-    private boolean settles(Contender contender, Lab lab, ArpWatch watch) {
+    private boolean settles(Product product, Lab lab, ArpWatch watch) {
         long begin = ArpWatch.mark();
         long calmSince = begin;
         for (long now = begin; now - begin < PATIENCE.toNanos(); now = ArpWatch.mark()) {
-            boolean calm = watch.since(now - LOOK.toNanos()).only("primary") && contender.calm(lab);
+            boolean calm = watch.since(now - LOOK.toNanos()).only("primary") && product.calm(lab);
             if (!calm) {
                 calmSince = ArpWatch.mark();
             } else if (now - calmSince > QUIET.toNanos()) {
@@ -185,9 +184,8 @@ final class OwnershipBench {
         }
     }
 
-    private synchronized void log(Contender contender, Case what, Result result)
-            throws IOException {
-        String head = "=== %s, %s, %s: %s%n".formatted(times, contender, what, result);
+    private synchronized void log(Product product, Case what, Result result) throws IOException {
+        String head = "=== %s, %s, %s: %s%n".formatted(times, product, what, result);
         System.err.print(head);
         Files.writeString(
                 timelines,

@@ -43,8 +43,8 @@ enum OwnershipTimes {
         }
     }
 
-    Contender.Settings settings() {
-        return new Contender.Settings(heartbeat, keepalived, List.of(Cluster.FLOATING));
+    Product.Settings settings() {
+        return new Product.Settings(heartbeat, keepalived, List.of(Cluster.FLOATING));
     }
 
     List<Case> cases() {

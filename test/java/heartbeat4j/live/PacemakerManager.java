@@ -131,7 +131,7 @@ final class PacemakerManager implements ClusterManager {
 
     @Override
     public void startNode(LabHost host) {
-        host.runBehind("console", "bash", "-c", BOOT);
+        host.runInBackground("console", "bash", "-c", BOOT);
     }
 
     @Override

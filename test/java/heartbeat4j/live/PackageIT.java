@@ -103,7 +103,7 @@ class PackageIT {
             host.run("sh", "-c", "userdel hacluster; groupdel haclient");
             host.run("rm", "-r", "/var/lib/systemd/deb-systemd-helper-enabled").mustSucceed();
             cluster.lab.hosts().forEach(each -> dpkg(each, "-i", PACKAGE));
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             cluster.lab.hosts().forEach(PackageIT::assertInstalled);
             assertCommandsWork(host);
             assertEquals("enabled", host.run("systemctl", "is-enabled", UNIT).line());
@@ -153,7 +153,7 @@ class PackageIT {
         try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
             watch.awaitOwners("primary");
             dpkg(host, "-i", PACKAGE);
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             watch.assertNeverOnTwoHosts();
             assertTrue(watch.all().only("primary", ArpWatch.MISSED), watch.all()::toString);
         }

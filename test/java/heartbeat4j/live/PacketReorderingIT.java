@@ -21,7 +21,7 @@ class PacketReorderingIT {
     @Pairs({Pair.CJ, Pair.JC})
     void channelSurvivesLostDuplicatedAndReorderedPackets(Pair pair) throws IOException {
         try (Cluster cluster = throughRelay(pair)) {
-            Words words = Words.on(cluster.lab);
+            TestMessages words = TestMessages.on(cluster.lab);
             cluster.started();
             expiredPacketIsNoLongerRequested(cluster);
             duplicatedAndReorderedPacketsCountOnce(cluster, words);
@@ -35,7 +35,7 @@ class PacketReorderingIT {
         }
         cluster.lab
                 .client()
-                .runBehind(
+                .runInBackground(
                         "relay.log",
                         LabTool.RELAY.command(
                                 cluster.primary.address(),
@@ -68,17 +68,17 @@ class PacketReorderingIT {
         CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.FORGOTTEN);
     }
 
-    private static void duplicatedAndReorderedPacketsCountOnce(Cluster cluster, Words words)
+    private static void duplicatedAndReorderedPacketsCountOnce(Cluster cluster, TestMessages words)
             throws IOException {
         long position = CLog.position(cluster.lab);
         Files.createFile(cluster.lab.folder().resolve("bad"));
 
         for (int i = 0; i < 15; i++) {
-            words.say(cluster.primary, "p" + i);
-            words.say(cluster.secondary, "s" + i);
+            words.send(cluster.primary, "p" + i);
+            words.send(cluster.secondary, "s" + i);
         }
 
-        words.awaitHeardOnce();
+        words.awaitDeliveredOnce();
         assertNobodyDied(cluster);
         CLog.assertCleanAfter(position, cluster.lab, CLog.Tolerated.LOSS);
     }

@@ -16,7 +16,7 @@ class PartitionIT {
     @ParameterizedTest
     @Pairs
     void afterACutCableIsHealedEachGroupRunsOnce(Pair pair) {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(pair, "off", "deadtime 4", "warntime 2"),
                 rows -> {
                     rows.coldStart();
@@ -37,9 +37,9 @@ class PartitionIT {
         rows.primary.heal("eth0");
         rows.primary.command("hb_standby", "all").mustSucceed();
         rows.awaitMoves("p", PlannedMovesIT.AWAY);
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         rows.primary.command("hb_takeover", "local").mustSucceed();
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.awaitMoves("s");
     }
 
@@ -64,7 +64,7 @@ class PartitionIT {
         rows.record(24, rows.took());
         for (LabHost host : rows.lab.hosts()) {
             boolean ours = host.program() == Program.JAVA;
-            assertTrue(!ours || rows.pair == Pair.JJ || host.holdings().equals("all"));
+            assertTrue(!ours || rows.pair == Pair.JJ || host.rscStatus().equals("all"));
         }
     }
 
@@ -79,7 +79,7 @@ class PartitionIT {
     private static boolean oneOwnerEach(RowCluster rows) {
         return List.of("p1", "p2", "s1").stream().allMatch(rows::runsOnce)
                 && List.of("local local", "none all", "all none")
-                        .contains(rows.primary.holdings() + " " + rows.secondary.holdings());
+                        .contains(rows.primary.rscStatus() + " " + rows.secondary.rscStatus());
     }
 
     /** Primary still receives heartbeats, but its own are lost. */
@@ -94,7 +94,7 @@ class PartitionIT {
     /** Heartbeat 3 receives all packets meanwhile, and has no message to cancel a handover. */
     @Test
     void heartbeat3TakesPartInTheNextHandoverAfterACancelledOne() {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(Pair.JC, "off"),
                 rows -> {
                     rows.coldStart();
@@ -108,19 +108,19 @@ class PartitionIT {
             RowCluster rows, LabHost releaser, String slow) {
         int logged = rows.primary.log("ha-log").length();
         rows.mark();
-        releaser.order(slow, "stop", "sleep", "9");
+        releaser.setBehavior(slow, "stop", "sleep", "9");
         releaser.command("hb_standby", "local").mustSucceed();
         rows.awaitBegin(releaser, slow, "stop");
         rows.secondary.part(rows.primary, "out");
         awaitPrimaryLog(rows, logged, "Cancelling pending standby operation");
-        releaser.cancelOrder(slow, "stop", "sleep");
+        releaser.clearBehavior(slow, "stop", "sleep");
 
         rows.secondary.join(rows.primary);
 
         awaitPrimaryLog(rows, logged, "Closing the cancelled handover with secondary");
         rows.await("each group runs once, both agree", () -> oneOwnerEach(rows));
         rows.primary.command("hb_standby", "all").mustSucceed();
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         rows.awaitRuns(rows.secondary, "p1", "p2", "s1");
     }
 
@@ -149,7 +149,7 @@ class PartitionIT {
             Safety.check(() -> assertFalse(cluster.secondary.serves("p")));
 
             cluster.primary.heal("eth1");
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             assertFalse(
                     cluster.primary.log("ha-log").contains("Releasing resource group: primary"));
             cluster.assertAddressOn(cluster.primary);

@@ -13,7 +13,7 @@ class PausedDaemonIT {
     @ParameterizedTest
     @Pairs({Pair.CJ, Pair.JC})
     void pausedDaemonIsReplacedAndAfterItsReturnEachGroupRunsOnce(Pair pair) {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(pair, "off"),
                 rows -> {
                     rows.coldStart();

@@ -52,7 +52,7 @@ class PingKindsIT {
     private static void theGroupsMoveWhenPrimaryDoesNotReach(Cluster cluster, String pinged) {
         cluster.primary.cut("eth0", "both");
 
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
         cluster.awaitOwner("p", cluster.secondary);
         awaitStatus(cluster, cluster.primary, pinged, "dead");
         // Longer than deadping after the change on the switch, where there was one.

@@ -43,7 +43,7 @@ class PlanIT {
                     secondary.command("ha", "plan", "--standby", "primary").mustSucceed().text();
 
             assertEquals(before, SvcLog.of(cluster.lab).done());
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             assertFalse(
                     secondary.log("ha-log").contains("is in standby"), cluster.lab::diagnostics);
             assertEquals(List.of("primary s start"), services(kill));

@@ -11,7 +11,7 @@ class PlannedMovesIT {
     @ParameterizedTest
     @Pairs
     void onlyTheRequestedGroupsMove(Pair pair) {
-        RowCluster.play(() -> RowCluster.build(pair, "off"), PlannedMovesIT::scenario);
+        RowCluster.run(() -> RowCluster.build(pair, "off"), PlannedMovesIT::scenario);
     }
 
     private static void scenario(RowCluster rows) {
@@ -42,12 +42,12 @@ class PlannedMovesIT {
             rows.mark();
             rows.primary.command("hb_standby", "local").mustSucceed();
             rows.awaitMoves("p", AWAY);
-            rows.awaitHoldings("none", "all");
+            rows.awaitRscStatus("none", "all");
             rows.record(10, "ok");
             rows.mark();
             rows.secondary.command("hb_standby", back).mustSucceed();
             rows.awaitMoves("p", HOME);
-            rows.awaitHoldings("local", "local");
+            rows.awaitRscStatus("local", "local");
             rows.awaitMoves("s");
         }
         rows.record(11, "ok");
@@ -65,7 +65,7 @@ class PlannedMovesIT {
         rows.primary.command("hb_standby", "all").mustSucceed();
         rows.awaitMoves("p", AWAY);
         rows.record(9, rows.took());
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         rows.awaitMoves("s");
     }
 
@@ -74,12 +74,12 @@ class PlannedMovesIT {
         rows.primary.command("hb_takeover", "all").mustSucceed();
         rows.awaitMoves("p", HOME);
         rows.awaitMoves("s", "secondary s1 stop", "primary s1 start");
-        rows.awaitHoldings("all", "none");
+        rows.awaitRscStatus("all", "none");
         rows.record(12, "ok");
         rows.mark();
         rows.secondary.command("hb_takeover", "local").mustSucceed();
         rows.awaitMoves("s", "primary s1 stop", "secondary s1 start");
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.awaitMoves("p");
         rows.record(13, "ok");
     }
@@ -100,7 +100,7 @@ class PlannedMovesIT {
     private static void secondRequestWaits(RowCluster rows) {
         rows.mark();
         // As long as the commands of a busy machine may take to start.
-        rows.primary.order("p1", "stop", "sleep", "10");
+        rows.primary.setBehavior("p1", "stop", "sleep", "10");
         rows.primary.command("hb_standby", "all").mustSucceed();
         rows.awaitBegin(rows.primary, "p1", "stop");
 
@@ -114,9 +114,9 @@ class PlannedMovesIT {
             rows.record(16, "ok");
         }
         rows.awaitMoves("p", AWAY);
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         rows.primary.command("hb_takeover", "local").mustSucceed();
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
     }
 
     /** Row 19; the stop of p1 still takes its time. */
@@ -128,14 +128,14 @@ class PlannedMovesIT {
         rows.awaitMoves("p", AWAY);
         rows.awaitAll(rows.secondary);
         rows.awaitMoves("s");
-        rows.primary.cancelOrder("p1", "stop", "sleep");
+        rows.primary.clearBehavior("p1", "stop", "sleep");
         rows.record(19, "ok");
         assertFalse(rows.primary.daemonRuns());
 
         rows.primary.startDaemon();
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         rows.primary.command("hb_takeover", "local").mustSucceed();
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.awaitMoves("s");
     }
 
@@ -148,9 +148,9 @@ class PlannedMovesIT {
         rows.awaitAll(rows.secondary);
         rows.awaitMoves("s");
         rows.primary.startDaemon();
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         rows.primary.command("hb_takeover", "local").mustSucceed();
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
 
         rows.mark();
         rows.secondary.command("heartbeat", "-k").mustSucceed();
@@ -162,10 +162,10 @@ class PlannedMovesIT {
     /** Row 17. */
     private static void releaserDies(RowCluster rows) {
         rows.secondary.startDaemon();
-        rows.awaitHoldings("all", "none");
+        rows.awaitRscStatus("all", "none");
         rows.secondary.command("hb_takeover", "local").mustSucceed();
-        rows.awaitHoldings("local", "local");
-        rows.primary.order("p1", "stop", "sleep", "60");
+        rows.awaitRscStatus("local", "local");
+        rows.primary.setBehavior("p1", "stop", "sleep", "60");
         rows.mark();
         rows.primary.command("hb_standby", "all").mustSucceed();
         rows.awaitBegin(rows.primary, "p1", "stop");

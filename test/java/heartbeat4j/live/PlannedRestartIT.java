@@ -20,7 +20,7 @@ class PlannedRestartIT {
     }
 
     private static void assertNothingMoved(Cluster cluster, ArpWatch watch) {
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         watch.assertNeverOnTwoHosts();
         assertTrue(watch.all().only("primary", ArpWatch.MISSED), watch.all()::toString);
         SvcLog log = SvcLog.of(cluster.lab);
@@ -44,7 +44,7 @@ class PlannedRestartIT {
             String before = pid(host);
             host.command("ha", "restart", "--within", "90").mustSucceed();
             assertNotEquals(before, pid(host));
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
         }
 
         assertNothingMoved(cluster, watch);
@@ -74,7 +74,7 @@ class PlannedRestartIT {
         cluster.primary.startDaemon();
 
         cluster.lab.await(
-                "the new daemon has settled", () -> cluster.primary.holdings().equals("local"));
+                "the new daemon has settled", () -> cluster.primary.rscStatus().equals("local"));
         assertNothingMoved(cluster, watch);
     }
 

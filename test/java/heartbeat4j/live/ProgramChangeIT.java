@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 class ProgramChangeIT {
     @Test
     void identityAndGenerationsGoOnAcrossTheProgramsKillsAndPowerCuts() {
-        Lives.play(
+        ScenarioRetry.run(
                 () -> Cluster.build(Pair.CC, "off", 1).started(),
                 ProgramChangeIT::changeProgramsToAndFro);
     }
@@ -51,7 +51,7 @@ class ProgramChangeIT {
         long joins = restarts(cluster);
         cluster.primary.startDaemon();
         cluster.lab.await("C sees a restart", () -> restarts(cluster) > joins);
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
         long generation = generation(cluster.primary);
         assertEquals(before + 1, generation);
         return generation;

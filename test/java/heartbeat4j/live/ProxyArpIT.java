@@ -105,7 +105,7 @@ class ProxyArpIT {
         LabHost client = lab.client();
         String log = "proxy-" + kind + "-" + mac;
         client.run("ip", "link", "set", "br0", "promisc", "on").mustSucceed();
-        client.runBehind(log, "python3", "-c", PROXY, kind, Cluster.FLOATING, mac);
+        client.runInBackground(log, "python3", "-c", PROXY, kind, Cluster.FLOATING, mac);
         lab.await("the proxy listens", () -> client.log(log).contains(" ready"));
         return client.log(log).split(" ", -1)[0];
     }

@@ -64,7 +64,7 @@ class ReleaseIT {
             rollingUpgradeAndDowngradeMoveNothing(cluster, release);
 
             change(cluster.secondary, TODAY);
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             theOldPeerIsReportedAndPreventsMaintenance(cluster.secondary);
             aManualMoveSurvivesUpgradeAndDowngrade(cluster, release);
             theUpgradedNodeHandsOverAndTakesOver(cluster);
@@ -81,7 +81,7 @@ class ReleaseIT {
         for (Path program : List.of(TODAY, release.home())) {
             for (LabHost host : cluster.lab.hosts()) {
                 change(host, program);
-                cluster.awaitHoldings("local", "local");
+                cluster.awaitRscStatus("local", "local");
             }
             Set<String> missing = new TreeSet<>(keys);
             missing.removeAll(statusKeys(primary));
@@ -106,11 +106,11 @@ class ReleaseIT {
 
     private void aManualMoveSurvivesUpgradeAndDowngrade(Cluster cluster, Release release) {
         command(cluster.primary, "hb_standby", "all");
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
 
         for (Path program : List.of(TODAY, release.home())) {
             change(cluster.primary, program);
-            cluster.awaitHoldings("none", "all");
+            cluster.awaitRscStatus("none", "all");
         }
 
         assertEquals(0, SvcLog.of(cluster.lab).count("secondary", "p", "stop"));
@@ -118,7 +118,7 @@ class ReleaseIT {
 
     private void theUpgradedNodeHandsOverAndTakesOver(Cluster cluster) {
         command(cluster.secondary, "hb_standby", "all");
-        cluster.awaitHoldings("all", "none");
+        cluster.awaitRscStatus("all", "none");
         SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
 
         cluster.primary.powerCut();
@@ -193,7 +193,7 @@ class ReleaseIT {
     private static void awaitAllLocal(Lab lab) {
         lab.await(
                 "each node holds its own group",
-                () -> lab.hosts().stream().allMatch(host -> host.holdings().equals("local")));
+                () -> lab.hosts().stream().allMatch(host -> host.rscStatus().equals("local")));
     }
 
     /** After a reboot and without a peer, the overrides can only come from /var/lib/heartbeat. */

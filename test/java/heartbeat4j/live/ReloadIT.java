@@ -54,12 +54,12 @@ class ReloadIT {
         writeResources(cluster, Cluster.RESOURCES.replace("Svc::p", "Svc::more Svc::p"));
         reloadAll(cluster);
         cluster.awaitOwner("more", cluster.primary);
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
 
         writeResources(cluster, Cluster.RESOURCES);
         reloadAll(cluster);
         cluster.lab.await("more stops", () -> !cluster.primary.serves("more"));
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
 
         SvcLog log = SvcLog.of(cluster.lab);
         assertEquals(1, log.count("primary", "p", "start"));
@@ -76,7 +76,7 @@ class ReloadIT {
         cluster.awaitOwner("third", cluster.primary);
         assertEquals(1, SvcLog.of(cluster.lab).count("primary", "p", "start"));
         assertTrue(cluster.secondary.serves("s"));
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
     }
 
     /** Replaces both links by eth1, and leaves all groups on the secondary. */
@@ -91,7 +91,7 @@ class ReloadIT {
 
         // The switchover can only be negotiated over eth1.
         cluster.primary.command("hb_standby", "all").mustSucceed();
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
         assertNobodyDied(cluster);
         cluster.lab.hosts().forEach(host -> host.heal("eth0"));
     }
@@ -112,7 +112,7 @@ class ReloadIT {
         // A node that rejected its peer's packets would declare it dead instead of negotiating.
         cluster.secondary.command("hb_standby", "foreign").mustSucceed();
         cluster.awaitOwner("p", cluster.primary);
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         assertNobodyDied(cluster);
         SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
     }
@@ -127,7 +127,7 @@ class ReloadIT {
         reload(cluster.primary);
 
         cluster.awaitOwner("p", cluster.secondary);
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
     }
 

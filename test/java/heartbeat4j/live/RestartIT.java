@@ -16,7 +16,7 @@ class RestartIT {
     @ParameterizedTest
     @Pairs
     void restartsAndReloadsMoveNothing(Pair pair) {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(pair, "off", LONG_DEADTIME),
                 rows -> {
                     rows.coldStart();
@@ -32,7 +32,7 @@ class RestartIT {
         rows.mark();
         host.kill();
         host.startDaemon();
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.assertMoved(0);
         rows.record(21, "ok");
     }
@@ -43,7 +43,7 @@ class RestartIT {
         host.write("ha.d/ha.cf", "rw-r--r--", config + "warntime 9\n");
         host.command("heartbeat", "-r").mustSucceed();
         rows.await(host.name() + " has read it", () -> parameter(host, "warntime").equals("9"));
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.assertMoved(0);
         assertFalse(rows.other(host).log("ha-log").contains("ary: is dead"), rows.lab::diagnostics);
         rows.record(22, "ok");
@@ -62,7 +62,7 @@ class RestartIT {
         assertTrue(answer.text().contains("NOT restarted"), answer::text);
         host.write("ha.d/ha.cf", "rw-r--r--", config);
         assertTrue(host.daemonRuns());
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
         rows.assertMoved(0);
         rows.record(23, "ok");
     }
@@ -71,7 +71,7 @@ class RestartIT {
     private static void stopBoth(RowCluster rows) {
         rows.mark();
         // Longer than the second command needs to start on a busy machine.
-        rows.secondary.order("s1", "stop", "sleep", "15");
+        rows.secondary.setBehavior("s1", "stop", "sleep", "15");
         Thread first =
                 Thread.startVirtualThread(
                         () -> rows.secondary.command("heartbeat", "-k").mustSucceed());

@@ -25,7 +25,7 @@ class RestoredNodeIT {
             restored.startDaemon();
 
             cluster.lab.await("it rejoins", () -> cluster.primary.sees(restored).equals("active"));
-            cluster.awaitHoldings("all", "none");
+            cluster.awaitRscStatus("all", "none");
             assertEquals(BACKUP + 1002, Long.parseLong(restored.read("lib/hb_generation").strip()));
             assertTrue(restored.log("ha-log").contains("restored from a backup"));
             assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * and p2) prefers primary, group s (service s1) prefers secondary. Starts and stops are read from
  * the services' own log, since the latest {@link #mark}.
  */
-final class RowCluster implements Lives.Life {
+final class RowCluster implements ScenarioRetry.Fixture {
     static final String RESOURCES = "primary Svc::p1 Svc::p2\nsecondary Svc::s1\n";
 
     private static final List<String> SETTLED =
@@ -46,11 +46,11 @@ final class RowCluster implements Lives.Life {
     }
 
     /** Runs a scenario, with retries, and then fills its cells of the {@link Interop} table. */
-    static void play(Supplier<RowCluster> birth, Consumer<RowCluster> life) {
-        Lives.play(
-                birth,
+    static void run(Supplier<RowCluster> factory, Consumer<RowCluster> scenario) {
+        ScenarioRetry.run(
+                factory,
                 rows -> {
-                    life.accept(rows);
+                    scenario.accept(rows);
                     rows.publish();
                 });
     }
@@ -89,7 +89,7 @@ final class RowCluster implements Lives.Life {
         start();
         awaitMoves("p", "primary p1 start", "primary p2 start");
         awaitMoves("s", "secondary s1 start");
-        awaitHoldings("local", "local");
+        awaitRscStatus("local", "local");
     }
 
     // --- what moved ---------------------------------------------------------------------------
@@ -180,7 +180,7 @@ final class RowCluster implements Lives.Life {
     }
 
     /** Records a power cut, which ends the host's services without a script call. */
-    void forgetWhatRan(LabHost host) {
+    void recordPowerCut(LabHost host) {
         cutOff.put(host.name(), now());
     }
 
@@ -201,7 +201,7 @@ final class RowCluster implements Lives.Life {
                 () -> {
                     boolean there = holds.getAsBoolean();
                     if (!there && System.nanoTime() - begin > LOST_AFTER && lab.cLostAMessage()) {
-                        throw new Lives.LostByC(fact, lab.diagnostics());
+                        throw new ScenarioRetry.LostScriptMessage(fact, lab.diagnostics());
                     }
                     return there;
                 });
@@ -211,17 +211,17 @@ final class RowCluster implements Lives.Life {
     private static final long LOST_AFTER = Duration.ofSeconds(25).toNanos();
 
     /** Waits until both have settled on these answers of cl_status rscstatus. */
-    void awaitHoldings(String ofPrimary, String ofSecondary) {
+    void awaitRscStatus(String ofPrimary, String ofSecondary) {
         await(
                 "primary holds " + ofPrimary + ", secondary holds " + ofSecondary,
                 () ->
-                        primary.holdings().equals(ofPrimary)
-                                && secondary.holdings().equals(ofSecondary));
+                        primary.rscStatus().equals(ofPrimary)
+                                && secondary.rscStatus().equals(ofSecondary));
     }
 
     /** Waits until that host, the only live one, has settled on everything. */
     void awaitAll(LabHost host) {
-        await(host.name() + " holds all", () -> host.holdings().equals("all"));
+        await(host.name() + " holds all", () -> host.rscStatus().equals("all"));
     }
 
     void assertAddressOn(LabHost owner) {
@@ -251,14 +251,14 @@ final class RowCluster implements Lives.Life {
                 () ->
                         List.of("p1", "p2", "s1").stream().allMatch(this::runsOnce)
                                 && SETTLED.contains(
-                                        primary.holdings() + " " + secondary.holdings()));
+                                        primary.rscStatus() + " " + secondary.rscStatus()));
     }
 
     /** Moves each group back to its preferred node, from any settled state. */
     void failBack() {
         failBack(primary, "p1");
         failBack(secondary, "s1");
-        awaitHoldings("local", "local");
+        awaitRscStatus("local", "local");
     }
 
     private void failBack(LabHost host, String service) {

@@ -90,13 +90,13 @@ class SafetyTest {
 
     /** The first attempt ends with a failure that may be replayed. */
     private void play(Runnable first, Runnable second) {
-        Lives.Life life = () -> attempts++;
-        Lives.play(
+        ScenarioRetry.Fixture life = () -> attempts++;
+        ScenarioRetry.run(
                 () -> life,
                 _ -> {
                     if (attempts == 0) {
                         first.run();
-                        throw new Lives.LostByC("the takeover", "");
+                        throw new ScenarioRetry.LostScriptMessage("the takeover", "");
                     }
                     second.run();
                 });

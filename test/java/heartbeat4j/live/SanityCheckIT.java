@@ -50,7 +50,7 @@ class SanityCheckIT {
             LabHost host = lab.host("alice");
             String home = Program.HOME.toAbsolutePath().toString();
             host.run("sh", "-e", "-c", PREPARE, "sh", home).mustSucceed();
-            host.runBehind(
+            host.runInBackground(
                     "check",
                     "sh",
                     "-c",

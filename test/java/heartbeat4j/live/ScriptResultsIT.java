@@ -14,7 +14,7 @@ class ScriptResultsIT {
         try (Lab lab =
                 ThreeNodesIT.build("node alpha beta gamma", "off", "alpha Svc::disk Svc::db\n")) {
             LabHost alpha = lab.host("alpha");
-            alpha.order("db", "start", "sleep", "86400");
+            alpha.setBehavior("db", "start", "sleep", "86400");
             lab.hosts().forEach(LabHost::startDaemon);
             lab.await("the start hangs", () -> alpha.log("svc.log").contains("db start begin"));
 
@@ -38,7 +38,7 @@ class ScriptResultsIT {
                         "monitor Svc::p interval=200ms timeout=20s",
                         "env STOPRETRYMAX=1")) {
             LabHost primary = cluster.primary;
-            primary.order("p", "status", "exit", "4");
+            primary.setBehavior("p", "status", "exit", "4");
             cluster.lab.await(
                     "the monitor has run five times",
                     () ->
@@ -52,7 +52,7 @@ class ScriptResultsIT {
             assertEquals(6, status.exit());
             assertTrue(status.text().contains("resource Svc::p: status: unknown"), status.text());
 
-            primary.order("p", "stop", "exit", "1");
+            primary.setBehavior("p", "stop", "exit", "1");
             primary.command("hb_standby", "all").mustSucceed();
 
             cluster.lab.await(

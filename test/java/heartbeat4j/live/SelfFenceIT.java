@@ -45,12 +45,12 @@ class SelfFenceIT {
             alpha.startDaemon();
             lab.await(
                     "alpha owns it again",
-                    () -> alpha.holdings().equals("all") || alpha.holdings().equals("local"));
+                    () -> alpha.rscStatus().equals("all") || alpha.rscStatus().equals("local"));
             assertEquals(0, SvcLog.of(lab).count("alpha", "a", "stop"), lab::diagnostics);
 
             try (MockWatchdog second = watchdog(lab, "beta")) {
                 lab.await("beta has found its device", second::running);
-                alpha.order("a", "stop", "sleep", "86400");
+                alpha.setBehavior("a", "stop", "sleep", "86400");
                 alpha.cut("eth0", "both");
                 ThreeNodesIT.awaitOwner(lab, "a", "beta");
                 Safety.check(

@@ -24,9 +24,9 @@ class ShellToolsIT {
             cluster.started();
 
             ours.run(TOOLS + "hb_standby", "local").mustSucceed();
-            cluster.awaitHoldings("all", "none");
+            cluster.awaitRscStatus("all", "none");
             ours.run(TOOLS + "hb_takeover", "local").mustSucceed();
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
 
             shellFunctionsAnswer(cluster, ours);
             ours.run(

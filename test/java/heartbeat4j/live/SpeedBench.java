@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Measures the outage of virtual IPs that a client sees under each {@link Contender}, with the
+ * Measures the outage of virtual IPs that a client sees under each {@link Product}, with the
  * products taking turns in each round. Started by test/bench/run.
  */
 final class SpeedBench {
@@ -45,8 +45,8 @@ final class SpeedBench {
     private static final Duration REST = Duration.ofSeconds(4);
 
     private final Trial trial;
-    private final Map<Contender, Bench> benches = new EnumMap<>(Contender.class);
-    private final Map<Contender, List<Duration>> gaps = new EnumMap<>(Contender.class);
+    private final Map<Product, Bench> benches = new EnumMap<>(Product.class);
+    private final Map<Product, List<Duration>> gaps = new EnumMap<>(Product.class);
 
     /** Two hosts of one program, and their client. */
     private record Bench(Lab lab, EchoWatch client) implements AutoCloseable {
@@ -85,13 +85,13 @@ final class SpeedBench {
         System.out.print(table.text());
     }
 
-    private Map<Contender, List<Duration>> run(int rounds) {
-        for (Contender contender : trial.contenders()) {
-            gaps.put(contender, new ArrayList<>());
+    private Map<Product, List<Duration>> run(int rounds) {
+        for (Product product : trial.products()) {
+            gaps.put(product, new ArrayList<>());
         }
         try {
             for (int i = 0; i < rounds; i++) {
-                gaps.forEach((contender, all) -> all.add(round(contender)));
+                gaps.forEach((product, all) -> all.add(round(product)));
                 System.err.printf("%s: round %d of %d: %s%n", trial, i + 1, rounds, last());
             }
         } finally {
@@ -100,21 +100,21 @@ final class SpeedBench {
         return gaps;
     }
 
-    private Map<Contender, Long> last() {
-        Map<Contender, Long> last = new TreeMap<>();
-        gaps.forEach((contender, all) -> last.put(contender, all.getLast().toMillis()));
+    private Map<Product, Long> last() {
+        Map<Product, Long> last = new TreeMap<>();
+        gaps.forEach((product, all) -> last.put(product, all.getLast().toMillis()));
         return last;
     }
 
     /** Returns the outage, or {@link SpeedTable#NEVER} after a timeout. */
-    private Duration round(Contender contender) {
-        Bench bench = benches.computeIfAbsent(contender, this::build);
+    private Duration round(Product product) {
+        Bench bench = benches.computeIfAbsent(product, this::build);
         boolean cold = trial.what() == Course.COLD_START;
         Duration gap = SpeedTable.NEVER;
-        if (cold || rests(contender, bench)) {
+        if (cold || rests(product, bench)) {
             long begin = System.nanoTime();
-            bench.client().forget();
-            strike(contender, bench.owner());
+            bench.client().reset();
+            strike(product, bench.owner());
             if (cold) {
                 bench.lab().hosts().forEach(LabHost::startDaemon);
                 begin = System.nanoTime();
@@ -127,15 +127,15 @@ final class SpeedBench {
             }
         }
         if (cold || gap.equals(SpeedTable.NEVER)) {
-            benches.remove(contender).close();
+            benches.remove(product).close();
         } else {
-            repair(contender, bench.owner());
+            repair(product, bench.owner());
         }
         return gap;
     }
 
-    private Bench build(Contender contender) {
-        Lab lab = contender.build(trial.settings());
+    private Bench build(Product product) {
+        Lab lab = product.build(trial.settings());
         EchoWatch client =
                 EchoWatch.start(lab, trial.floating(), trial.addresses() == 1 ? ASK : ASK_MANY);
         if (trial.what() != Course.COLD_START) {
@@ -144,29 +144,29 @@ final class SpeedBench {
         return new Bench(lab, client);
     }
 
-    private void strike(Contender contender, LabHost owner) {
+    private void strike(Product product, LabHost owner) {
         switch (trial.what()) {
             case POWER_CUT -> Fault.POWER.strike(owner);
             case CABLE -> Fault.SERVICE_CUT.strike(owner);
-            case SWITCH -> contender.leave(owner);
+            case SWITCH -> product.leave(owner);
             case COLD_START -> {}
         }
     }
 
-    private void repair(Contender contender, LabHost owner) {
+    private void repair(Product product, LabHost owner) {
         switch (trial.what()) {
             case POWER_CUT -> Fault.POWER.repair(owner);
             case CABLE -> Fault.SERVICE_CUT.repair(owner);
-            case SWITCH -> contender.comeBack(owner);
+            case SWITCH -> product.comeBack(owner);
             case COLD_START -> {}
         }
     }
 
-    private static boolean rests(Contender contender, Bench bench) {
+    private static boolean rests(Product product, Bench bench) {
         long[] since = {System.nanoTime()};
         return until(
                 () -> {
-                    if (!bench.client().all(0) || !contender.calm(bench.lab())) {
+                    if (!bench.client().all(0) || !product.calm(bench.lab())) {
                         since[0] = System.nanoTime();
                     }
                     return System.nanoTime() - since[0] > REST.toNanos();

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /**
  * Plots the outage of one virtual IP after a power cut against the heartbeat interval, as a log-log
- * SVG with a line for each {@link Contender}.
+ * SVG with a line for each {@link Product}.
  */
 final class SpeedPlot {
     private static final int WIDTH = 640;
@@ -23,26 +23,25 @@ final class SpeedPlot {
     private static final List<Integer> BEATS = List.of(10, 30, 100, 300, 1000);
     private static final List<Integer> GAPS = List.of(10, 30, 100, 300, 1000, 3000, 10_000);
 
-    private static final Map<Contender, String> COLOURS =
+    private static final Map<Product, String> COLOURS =
             Map.of(
-                    Contender.HEARTBEAT4J, "#c0392b",
-                    Contender.HEARTBEAT, "#7f8c8d",
-                    Contender.KEEPALIVED, "#2471a3");
+                    Product.HEARTBEAT4J, "#c0392b",
+                    Product.HEARTBEAT, "#7f8c8d",
+                    Product.KEEPALIVED, "#2471a3");
 
     private final StringBuilder svg = new StringBuilder();
 
     private SpeedPlot() {}
 
     static String of(SpeedTable table) {
-        Map<Contender, Map<Long, Duration>> lines = new EnumMap<>(Contender.class);
+        Map<Product, Map<Long, Duration>> lines = new EnumMap<>(Product.class);
         table.trials()
                 .forEach(
                         (trial, gaps) -> {
                             if (trial.what() == Course.POWER_CUT && trial.addresses() == 1) {
                                 gaps.forEach(
-                                        (contender, all) ->
-                                                lines.computeIfAbsent(
-                                                                contender, _ -> new TreeMap<>())
+                                        (product, all) ->
+                                                lines.computeIfAbsent(product, _ -> new TreeMap<>())
                                                         .put(
                                                                 trial.beat().toMillis(),
                                                                 SpeedTable.median(all)));
@@ -51,7 +50,7 @@ final class SpeedPlot {
         return new SpeedPlot().draw(lines);
     }
 
-    private String draw(Map<Contender, Map<Long, Duration>> lines) {
+    private String draw(Map<Product, Map<Long, Duration>> lines) {
         add(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" "
                         + "font-family=\"sans-serif\" font-size=\"12\">",
@@ -72,9 +71,9 @@ final class SpeedPlot {
         return svg.toString();
     }
 
-    private void draw(Contender contender, Map<Long, Duration> points) {
+    private void draw(Product product, Map<Long, Duration> points) {
         points.values().removeIf(SpeedTable.NEVER::equals);
-        String colour = COLOURS.get(contender);
+        String colour = COLOURS.get(product);
         double lastX = -1;
         double lastY = -1;
         for (Map.Entry<Long, Duration> point : points.entrySet()) {
@@ -89,8 +88,8 @@ final class SpeedPlot {
         }
         if (lastX >= 0) {
             // The label of keepalived goes below the end of its line, the others above.
-            int shift = contender == Contender.KEEPALIVED ? 16 : -4;
-            text(lastX + 10, lastY + shift, "start", contender.toString());
+            int shift = product == Product.KEEPALIVED ? 16 : -4;
+            text(lastX + 10, lastY + shift, "start", product.toString());
         }
     }
 

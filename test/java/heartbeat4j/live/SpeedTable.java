@@ -17,13 +17,13 @@ final class SpeedTable {
     /** The address did not come back. */
     static final Duration NEVER = Duration.ofDays(1);
 
-    private final Map<Trial, Map<Contender, List<Duration>>> trials = new LinkedHashMap<>();
+    private final Map<Trial, Map<Product, List<Duration>>> trials = new LinkedHashMap<>();
 
-    void add(Trial trial, Map<Contender, List<Duration>> gaps) {
+    void add(Trial trial, Map<Product, List<Duration>> gaps) {
         trials.put(trial, gaps);
     }
 
-    Map<Trial, Map<Contender, List<Duration>>> trials() {
+    Map<Trial, Map<Product, List<Duration>>> trials() {
         return trials;
     }
 
@@ -34,28 +34,28 @@ final class SpeedTable {
     /** The results as a Markdown table. */
     String text() {
         StringBuilder text = new StringBuilder("| ms without the address: least, median, most |");
-        for (Contender contender : Contender.values()) {
-            text.append(' ').append(contender).append(" |");
+        for (Product product : Product.values()) {
+            text.append(' ').append(product).append(" |");
         }
         text.append(" to keepalived | Heartbeat to us |\n| --- |")
-                .repeat(" ---: |", Contender.values().length + 2)
+                .repeat(" ---: |", Product.values().length + 2)
                 .append('\n');
         trials.forEach((trial, gaps) -> text.append(row(trial, gaps)));
         return text.toString();
     }
 
-    private static String row(Trial trial, Map<Contender, List<Duration>> gaps) {
+    private static String row(Trial trial, Map<Product, List<Duration>> gaps) {
         StringBuilder row = new StringBuilder("| " + trial + " |");
-        for (Contender contender : Contender.values()) {
+        for (Product product : Product.values()) {
             row.append(' ')
                     .append(
-                            Optional.ofNullable(gaps.get(contender))
+                            Optional.ofNullable(gaps.get(product))
                                     .map(SpeedTable::cell)
                                     .orElse("-"))
                     .append(" |");
         }
-        row.append(ratio(gaps, Contender.HEARTBEAT4J, Contender.KEEPALIVED));
-        row.append(ratio(gaps, Contender.HEARTBEAT, Contender.HEARTBEAT4J));
+        row.append(ratio(gaps, Product.HEARTBEAT4J, Product.KEEPALIVED));
+        row.append(ratio(gaps, Product.HEARTBEAT, Product.HEARTBEAT4J));
         return row.append('\n').toString();
     }
 
@@ -67,8 +67,7 @@ final class SpeedTable {
     }
 
     /** The table cell with the ratio of the medians. */
-    private static String ratio(
-            Map<Contender, List<Duration>> gaps, Contender over, Contender under) {
+    private static String ratio(Map<Product, List<Duration>> gaps, Product over, Product under) {
         if (!gaps.containsKey(over) || !gaps.containsKey(under)) {
             return " - |";
         }
@@ -88,8 +87,7 @@ final class SpeedTable {
                     one.addProperty("trial", trial.toString());
                     one.addProperty("beat_ms", trial.beat().toMillis());
                     one.addProperty("addresses", trial.addresses());
-                    gaps.forEach(
-                            (contender, values) -> one.add(contender.toString(), array(values)));
+                    gaps.forEach((product, values) -> one.add(product.toString(), array(values)));
                     all.add(one);
                 });
         return new GsonBuilder().serializeNulls().setPrettyPrinting().create().toJson(all) + "\n";

@@ -14,18 +14,18 @@ class StartFailureIT {
     @ParameterizedTest
     @Pairs
     void groupThatCannotStartOnItsPreferredNodeIsStoppedAgain(Pair pair) {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(pair, "off"),
                 rows -> {
-                    rows.primary.order("p2", "start", "exit", "1");
+                    rows.primary.setBehavior("p2", "start", "exit", "1");
                     rows.start();
                     awaitGivenUp(rows, rows.primary);
                     rows.awaitMoves("s", "secondary s1 start");
                     if (rows.primary.program() == Program.JAVA) {
                         rows.await("p2 runs", () -> rows.secondary.serves("p2"));
-                        rows.awaitHoldings("none", "all");
+                        rows.awaitRscStatus("none", "all");
                     } else {
-                        rows.awaitHoldings("local", "local");
+                        rows.awaitRscStatus("local", "local");
                         assertEquals(2, rows.moves("p").size(), rows.lab::diagnostics);
                     }
                     rows.assertClean(CLog.Tolerated.SCRIPT);
@@ -36,7 +36,7 @@ class StartFailureIT {
     /** The last step of {@link LinkLossIT}, which leaves each group on its preferred node. */
     static void failedTakeoverLeavesTheOtherGroupAlone(RowCluster rows) {
         long position = CLog.position(rows.lab);
-        rows.secondary.order("p2", "start", "exit", "1");
+        rows.secondary.setBehavior("p2", "start", "exit", "1");
         rows.mark();
         rows.primary.powerCut();
         awaitGivenUp(rows, rows.secondary);

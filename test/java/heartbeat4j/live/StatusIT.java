@@ -74,7 +74,7 @@ class StatusIT {
     }
 
     private static void assertFailedServiceIsReported(Lab lab, LabHost host) {
-        host.order("p", "status", "exit", "3");
+        host.setBehavior("p", "status", "exit", "3");
         lab.await("the monitor fails", () -> json(host).toString().contains("monitor_failed"));
 
         assertTrue(screen(host, 6).contains("run ha clear " + WEB));

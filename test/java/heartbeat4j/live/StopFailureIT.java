@@ -11,7 +11,7 @@ class StopFailureIT {
     @ParameterizedTest
     @Pairs
     void stopIsTriedAgainAndNothingRunsTwice(Pair pair) {
-        RowCluster.play(
+        RowCluster.run(
                 () -> RowCluster.build(pair, "off", "env STOPRETRYMAX=2"),
                 rows -> {
                     rows.coldStart();
@@ -23,42 +23,42 @@ class StopFailureIT {
 
     private static void failsTwice(RowCluster rows) {
         rows.mark();
-        rows.primary.order("p2", "stop", "times", "2");
-        rows.primary.order("p2", "stop", "exit", "1");
+        rows.primary.setBehavior("p2", "stop", "times", "2");
+        rows.primary.setBehavior("p2", "stop", "exit", "1");
         rows.primary.command("hb_standby", "all").mustSucceed();
         rows.awaitMoves("p", PlannedMovesIT.AWAY);
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         assertEquals(3, rows.calls("primary p2 stop"));
         assertEquals("on", rows.primary.power());
         rows.record(28, "ok");
-        rows.primary.cancelOrder("p2", "stop", "times");
-        rows.primary.cancelOrder("p2", "stop", "exit");
+        rows.primary.clearBehavior("p2", "stop", "times");
+        rows.primary.clearBehavior("p2", "stop", "exit");
         goHome(rows);
     }
 
     private static void goHome(RowCluster rows) {
         rows.secondary.command("hb_standby", "foreign").mustSucceed();
-        rows.awaitHoldings("local", "local");
+        rows.awaitRscStatus("local", "local");
     }
 
     private static void failsThoughItDoesNotRun(RowCluster rows) {
         rows.mark();
         rows.primary.run("rm", "/run/svc-p2").mustSucceed();
-        rows.primary.order("p2", "stop", "exit", "1");
+        rows.primary.setBehavior("p2", "stop", "exit", "1");
         rows.primary.command("hb_standby", "all").mustSucceed();
         rows.awaitRuns(rows.secondary, "p1", "p2");
-        rows.awaitHoldings("none", "all");
+        rows.awaitRscStatus("none", "all");
         assertEquals(3, rows.calls("primary p2 stop"));
         assertEquals("on", rows.primary.power());
         rows.record(29, "ok");
-        rows.primary.cancelOrder("p2", "stop", "exit");
+        rows.primary.clearBehavior("p2", "stop", "exit");
         goHome(rows);
     }
 
     /** C reboots the machine for it; ours keeps the group, says so, and nobody else starts it. */
     private static void failsForEver(RowCluster rows) {
         rows.mark();
-        rows.primary.order("p2", "stop", "exit", "1");
+        rows.primary.setBehavior("p2", "stop", "exit", "1");
         rows.primary.command("hb_standby", "all").mustSucceed();
         if (rows.primary.program() == Program.JAVA) {
             rows.awaitLog(rows.primary, "Resource STOP failure");
@@ -67,7 +67,7 @@ class StopFailureIT {
                     () -> rows.primary.log("ha-log").contains("a resource failed to stop"));
             assertEquals("on", rows.primary.power());
             assertTrue(rows.primary.serves("p1") && rows.primary.serves("p2"));
-            rows.awaitHoldings("local", "local");
+            rows.awaitRscStatus("local", "local");
             Safety.check(() -> assertEquals(0, rows.calls("secondary p1 start")));
         } else {
             rows.await("primary is off", () -> rows.primary.power().equals("off"));

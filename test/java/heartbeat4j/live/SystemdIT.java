@@ -43,7 +43,7 @@ class SystemdIT {
     }
 
     private static void assertNothingMoved(Cluster cluster, ArpWatch watch) {
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         watch.assertNeverOnTwoHosts();
         assertTrue(watch.all().only("primary", ArpWatch.MISSED), watch.all()::toString);
         assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
@@ -56,13 +56,13 @@ class SystemdIT {
                         "off", "initdead 120\ndeadtime 10", "resource_timeout Svc::p stop=1h")) {
             cluster.lab.hosts().forEach(SystemdIT::install);
             cluster.lab.hosts().forEach(host -> systemctl(host, "start").mustSucceed());
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
                 watch.awaitOwners("primary");
                 withinAppliesToOneOfTwoRestarts(cluster);
                 for (int restarts = 2; restarts < STARTS; restarts++) {
                     systemctl(cluster.primary, "restart").mustSucceed();
-                    cluster.awaitHoldings("local", "local");
+                    cluster.awaitRscStatus("local", "local");
                 }
                 assertNothingMoved(cluster, watch);
             }
@@ -77,10 +77,10 @@ class SystemdIT {
     private static void withinAppliesToOneOfTwoRestarts(Cluster cluster) {
         LabHost host = cluster.primary;
         host.command("ha", "restart", "--within", "70s").mustSucceed();
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         String first = host.log("ha-log");
         systemctl(host, "restart").mustSucceed();
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
         String second = host.log("ha-log").substring(first.length());
 
         assertTrue(first.contains("it may take up to 70 s"), first);
@@ -90,7 +90,7 @@ class SystemdIT {
     private static void systemdWaitsBeyondItsStopTimeoutForAResourceWithARaisedOne(LabHost host) {
         install(host, "TimeoutStopSec=8");
         assertEquals("8s", property(host, "TimeoutStopUSec"));
-        host.order("p", "stop", "sleep", "9");
+        host.setBehavior("p", "stop", "sleep", "9");
 
         systemctl(host, "stop").mustSucceed();
 
@@ -115,7 +115,7 @@ class SystemdIT {
             install(cluster.primary, "WatchdogSec=6");
             install(cluster.secondary);
             cluster.lab.hosts().forEach(host -> systemctl(host, "start").mustSucceed());
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
             assertTrue(device.running());
 
             String hung = property(cluster.primary, "MainPID");
@@ -133,7 +133,7 @@ class SystemdIT {
             install(cluster.primary, "WatchdogSec=5");
             install(cluster.secondary);
             cluster.lab.hosts().forEach(host -> systemctl(host, "start").mustSucceed());
-            cluster.awaitHoldings("local", "local");
+            cluster.awaitRscStatus("local", "local");
 
             aHungDaemonIsReplacedAndNothingMoves(cluster);
             repeatedCrashesReachTheStartLimitAndAManualStartWorks(cluster.lab, cluster.primary);
@@ -216,8 +216,8 @@ class SystemdIT {
     }
 
     private static void theUnitIsDeactivatingWhileAManualStopStopsTheGroups(Lab lab, LabHost host) {
-        host.order("p", "stop", "sleep", "8");
-        host.runBehind("stop", host.program().command("heartbeat"), "-k");
+        host.setBehavior("p", "stop", "sleep", "8");
+        host.runInBackground("stop", host.program().command("heartbeat"), "-k");
 
         lab.await("it is deactivating", () -> property(host, "ActiveState").equals("deactivating"));
         assertTrue(host.serves("p"));

@@ -43,7 +43,7 @@ class SystemdResourcesIT {
                     "primary has rejoined",
                     () ->
                             cluster.secondary.sees(cluster.primary).equals("active")
-                                    && cluster.primary.holdings().matches("none|foreign"));
+                                    && cluster.primary.rscStatus().matches("none|foreign"));
             atShutdownUnitsStopFromRightToLeft(cluster);
         }
     }

@@ -24,7 +24,7 @@ class TakeoverCheckIT {
         assertTrue(status.text().contains(line), status::text);
         String check = standby.command("ha", "check").text();
         assertTrue(check.contains("running now: takeover " + line), check);
-        cluster.awaitHoldings("local", "local");
+        cluster.awaitRscStatus("local", "local");
     }
 
     /** Each node is the standby for its peer's group, and lacks something else. */

@@ -51,7 +51,7 @@ class ThreeNodesIT {
     }
 
     private static boolean settled(LabHost host) {
-        return !host.holdings().equals("transition");
+        return !host.rscStatus().equals("transition");
     }
 
     private static List<String> owners(Lab lab, String service) {
@@ -146,7 +146,7 @@ class ThreeNodesIT {
             eachDaemonIsRestartedAndNothingMoves(lab);
             lab.await(
                     "all nodes have rejoined",
-                    () -> lab.hosts().stream().allMatch(host -> host.holdings().equals("local")));
+                    () -> lab.hosts().stream().allMatch(host -> host.rscStatus().equals("local")));
             anOperatorMovesOneGroupAndItStays(lab);
         }
     }

@@ -91,7 +91,7 @@ final class ThroughputBench {
         avoidPortExhaustion(proxy);
         proxy.write("ha.d/haproxy.cfg", BalancerLab.READABLE, HAPROXY_CFG);
         proxy.run("haproxy", "-c", "-f", "/etc/ha.d/haproxy.cfg").mustSucceed();
-        proxy.runBehind("haproxy", "haproxy", "-db", "-f", "/etc/ha.d/haproxy.cfg");
+        proxy.runInBackground("haproxy", "haproxy", "-db", "-f", "/etc/ha.d/haproxy.cfg");
         BalancerLab.start(lab, SERVICES);
         for (String address : List.of(VIRTUAL, proxy.address())) {
             for (String name : SERVERS) {

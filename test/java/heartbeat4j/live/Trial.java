@@ -40,13 +40,13 @@ record Trial(Course what, Duration beat, int addresses) {
     }
 
     /** The products that support this interval. */
-    Set<Contender> contenders() {
+    Set<Product> products() {
         return beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0
-                ? Set.of(Contender.values())
-                : Set.of(Contender.HEARTBEAT4J, Contender.KEEPALIVED);
+                ? Set.of(Product.values())
+                : Set.of(Product.HEARTBEAT4J, Product.KEEPALIVED);
     }
 
-    Contender.Settings settings() {
+    Product.Settings settings() {
         long death = deathMillis();
         String heartbeat =
                 beat.isZero()
@@ -57,7 +57,7 @@ record Trial(Course what, Duration beat, int addresses) {
                 beat.isZero()
                         ? ""
                         : "version 3\n    advert_int %s".formatted(beat.toMillis() / 1000.0);
-        return new Contender.Settings(heartbeat, keepalived, floating());
+        return new Product.Settings(heartbeat, keepalived, floating());
     }
 
     List<String> floating() {

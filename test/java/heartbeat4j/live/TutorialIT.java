@@ -33,7 +33,7 @@ class TutorialIT {
             LabCloud cloud = LabCloud.open(lab);
             lab.hosts().forEach(TutorialIT::install);
             lab.hosts().forEach(LabHost::startDaemon);
-            lab.client().runBehind("client.log", "sh", "-c", clientLoop());
+            lab.client().runInBackground("client.log", "sh", "-c", clientLoop());
             awaitPageOf(lab, "primary");
 
             LabHost primary = lab.host("primary");

@@ -38,7 +38,7 @@ class UpgradeIT {
 
     @Test
     void everyCommandOfTheGuideWorksAndTheAddressStaysAlive() {
-        Lives.play(() -> Lab.withSystemd(Pair.CJ, "alice", "bob"), UpgradeIT::thereAndBack);
+        ScenarioRetry.run(() -> Lab.withSystemd(Pair.CJ, "alice", "bob"), UpgradeIT::thereAndBack);
     }
 
     private static void thereAndBack(Lab lab) {
@@ -73,9 +73,12 @@ class UpgradeIT {
                     lab.hosts().stream()
                             .anyMatch(
                                     host ->
-                                            CLog.spoiledMessages(host) > 0
-                                                    && host.holdings().equals("transition"));
-            throw stuck ? new Lives.LostByC("the next step of the guide", e.getMessage()) : e;
+                                            CLog.corruptedMessages(host) > 0
+                                                    && host.rscStatus().equals("transition"));
+            throw stuck
+                    ? new ScenarioRetry.LostScriptMessage(
+                            "the next step of the guide", e.getMessage())
+                    : e;
         }
     }
 

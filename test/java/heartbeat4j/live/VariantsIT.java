@@ -93,7 +93,8 @@ class VariantsIT {
     @ParameterizedTest
     @EnumSource
     void longMessagesAndAHandOverPassInEveryForm(Variant variant) {
-        Lives.play(() -> Cluster.build(variant.pair, "off", 1), cluster -> pass(variant, cluster));
+        ScenarioRetry.run(
+                () -> Cluster.build(variant.pair, "off", 1), cluster -> pass(variant, cluster));
     }
 
     private static void pass(Variant variant, Cluster cluster) {
@@ -102,20 +103,20 @@ class VariantsIT {
             host.write("ha.d/ha.cf", "rw-r--r--", Cluster.config("off", variant.lines));
             host.addIpv6();
         }
-        Words words = Words.on(cluster.lab);
+        TestMessages words = TestMessages.on(cluster.lab);
         WireTap tap = WireTap.open(cluster.lab);
         long begun = Instant.now().getEpochSecond();
         cluster.started();
 
         for (LabHost host : cluster.lab.hosts()) {
-            words.say(host, "short");
-            words.sayAtLength(host, "long");
+            words.send(host, "short");
+            words.sendLarge(host, "long");
         }
-        words.repeatWhatCLost();
-        words.awaitHeardOnce();
+        words.resendLost();
+        words.awaitDeliveredOnce();
         cluster.primary.command("hb_standby", "all").mustSucceed();
 
-        cluster.awaitHoldings("none", "all");
+        cluster.awaitRscStatus("none", "all");
         cluster.awaitOwner("p", cluster.secondary);
         assertFalse(cluster.secondary.log("ha-log").contains("primary: is dead"));
         assertTrue(cluster.secondary.log("ha-log").contains("Link primary:eth0 up."));

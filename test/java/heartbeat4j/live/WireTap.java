@@ -63,7 +63,7 @@ final class WireTap {
     static WireTap open(Lab lab) {
         WireTap tap = new WireTap(lab.folder().resolve("switch/log/tap.pcap"));
         lab.client()
-                .runBehind(
+                .runInBackground(
                         "tap.log",
                         "tcpdump",
                         "-ni",

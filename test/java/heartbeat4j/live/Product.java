@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * A product that the benchmarks compare. Each is configured alike for two hosts: cluster traffic
  * uses eth1, the virtual IPs are on eth0, and primary is the preferred node.
  */
-enum Contender {
+enum Product {
     HEARTBEAT4J("heartbeat4j", Pair.JJ),
     HEARTBEAT("Heartbeat 3.0.6", Pair.CC),
     KEEPALIVED("keepalived", Pair.JJ);
@@ -26,7 +26,7 @@ enum Contender {
     private final String title;
     private final Pair pair;
 
-    Contender(String title, Pair pair) {
+    Product(String title, Pair pair) {
         this.title = title;
         this.pair = pair;
     }
@@ -156,7 +156,7 @@ enum Contender {
 
     private boolean calm(LabHost host) {
         return switch (this) {
-            case HEARTBEAT4J, HEARTBEAT -> !PASSING.contains(host.holdings());
+            case HEARTBEAT4J, HEARTBEAT -> !PASSING.contains(host.rscStatus());
             case KEEPALIVED -> true;
         };
     }

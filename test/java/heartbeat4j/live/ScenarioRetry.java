@@ -9,32 +9,32 @@ import java.util.function.Supplier;
  * group may stay down or the node in transition forever. A {@link Safety} violation is never
  * retried.
  */
-final class Lives {
-    private static final int LIVES_MAX = 4;
+final class ScenarioRetry {
+    private static final int ATTEMPTS_MAX = 4;
 
-    private Lives() {}
+    private ScenarioRetry() {}
 
-    interface Life extends AutoCloseable {
+    interface Fixture extends AutoCloseable {
         @Override
         void close();
     }
 
     /** An expected state was not reached after C lost a message of its own scripts. */
-    static final class LostByC extends AssertionError {
+    static final class LostScriptMessage extends AssertionError {
         private static final long serialVersionUID = 1L;
 
-        LostByC(String fact, String diagnostics) {
+        LostScriptMessage(String fact, String diagnostics) {
             super("C lost a message of its own scripts; never came: " + fact + "\n" + diagnostics);
         }
     }
 
-    static <L extends Life> void play(Supplier<L> birth, Consumer<L> life) {
-        for (int lives = 1; ; lives++) {
-            try (L alive = birth.get()) {
-                life.accept(alive);
+    static <L extends Fixture> void run(Supplier<L> factory, Consumer<L> scenario) {
+        for (int attempt = 1; ; attempt++) {
+            try (L fixture = factory.get()) {
+                scenario.accept(fixture);
                 return;
-            } catch (LostByC lost) {
-                if (lives == LIVES_MAX) {
+            } catch (LostScriptMessage lost) {
+                if (attempt == ATTEMPTS_MAX) {
                     throw lost;
                 }
                 Safety.current().beginAttempt();

@@ -6,7 +6,7 @@ import java.util.Optional;
  * Runs ldirectord's health checks for comparison, on a kernel without IPVS. A stub of ipvsadm
  * records which real servers ldirectord has enabled.
  */
-final class BalancerRivals {
+final class LdirectordRunner {
     /** The command that runs ldirectord; LDIRECTORD overrides it where it is not installed. */
     private static final String COMMAND =
             Optional.ofNullable(System.getenv("LDIRECTORD")).orElse("ldirectord");
@@ -31,7 +31,7 @@ final class BalancerRivals {
 
     private final LabHost host;
 
-    private BalancerRivals(LabHost host) {
+    private LdirectordRunner(LabHost host) {
         this.host = host;
     }
 
@@ -40,19 +40,19 @@ final class BalancerRivals {
     }
 
     /** Starts ldirectord with a configuration that heartbeat4j accepts too. */
-    static BalancerRivals start(LabHost host, String services) {
+    static LdirectordRunner start(LabHost host, String services) {
         host.write("ha.d/rival/ldirectord.cf", BalancerLab.READABLE, services);
         host.write("ha.d/rival/ipvsadm", "rwxr-xr-x", IPVSADM);
         host.write("ha.d/rival/servers", BalancerLab.READABLE, "");
         // In debug mode, ldirectord uses the ipvsadm in its working directory.
-        host.runBehind(
+        host.runInBackground(
                 "rival",
                 "sh",
                 "-c",
                 "cd /etc/ha.d/rival && echo $$ >pid && exec "
                         + COMMAND
                         + " -d /etc/ha.d/rival/ldirectord.cf start");
-        return new BalancerRivals(host);
+        return new LdirectordRunner(host);
     }
 
     boolean has(String server) {

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Sends test messages from a host's FIFO to the rc.d handlers of all hosts, and checks that each is
  * delivered exactly once.
  */
-final class Words {
+final class TestMessages {
     private static final String LOG = "words.log";
 
     /** Far longer than a delivery takes, so that a message that was not lost is not resent. */
@@ -22,12 +22,12 @@ final class Words {
     private final List<String> said = new ArrayList<>();
     private final List<Runnable> again = new ArrayList<>();
 
-    private Words(Lab lab) {
+    private TestMessages(Lab lab) {
         this.lab = lab;
     }
 
     /** Installs the handlers; to be called before the daemons start. */
-    static Words on(Lab lab) {
+    static TestMessages on(Lab lab) {
         for (LabHost host : lab.hosts()) {
             host.write(
                     "ha.d/rc.d/word",
@@ -36,7 +36,7 @@ final class Words {
                             + LOG
                             + "\n");
         }
-        return new Words(lab);
+        return new TestMessages(lab);
     }
 
     /** The number of messages sent. */
@@ -44,12 +44,12 @@ final class Words {
         return said.size();
     }
 
-    void say(LabHost host, String word) {
-        say(host, word, "", " 0 0");
+    void send(LabHost host, String word) {
+        send(host, word, "", " 0 0");
     }
 
     /** Sends a message that is long enough to be compressed, if compression is enabled. */
-    void sayAtLength(LabHost host, String word) {
+    void sendLarge(LabHost host, String word) {
         StringBuilder fields = new StringBuilder();
         for (int i = 1; i <= 9; i++) {
             fields.append("long")
@@ -58,10 +58,10 @@ final class Words {
                     .append("not so random. ".repeat(28))
                     .append("\\n");
         }
-        say(host, word, fields.toString(), " 420 420");
+        send(host, word, fields.toString(), " 420 420");
     }
 
-    private void say(LabHost host, String word, String fields, String lengths) {
+    private void send(LabHost host, String word, String fields, String lengths) {
         write(host, word, fields);
         String line = host.name() + " " + word + lengths;
         said.add(line);
@@ -79,7 +79,7 @@ final class Words {
      * Resends the messages that a C node has not delivered locally. In the first second after its
      * start, C may lose what is written to its FIFO, even with a C peer.
      */
-    void repeatWhatCLost() {
+    void resendLost() {
         AtomicLong next = new AtomicLong(System.nanoTime() + PATIENCE_NANOS);
         lab.await(
                 "C hears its own words",
@@ -98,11 +98,13 @@ final class Words {
         host.run("sh", "-c", "printf '" + text + "' >/var/lib/heartbeat/fifo").mustSucceed();
     }
 
-    void awaitHeardOnce() {
+    void awaitDeliveredOnce() {
         try {
             lab.await("every word is heard by both", this::allHeard);
         } catch (AssertionError notHeard) {
-            throw lostByC() ? new Lives.LostByC("a word on its own host", "" + notHeard) : notHeard;
+            throw lostByC()
+                    ? new ScenarioRetry.LostScriptMessage("a word on its own host", "" + notHeard)
+                    : notHeard;
         }
         for (LabHost host : lab.hosts()) {
             assertEquals(sorted(said), sorted(heard(host)), "heard by " + host.name());
