@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.live.BlackBox.Setup;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A short series of random faults per configuration; test/bench/blackbox.sh runs long ones. */
 @LabTest
+@Order(1)
 class BlackBoxIT {
     /** The three series together contain every kind of fault. */
     private static final int FAULTS = 8;

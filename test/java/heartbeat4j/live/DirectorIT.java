@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.host.netlink.TrackedConnections;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
  * servers are only in the internal network and route through the pair.
  */
 @LabTest
+@Order(1)
 class DirectorIT {
     private static final int MOVES = 4;
 

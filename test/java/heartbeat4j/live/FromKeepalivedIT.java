@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.live.WebPair.Origin;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * a long timeout: the default, one interval, is too short for a busy machine.
  */
 @LabTest
+@Order(1)
 class FromKeepalivedIT {
     private static final String FIRST = "198.51.100.101";
     private static final String SECOND = "198.51.100.102";

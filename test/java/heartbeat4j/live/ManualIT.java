@@ -2,6 +2,7 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.List;
  * Follows the manual's first pages, one after the other, on two hosts that are new to heartbeat.
  */
 @LabTest
+@Order(1)
 class ManualIT {
     private static final Path PAGES = Path.of("src/site/markdown");
     private static final String UNITS = "/usr/lib/systemd/system/";

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
 
 /** The nftables data plane under real traffic. Servers answer with a letter: a, b, 1 and 2. */
 @LabTest
+@Order(1)
 class NftablesIT {
     private static final String VIRTUAL6 = "2001:db8::100";
     private static final int CLIENTS = 12;

@@ -3,6 +3,7 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 
 /** An observer beside a cluster of Heartbeat 3.0.6, which must not notice it. */
 @LabTest
+@Order(1)
 class ObserveIT {
     private static final String BROADCAST = "bcast eth0\n";
     private static final String UNICAST = "ucast eth0 198.51.100.5\nucast eth0 198.51.100.6\n";

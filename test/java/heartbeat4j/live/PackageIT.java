@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 
 /** The Debian package: in Heartbeat's place, updated under a running pair, and taken away. */
 @LabTest
+@Order(1)
 class PackageIT {
     private static final String UNIT = "heartbeat.service";
     private static final String PACKAGE = "/var/log/heartbeat4j.deb";

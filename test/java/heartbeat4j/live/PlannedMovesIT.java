@@ -3,10 +3,12 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** A series of planned moves, requested on either node, with every pair of programs. */
 @LabTest
+@Order(1)
 class PlannedMovesIT {
     @ParameterizedTest
     @Pairs

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 
 /** The configuration files, peers and stored state of each release keep working. */
 @LabTest
+@Order(1)
 class ReleaseIT {
     private static final Path TODAY = Program.HOME.toAbsolutePath();
 

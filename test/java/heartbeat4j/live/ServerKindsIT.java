@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.regex.Pattern;
  * is dead.
  */
 @LabTest
+@Order(1)
 class ServerKindsIT {
     private static final int FIRST_PORT = 1001;
     private static final String SECRET = "secret word";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The shipped unit, run by a real systemd on each host. */
 @LabTest
+@Order(1)
 class SystemdIT {
     private static final String FOLDER = "/etc/systemd/system/";
     private static final String UNIT = "heartbeat.service";

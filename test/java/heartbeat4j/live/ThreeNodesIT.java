@@ -3,12 +3,14 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 /** Three heartbeat4j nodes: the majority owns all groups, and nothing runs twice. */
 @LabTest
+@Order(1)
 class ThreeNodesIT {
     private static final List<String> NAMES = List.of("alpha", "beta", "gamma");
     static final String RESOURCES =

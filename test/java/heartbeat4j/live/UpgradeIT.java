@@ -2,6 +2,7 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Map;
  * nodes, while a client asks the address all the time.
  */
 @LabTest
+@Order(1)
 class UpgradeIT {
     private static final Path PAGE = Path.of("src/site/markdown/upgrade-from-heartbeat.md");
     private static final Path REPORT = Path.of("target/upgrade.txt");
