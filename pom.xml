@@ -51,7 +51,7 @@
     <google-java-format.version>1.30.0</google-java-format.version>
     <!-- The simulator makes much that is soon forgotten: the simplest collector with much room takes a quarter less time. -->
     <!-- Native calls are made by heartbeat4j.host only; sun.nio.ch gives the socket's descriptor to SO_BINDTODEVICE. -->
-    <test.jvm.flags>-XX:+UseSerialGC -Xmx1g -Xmn512m -Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
+    <test.jvm.flags>-XX:+UseSerialGC -XX:+UseTransparentHugePages -Xmx1g -Xmn512m -Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -262,7 +262,9 @@
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseParallelGC</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-XX:+UseTransparentHugePages</argument>
+                <argument>-Xmn256m</argument>
                 <argument>-classpath</argument>
                 <classpath />
                 <argument>${project.basedir}/.mvn/Format.java</argument>
@@ -295,7 +297,9 @@
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseParallelGC</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-XX:+UseTransparentHugePages</argument>
+                <argument>-Xmn256m</argument>
                 <argument>-classpath</argument>
                 <classpath />
                 <argument>${project.basedir}/.mvn/Lint.java</argument>
@@ -365,6 +369,7 @@
             <!-- Compiling again and again is quick: the strict part is the execution "lint" above. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-XX:+UseTransparentHugePages</arg>
           </compilerArgs>
         </configuration>
       </plugin>
