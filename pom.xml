@@ -25,7 +25,7 @@
     <!-- The tests that start real daemons; -DskipLab leaves them out. -->
     <skipLab>${skipTests}</skipLab>
     <!-- Live tests that run at the same time; they mostly wait. -->
-    <lab.parallel>8</lab.parallel>
+    <lab.parallel>9</lab.parallel>
     <!-- The AOT caches that speed up the daemons of the live tests. -->
     <skipAotCaches>${skipLab}</skipAotCaches>
     <bouncycastle.version>1.82</bouncycastle.version>
@@ -49,9 +49,10 @@
     <deb.compression>xz</deb.compression>
     <error-prone.version>2.42.0</error-prone.version>
     <google-java-format.version>1.30.0</google-java-format.version>
-    <!-- The simulator makes much that is soon forgotten: the simplest collector with much room takes a quarter less time. -->
+    <!-- For runs of a few minutes: with less inlining, the optimising compiler is done much sooner. -->
+    <!-- The simulator's objects die young, which suits the serial collector with a large young generation. -->
     <!-- Native calls are made by heartbeat4j.host only; sun.nio.ch gives the socket's descriptor to SO_BINDTODEVICE. -->
-    <test.jvm.flags>-XX:+UseSerialGC -XX:+UseTransparentHugePages -Xmx1g -Xmn512m -Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
+    <test.jvm.flags>-XX:MaxInlineLevel=6 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xmx1g -Xmn512m -Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -296,7 +297,9 @@
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:MaxInlineLevel=6</argument>
+                <argument>-XX:FreqInlineSize=60</argument>
+                <argument>-XX:InlineSmallCode=500</argument>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-XX:+UseTransparentHugePages</argument>
                 <argument>-Xmn256m</argument>
@@ -487,6 +490,7 @@
                 </goals>
                 <configuration>
                   <arguments>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>${project.basedir}/.mvn/OwnJava.java</argument>
                     <argument>${project.build.directory}/runtime</argument>
                     <argument>${project.build.outputDirectory}</argument>

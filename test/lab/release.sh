@@ -23,7 +23,9 @@ for commit in $commits; do
     rm -rf "$source"
     mkdir -p "$source"
     git archive "$commit" | tar -x -C "$source"
-    (cd "$source" && mvn -q -DskipTests -Dmaven.test.skip "${profiles[@]}" package)
+    # In a build this short, the optimising compiler costs more than it saves.
+    (cd "$source" && JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' \
+        mvn -q -DskipTests -Dmaven.test.skip "${profiles[@]}" package)
     # Moved last, so that an interrupted build is repeated.
     if [ -n "$suffix" ]; then
         mv "$source"/target/*.deb "$result"

@@ -3,6 +3,7 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * output, standard error and exit code of every sub-command, in each state of the cluster.
  */
 @LabTest
+@Order(2)
 class ClStatusIT {
     /** Runs a program for each line of standard input and prints what came of it. */
     private static final String RUN_TABLE =

@@ -1,9 +1,11 @@
 package heartbeat4j.live;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** The tie-breaker, the local health score and flap damping, which each restrain failover. */
 @LabTest
+@Order(2)
 class FailoverSafeguardsIT {
     private static final String TIEBREAKER = "tiebreaker ping " + Lab.ROUTER;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.core.message.Body;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 
 /** The channel to Heartbeat 3.0.6 when packets are duplicated, delayed, reordered or lost. */
 @LabTest
+@Order(2)
 class PacketReorderingIT {
     private static final String SWALLOWED = "swallowed-by-the-road";
 

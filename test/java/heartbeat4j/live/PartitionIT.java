@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -12,6 +13,7 @@ import java.util.List;
 
 /** Links fail and daemons stall; in the end each group has exactly one owner. */
 @LabTest
+@Order(2)
 class PartitionIT {
     @ParameterizedTest
     @Pairs

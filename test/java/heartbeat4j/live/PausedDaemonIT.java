@@ -1,11 +1,13 @@
 package heartbeat4j.live;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 
 import java.time.Duration;
 
 /** Each daemon of a mixed pair is paused in turn for longer than deadtime. */
 @LabTest
+@Order(2)
 class PausedDaemonIT {
     /** Longer than C waits before it restarts itself. */
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);

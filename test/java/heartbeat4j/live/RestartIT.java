@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Daemons restart, reload and end on purpose: with every pair of programs no service notices. */
 @LabTest
+@Order(2)
 class RestartIT {
     /** Long, so that a daemon is back before it is missed, however busy the machine is. */
     private static final String[] LONG_DEADTIME = {"deadtime 20", "warntime 10", "initdead 40"};

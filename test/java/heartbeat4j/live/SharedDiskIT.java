@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.live.DiskCluster.Mode;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import java.util.List;
 
 /** Partial failures in clusters with quorum; {@link DiskCluster} checks for a second writer. */
 @LabTest
+@Order(2)
 class SharedDiskIT {
     private static final String DISK = "alice Writer::disk\n";
     private static final String FENCED = "deadtime 4\n" + PowerSwitch.LINE;

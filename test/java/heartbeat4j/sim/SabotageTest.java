@@ -28,23 +28,24 @@ class SabotageTest {
 
     /** The first seed to try for sabotages that few seeds expose; the default is 1. */
     private static final Map<Sabotage, Long> FIRST =
-            Map.of(
-                    Sabotage.LEASE_IS_NOT_AWAITED,
-                    92L,
-                    Sabotage.RESTART_KEEPS_WITHOUT_ASKING,
-                    93L,
-                    Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED,
-                    408L,
-                    Sabotage.SIGNATURE_IS_NOT_CHECKED,
-                    1285L,
-                    Sabotage.REPLAYS_ARE_RENUMBERED,
-                    380L,
-                    Sabotage.FENCING_IS_CONFIRMED_EARLY,
-                    59L,
-                    Sabotage.VOTE_IS_GIVEN_TWICE,
-                    12L,
-                    Sabotage.VOTE_IS_FREED_EARLY,
-                    99L);
+            Map.ofEntries(
+                    Map.entry(Sabotage.LEASE_IS_NOT_AWAITED, 92L),
+                    Map.entry(Sabotage.RESTART_KEEPS_WITHOUT_ASKING, 93L),
+                    Map.entry(Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED, 408L),
+                    Map.entry(Sabotage.SIGNATURE_IS_NOT_CHECKED, 1285L),
+                    Map.entry(Sabotage.REPLAYS_ARE_RENUMBERED, 380L),
+                    Map.entry(Sabotage.FENCING_IS_CONFIRMED_EARLY, 59L),
+                    Map.entry(Sabotage.VOTE_IS_GIVEN_TWICE, 12L),
+                    Map.entry(Sabotage.VOTE_IS_FREED_EARLY, 99L),
+                    Map.entry(Sabotage.STOPS_ARE_REPORTED_EARLY, 12L),
+                    Map.entry(Sabotage.FENCE_WITHOUT_DELAY, 12L),
+                    Map.entry(Sabotage.LATENESS_IS_NOT_NOTICED, 27L),
+                    Map.entry(Sabotage.POINTS_ARE_IGNORED, 6L),
+                    Map.entry(Sabotage.STOP_FAILURE_IS_IGNORED, 5L),
+                    Map.entry(Sabotage.LEASE_IS_REFRESHED_IN_A_STALL, 16L),
+                    Map.entry(Sabotage.ISOLATED_OWNER_STAYS, 7L),
+                    Map.entry(Sabotage.OWNER_IGNORES_LOST_MAJORITY, 5L),
+                    Map.entry(Sabotage.START_BEFORE_FENCED, 4L));
 
     @ParameterizedTest
     @EnumSource(
