@@ -12,6 +12,8 @@ import heartbeat4j.migrate.syntax.KnownKeywords;
 import heartbeat4j.migrate.syntax.Remark;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,6 +27,7 @@ import java.util.stream.Stream;
  * Imports the configurations under test/config/sources, which are written in the many ways that
  * people write them, and looks at each word: nothing may be lost in silence.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class NothingIsLostTest {
     /**
      * What says which things belong together, how another word is read, or which of two hosts is

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +18,7 @@ import java.util.List;
 /** Which lines of haresources move together, with and without quorum. */
 @ParameterizedClass
 @ValueSource(ints = {2, 3})
+@Execution(ExecutionMode.CONCURRENT)
 class ColocationTest {
     private static final String SEPARATE = "group alice a web; group alice b mail";
     private static final String CHAIN =

@@ -45,7 +45,7 @@ class DeterminismTest {
     void anotherJvmProducesTheSameTrace() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath()));
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:FreqInlineSize=60", "-cp", classPath()));
         command.add(TraceHashes.class.getName());
         SEEDS.forEach(seed -> command.add(seed.toString()));
 

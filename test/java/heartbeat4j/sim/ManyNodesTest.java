@@ -3,6 +3,8 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Tests clusters that are too large for a readable scenario file, with up to sixteen nodes. */
+@Execution(ExecutionMode.CONCURRENT)
 class ManyNodesTest {
     private static final List<String> NODES = ClusterSetup.all(16);
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +18,7 @@ import java.util.List;
  * Tests faults of an owner under {@code self_fence watchdog}. alice owns a disk, bob is the standby
  * and carol the witness. The feed window is 4 s, the timeout 8 s and the takeover wait 22.25 s.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class SelfFenceTest {
     private static final String START = "start alice; start bob; start carol; run 6s; ";
     private static final String STUCK = "hang disk on alice stop 99; ";
