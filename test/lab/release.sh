@@ -24,7 +24,7 @@ for commit in $commits; do
     mkdir -p "$source"
     git archive "$commit" | tar -x -C "$source"
     # In a build this short, the optimising compiler costs more than it saves.
-    (cd "$source" && JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' \
+    (cd "$source" && JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC" \
         mvn -q -DskipTests -Dmaven.test.skip "${profiles[@]}" package)
     # Moved last, so that an interrupted build is repeated.
     if [ -n "$suffix" ]; then
