@@ -21,13 +21,15 @@ final class Sandbox implements AutoCloseable {
     private final Map<String, String> environment = new TreeMap<>();
 
     Sandbox() {
+        this(freePort());
+    }
+
+    Sandbox(int port) {
+        this.port = port;
         try {
             // World-readable, because some tests run commands as an unprivileged user.
             folder = Files.createTempDirectory("hb-sandbox");
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-            try (DatagramSocket free = new DatagramSocket(0)) {
-                port = free.getLocalPort();
-            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -54,8 +56,13 @@ final class Sandbox implements AutoCloseable {
         }
     }
 
-    int port() {
-        return port;
+    /** A process that another test is just starting may hold the closed socket for a moment. */
+    private static int freePort() {
+        try (DatagramSocket free = new DatagramSocket(0)) {
+            return free.getLocalPort();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** An ha.cf whose peer never starts. */

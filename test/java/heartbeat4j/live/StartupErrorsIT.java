@@ -71,8 +71,8 @@ class StartupErrorsIT {
 
     @Test
     void portOfAnotherProgramIsNamed() throws Exception {
-        try (Sandbox sandbox = new Sandbox();
-                DatagramSocket other = new DatagramSocket(sandbox.port())) {
+        try (DatagramSocket other = new DatagramSocket(0);
+                Sandbox sandbox = new Sandbox(other.getLocalPort())) {
             refused(sandbox, 1, "Address already in use", "ss -lnup", other.getLocalPort() + "");
             assertEquals(List.of("lib/hb_generation", "lib/hb_uuid"), sandbox.leftBehind());
         }
