@@ -78,7 +78,23 @@ final class Lab implements ScenarioRetry.Fixture {
     private static Lab withSystemd(Pair pair, Map<String, String> options, String... names) {
         LabCondition.need(pair);
         LabCondition.need("systemctl", "systemd");
-        return build(pair, 1, options, names);
+        Lab lab = build(pair, 1, options, names);
+        try {
+            lab.hosts.forEach(lab::awaitBoot);
+            return lab;
+        } catch (Throwable e) {
+            lab.close();
+            throw e;
+        }
+    }
+
+    /** hosts.sh returns before a host's systemd accepts commands. */
+    void awaitBoot(LabHost host) {
+        if ("systemd".equals(environment.get("LAB_INIT"))) {
+            await(
+                    "systemd is up on " + host.name(),
+                    () -> host.run("systemctl", "is-system-running").line().equals("running"));
+        }
     }
 
     /** Like {@link #withSystemd}, with a private overlay of the root file system on each host. */

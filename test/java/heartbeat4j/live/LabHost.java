@@ -234,6 +234,7 @@ final class LabHost {
 
     void powerOn() {
         lab.script("power_on", name).mustSucceed();
+        lab.awaitBoot(this);
     }
 
     /** "on" or "off". */

@@ -74,9 +74,6 @@ class ManualIT {
         Files.copy(Path.of(UNITS, "nginx.service"), logs.resolve("nginx.service"));
         Path target = Files.createDirectories(logs.resolve("target"));
         Shell.run(List.of("cp", "-r", Program.HOME.toString(), target.toString())).mustSucceed();
-        lab.await(
-                "systemd is up on " + host.name(),
-                () -> host.run("systemctl", "is-system-running").line().equals("running"));
         host.run("sh", "-c", NEW_HOST).mustSucceed();
     }
 }

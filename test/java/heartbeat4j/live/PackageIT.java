@@ -50,9 +50,6 @@ class PackageIT {
         for (LabHost host : cluster.lab.hosts()) {
             Files.copy(built, cluster.lab.folder().resolve(host.name() + "/log/heartbeat4j.deb"));
             host.write("log/bin/nice", "rwxr-xr-x", NICE);
-            cluster.lab.await(
-                    "systemd is up on " + host.name(),
-                    () -> host.run("systemctl", "is-system-running").line().equals("running"));
         }
     }
 
