@@ -38,10 +38,11 @@ class DirectorIT {
     private static final String FIRST = "192.0.2.7:80";
     private static final String SECOND_VIRTUAL = "198.51.100.101";
 
+    /** No server hangs here, so the timeout is long enough for a busy machine. */
     private static final String SERVICES =
             """
             checkinterval = 1
-            checktimeout = 2
+            checktimeout = 30
             virtual = 198.51.100.100:80
                 real = 192.0.2.7:80 masq
                 real = 192.0.2.8:80 masq
@@ -148,7 +149,7 @@ class DirectorIT {
                     path /health.cgi
                     status_code 200
                   }
-                  connect_timeout 3
+                  connect_timeout 30
                 }
               }
               real_server 192.0.2.8 80 {
@@ -159,7 +160,7 @@ class DirectorIT {
                     path /health.cgi
                     status_code 200
                   }
-                  connect_timeout 3
+                  connect_timeout 30
                 }
               }
             }
@@ -177,10 +178,7 @@ class DirectorIT {
             behind(lab.host("web1"));
             behind(lab.host("web2"));
             // No fallback yet: the imported one must not depend on what another has set up.
-            // The timeout is long because a server that fails its first check is out for an hour.
-            String services =
-                    SERVICES.replaceFirst(" +fallback = .*\n", "")
-                            .replace("checktimeout = 2", "checktimeout = 30");
+            String services = SERVICES.replaceFirst(" +fallback = .*\n", "");
             start(lab, "passive = yes\n" + services.replace("interval = 1", "interval = 3600"));
 
             clientsFindADeadServerBeforeTheNextCheck(lab);
@@ -230,8 +228,13 @@ class DirectorIT {
         for (LabHost host : List.of(lab.host("alice"), lab.host("bob"))) {
             reload(host, services);
             awaitView(lab, host, newService);
-            lab.await("all are checked", () -> !view(lab, host).contains("unknown"));
+            lab.await("all are checked", () -> allChecked(view(lab, host)));
         }
+    }
+
+    /** Whether all real servers have a health check result. */
+    private static boolean allChecked(String view) {
+        return view.contains(" weight ") && !view.contains("unknown");
     }
 
     private static void reload(LabHost host, String services) {
@@ -390,6 +393,8 @@ class DirectorIT {
         alice.command("ha", "restart", "--within", "60").mustSucceed();
         assertEquals("{web2=10}", answers(lab).toString(), "as before, without a gap");
         awaitView(lab, alice, "active here");
+        // Until then the kernel has the old daemon's rules, and no server is shown as drained.
+        lab.await("all are checked", () -> allChecked(view(lab, alice)));
         awaitAnswers(lab, "the override still applies", "{web2=10}");
         String view = alice.command("ha", "director").text();
         assertTrue(view.contains("drained"), view);
@@ -424,7 +429,9 @@ class DirectorIT {
                 "a returning node receives the newer overrides",
                 () -> {
                     String view = view(lab, alice);
-                    return view.contains("standby here") && !view.contains("drained");
+                    return view.contains("standby here")
+                            && allChecked(view)
+                            && !view.contains("drained");
                 });
     }
 

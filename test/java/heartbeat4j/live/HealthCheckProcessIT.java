@@ -76,8 +76,13 @@ class HealthCheckProcessIT {
                         out.send("HTTP/1.0 " + (healthy.get() ? 200 : 500) + " x\r\n\r\n");
                         checks.incrementAndGet();
                     });
-            start(alice, service(80, "checkinterval=1\nchecktimeout=2"));
-            lab.await("the server is in", () -> alice.log("ha-log").contains(" tcp is up: "));
+            // Only the results of port 81 become stale, but on a busy machine they may time out.
+            start(
+                    alice,
+                    service(80, "checkinterval=1\nchecktimeout=60")
+                            + service(81, "checkinterval=1\nchecktimeout=2"));
+            awaitLogged(lab, alice, ":80 tcp is up: ");
+            awaitLogged(lab, alice, ":81 tcp is up: ");
             String first = child(alice);
             assertEquals("300", shell(alice, "cat /proc/" + first + "/oom_score_adj"));
             assertEquals("TS 0", shell(alice, "echo $(ps -Lo cls=,ni= " + first + " | sort -u)"));
@@ -85,19 +90,15 @@ class HealthCheckProcessIT {
                     "VmLck: 0 kB", shell(alice, "echo $(grep Lck /proc/" + first + "/status)"));
 
             shell(alice, "kill -KILL " + first);
-            lab.await("it is logged", () -> alice.log("ha-log").contains("(killed by signal 9)"));
+            awaitLogged(lab, alice, "(killed by signal 9)");
             int before = checks.get();
-            lab.await("the checks go on", () -> checks.get() > before + 1);
+            lab.await("the checks go on", () -> checks.get() > before + 3);
 
-            shell(alice, "kill -STOP " + child(alice));
-            lab.await("it is replaced", () -> alice.log("ha-log").contains("(no response for"));
-            lab.await("results come", () -> alice.log("ha-log").contains("are current again"));
-            String log = alice.log("ha-log");
-            assertTrue(log.contains("stale health check result for 198.51.100.6:80"), log);
-            assertFalse(log.contains(" tcp is down: "), log);
+            aStoppedProcessIsReplacedAndNoCheckTimesOut(lab, alice);
+            assertFalse(alice.log("ha-log").contains(":80 tcp is down: "), lab::diagnostics);
 
             healthy.set(false);
-            lab.await("the server is out", () -> alice.log("ha-log").contains(": HTTP 500"));
+            awaitLogged(lab, alice, ":80 tcp is down: HTTP 500");
 
             String last = child(alice);
             shell(alice, "kill -KILL " + DAEMON);
@@ -105,6 +106,25 @@ class HealthCheckProcessIT {
                     "it has ended with the daemon",
                     () -> alice.run("ps", "-o", "stat=", last).line().matches("|Z.*"));
         }
+    }
+
+    private static void aStoppedProcessIsReplacedAndNoCheckTimesOut(Lab lab, LabHost host) {
+        shell(host, "kill -STOP " + child(host));
+        int stopped = host.log("ha-log").length();
+
+        awaitLogged(lab, host, "(no response for");
+        lab.await(
+                "results come",
+                () -> host.log("ha-log").substring(stopped).contains("are current again"));
+
+        String log = host.log("ha-log");
+        assertTrue(log.contains("stale health check result for 198.51.100.6:80"), log);
+        String whileStopped = log.substring(stopped, log.indexOf("(no response for", stopped));
+        assertFalse(whileStopped.contains(" tcp is down: "), log);
+    }
+
+    private static void awaitLogged(Lab lab, LabHost host, String text) {
+        lab.await("the log has \"" + text + "\"", () -> host.log("ha-log").contains(text));
     }
 
     /** Together the pages are larger than the heap, and none ends before all have been sent. */

@@ -166,9 +166,12 @@ class ServerKindsIT {
                             "checkport = 21",
                             "answer"));
 
-    /** The good ones have odd ports, the wrong ones even ones. */
+    /**
+     * The good ones have odd ports, the wrong ones even ones. The timeout must cover all logins and
+     * TLS handshakes at once on a busy machine.
+     */
     private static String services(String server) {
-        StringBuilder text = new StringBuilder("checkinterval = 3\nnegotiatetimeout = 3\n");
+        StringBuilder text = new StringBuilder("checkinterval = 5\nnegotiatetimeout = 15\n");
         int port = FIRST_PORT;
         for (Check check : CHECKS) {
             for (String directives : List.of(check.good(), check.wrong())) {
