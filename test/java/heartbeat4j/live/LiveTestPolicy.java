@@ -65,7 +65,7 @@ public final class LiveTestPolicy
                 : thrown;
     }
 
-    private static boolean isLive(Class<?> test) {
+    static boolean isLive(Class<?> test) {
         return test.getNestHost().getName().endsWith("IT");
     }
 }
