@@ -168,7 +168,8 @@ class ServerKindsIT {
 
     /**
      * The good ones have odd ports, the wrong ones even ones. The timeout must cover all logins and
-     * TLS handshakes at once on a busy machine.
+     * TLS handshakes at once on a busy machine. It also exceeds the 5 s after which PostgreSQL's
+     * driver would give up by default.
      */
     private static String services(String server) {
         StringBuilder text = new StringBuilder("checkinterval = 5\nnegotiatetimeout = 15\n");

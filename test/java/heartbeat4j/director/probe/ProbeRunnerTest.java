@@ -20,7 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Section;
 
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -119,6 +127,31 @@ class ProbeRunnerTest {
         CheckResult broken = page("request = \"broken\"");
         assertFalse(broken.good());
         assertEquals("HTTP 500", broken.text());
+    }
+
+    @Test
+    void slowDnsServerHasTheWholeTimeoutOverTcp() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+            server.setSoTimeout(60_000);
+            CompletableFuture<CheckResult> result = new CompletableFuture<>();
+            String lines = "service = dns\nrequest = \"example.org A\"\nnegotiatetimeout = 20";
+            probes.run(check(server.getLocalPort(), lines), result::complete);
+
+            try (Socket client = server.accept()) {
+                DataInputStream in = new DataInputStream(client.getInputStream());
+                Message message = new Message(in.readNBytes(in.readUnsignedShort()));
+                message.getHeader().setFlag(Flags.QR);
+                Name name = message.getQuestion().getName();
+                message.addRecord(new ARecord(name, DClass.IN, 0, LOCAL), Section.ANSWER);
+                // Longer than the interval at which a query over UDP is repeated.
+                Thread.sleep(3_500);
+                DataOutputStream out = new DataOutputStream(client.getOutputStream());
+                out.writeShort(message.toWire().length);
+                out.write(message.toWire());
+
+                assertEquals("answer 127.0.0.1", result.get(60, TimeUnit.SECONDS).text());
+            }
+        }
     }
 
     @Test

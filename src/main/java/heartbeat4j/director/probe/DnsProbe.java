@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 
 /** The DNS health check: queries a name or an address. */
 final class DnsProbe {
-    /** The query is repeated after this time, because it or its response may be lost. */
+    /** A query over UDP is repeated after this time, because it or its response may be lost. */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     private DnsProbe() {}
@@ -84,7 +84,8 @@ final class DnsProbe {
             if (!left.isPositive()) {
                 throw new SocketTimeoutException("no answer");
             }
-            resolver.setTimeout(left.compareTo(RETRY_INTERVAL) < 0 ? left : RETRY_INTERVAL);
+            boolean retries = check.udp() && left.compareTo(RETRY_INTERVAL) > 0;
+            resolver.setTimeout(retries ? RETRY_INTERVAL : left);
             try {
                 return resolver.send(Message.newQuery(question));
             } catch (IOException e) {

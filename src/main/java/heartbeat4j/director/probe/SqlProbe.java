@@ -39,6 +39,9 @@ final class SqlProbe {
         properties.put("user", account.login());
         properties.put("password", account.password());
         properties.put("socketFactory", CurrentSockets.class.getName());
+        // The check's deadline closes the socket; the drivers' own timeouts may be shorter.
+        properties.put("connectTimeout", "0");
+        properties.put("sslResponseTimeout", "0");
         // Oracle's driver has no socketFactory property, so it needs its own timeouts.
         String limit = "" + check.timeout().toMillis();
         properties.put("oracle.net.CONNECT_TIMEOUT", limit);
