@@ -362,7 +362,8 @@ class TidyTest {
 
     @Test
     void coreIsDeterministic() {
-        assertEquals(List.of(), found(BANNED_IN_CORE, source -> source.layer().equals("core")));
+        assertEquals(
+                List.of(), found(BANNED_IN_CORE, it -> it.main() && it.layer().equals("core")));
     }
 
     /**
@@ -372,20 +373,26 @@ class TidyTest {
     @Test
     void nothingWaitsForAVirtualThread() {
         Pattern virtual = Pattern.compile("ofVirtual|startVirtualThread|VirtualThreadPerTask");
-        assertEquals(List.of(), found(virtual, _ -> true));
+        assertEquals(List.of(), found(virtual, Source::main));
     }
 
     /** The first call initialises BigDecimal, which would delay the event loop; see Durations. */
     @Test
     void durationArithmeticAvoidsBigDecimal() {
         Pattern slow = Pattern.compile("multipliedBy|dividedBy|\\.(negated|abs)\\(\\)");
-        assertEquals(List.of(), found(slow, _ -> true));
+        assertEquals(List.of(), found(slow, Source::main));
+    }
+
+    /** This includes the product's code, because tests call it; see {@link Parallel}. */
+    @Test
+    void noParallelStreamRunsInJUnitsThreadPool() {
+        assertEquals(List.of(), found(Pattern.compile("\\.parallel(Stream)?\\("), _ -> true));
     }
 
     private static List<String> found(Pattern banned, Predicate<Source> where) {
         List<String> wrong = new ArrayList<>();
         for (Source source : SOURCES) {
-            if (source.main() && where.test(source)) {
+            if (where.test(source)) {
                 for (int i = 0; i < source.lines().size(); i++) {
                     String line = source.lines().get(i);
                     String code = line.replaceAll("\"(\\\\.|[^\"])*\"|//.*|^\\s*/?\\*.*", "");

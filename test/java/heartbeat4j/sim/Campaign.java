@@ -1,5 +1,7 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.Parallel;
+
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -8,6 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** Runs many seeds on all CPUs, each in a single thread, and sums up their statistics. */
@@ -25,6 +30,12 @@ final class Campaign {
 
     /** In one seed of this many, operators use maintenance, standby and disabled groups. */
     private static final int ADMINISTERED_EVERY = 7;
+
+    /** Shared, so that campaigns running at the same time do not overload the CPUs. */
+    private static final ExecutorService CPUS =
+            Executors.newFixedThreadPool(
+                    Runtime.getRuntime().availableProcessors(),
+                    Thread.ofPlatform().name("simulator-", 1).daemon().factory());
 
     private final OptionalInt nodes;
     private final Optional<Row> row;
@@ -52,11 +63,14 @@ final class Campaign {
 
     /** Runs the seeds and returns a replay line for each that fails. */
     static List<String> failures(LongStream seeds) {
-        return seeds.parallel()
-                .mapToObj(Campaign::run)
+        return runAll(seeds, Campaign::run).stream()
                 .filter(report -> report.failure().isPresent())
                 .map(Simulation.Report::replayLine)
                 .toList();
+    }
+
+    static List<Simulation.Report> runAll(LongStream seeds, Function<Long, Simulation.Report> run) {
+        return Parallel.map(CPUS, seeds.boxed(), run);
     }
 
     private static Simulation.Report run(long seed) {
@@ -73,7 +87,7 @@ final class Campaign {
                 && failures.size() < FAILURES_MAX) {
             long stage = seeds / STAGE;
             long end = next + Math.min(BATCH, count - seeds);
-            worlds(next, end).parallel().mapToObj(Campaign::run).toList().forEach(this::add);
+            runAll(LongStream.range(next, end).map(this::seed), Campaign::run).forEach(this::add);
             next = end;
             if (seeds / STAGE > stage) {
                 System.out.printf(
@@ -93,10 +107,6 @@ final class Campaign {
     /** The coverage of each row that was run. */
     Map<Row, Coverage> coverage() {
         return coverage;
-    }
-
-    private LongStream worlds(long first, long end) {
-        return LongStream.range(first, end).map(this::seed);
     }
 
     /** Three of four seeds are spread evenly over the rows of the guarantee table. */

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
@@ -70,7 +71,8 @@ class SabotageTest {
                         .findFirst();
         assertTrue(seed.isPresent(), sabotage + " was not found in " + SEEDS_MAX + " seeds");
         System.out.printf("%s is found by seed %d%n", sabotage, seed.getAsLong());
-        assertEquals(List.of(), Campaign.failures(LongStream.of(seed.getAsLong())), "unbroken");
+        Simulation.Report unbroken = Simulation.run(seed.getAsLong(), Sabotage.NONE, World.UNREAD);
+        assertEquals(Optional.empty(), unbroken.failure(), unbroken::replayLine);
     }
 
     private static LongStream seeds(Sabotage sabotage) {

@@ -9,16 +9,17 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** Runs the fault simulation with regression seeds, fixed seeds and, on request, new ones. */
@@ -26,10 +27,10 @@ import java.util.stream.LongStream;
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(value = 30, unit = TimeUnit.MINUTES) // its methods share the CPUs
 class SimulationTest {
-    /** The first seed of {@link #moreSeedsHold} unless new seeds are requested. */
-    private static final long MORE_FROM = 10_000_000;
+    private static final long ALL_KINDS_FROM = 10_000_000;
 
-    private static final long MORE = share(800);
+    /** The rows of the guarantee table that exclude two owners whenever an owner falls silent. */
+    private static final List<Row> SAFE_ROWS = List.of(Row.FENCING, Row.WATCHDOG);
 
     /** Regression seeds, each with the failure that it once exposed; never remove one. */
     private static final long[] KEPT = {
@@ -193,6 +194,7 @@ class SimulationTest {
     private static final int FIXED_SIDES = share(60);
     private static final int FIXED_MANY_GROUPS = share(12);
     private static final int FIXED_EXCHANGED = share(60);
+    private static final int FIXED_ALL_KINDS = share(800);
 
     /** CI runs all fixed seeds; a local run, which must be short, runs the first tenth. */
     private static int share(int seeds) {
@@ -228,17 +230,11 @@ class SimulationTest {
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void regressionSeedsOfPairsPassWithTheHeartbeat3Protocol() {
+        LongStream pairs = LongStream.of(KEPT).filter(seed -> !ClusterSetup.isCouncil(seed));
+        Function<Long, Simulation.Report> run =
+                seed -> Simulation.run(seed, GroupMoves.AS_HEARTBEAT, Sabotage.NONE, World.UNREAD);
         List<String> failures =
-                LongStream.of(KEPT)
-                        .parallel()
-                        .filter(seed -> !ClusterSetup.isCouncil(seed))
-                        .mapToObj(
-                                seed ->
-                                        Simulation.run(
-                                                seed,
-                                                GroupMoves.AS_HEARTBEAT,
-                                                Sabotage.NONE,
-                                                World.UNREAD))
+                Campaign.runAll(pairs, run).stream()
                         .filter(report -> report.failure().isPresent())
                         .map(report -> report.replayLine() + " -Dsim.sides=true")
                         .toList();
@@ -327,18 +323,22 @@ class SimulationTest {
                 Campaign.failures(seeds.map(seed -> ClusterSetup.EXCHANGED_FROM + seed)));
     }
 
-    /** Runs seeds of all kinds; new ones if {@code sim.count} or {@code sim.seconds} is set. */
+    @Test
+    @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+    void fixedSeedsOfAllKindsPass() {
+        Campaign campaign = new Campaign(Optional.empty(), OptionalInt.empty(), false);
+
+        assertEquals(List.of(), campaign.from(ALL_KINDS_FROM, FIXED_ALL_KINDS, Long.MAX_VALUE));
+        for (Row row : SAFE_ROWS) {
+            assertTrue(coverage(campaign, row).checked() > 0, "no owner fell silent in row " + row);
+        }
+        assertNothingExempt(campaign);
+    }
+
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS) // as long as was asked for
-    @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void moreSeedsHold() {
-        Long count = Long.getLong("sim.count");
-        Long seconds = Long.getLong("sim.seconds");
-        boolean asked = count != null || seconds != null;
-        long first = Long.getLong("sim.first", asked ? System.currentTimeMillis() : MORE_FROM);
-        if (!asked) {
-            count = MORE;
-        }
+    @EnabledIf(value = "newSeedsRequested", disabledReason = "needs -Dsim.count or -Dsim.seconds")
+    void newSeedsPass() {
         Integer nodes = Integer.getInteger("sim.nodes");
         Campaign campaign =
                 new Campaign(
@@ -349,21 +349,26 @@ class SimulationTest {
 
         List<String> failures =
                 campaign.from(
-                        first,
-                        Objects.requireNonNullElse(count, Long.MAX_VALUE),
-                        Objects.requireNonNullElse(seconds, (long) Integer.MAX_VALUE)
-                                * Time.SECOND);
+                        Long.getLong("sim.first", System.currentTimeMillis()),
+                        Long.getLong("sim.count", Long.MAX_VALUE),
+                        Long.getLong("sim.seconds", Integer.MAX_VALUE) * Time.SECOND);
 
         assertEquals(List.of(), failures);
-        for (Row row : List.of(Row.FENCING, Row.WATCHDOG)) {
-            Coverage coverage = campaign.coverage().getOrDefault(row, Coverage.NONE);
+        assertNothingExempt(campaign);
+    }
+
+    static boolean newSeedsRequested() {
+        return Long.getLong("sim.count") != null || Long.getLong("sim.seconds") != null;
+    }
+
+    private static void assertNothingExempt(Campaign campaign) {
+        for (Row row : SAFE_ROWS) {
+            Coverage coverage = coverage(campaign, row);
             assertEquals(0, coverage.exempt(), row + ": " + coverage);
-            boolean selected =
-                    asked
-                            || nodes != null
-                            || System.getProperty("sim.row") != null
-                            || Boolean.getBoolean("sim.heartbeat");
-            assertTrue(selected || coverage.checked() > 0, "no owner fell silent in row " + row);
         }
+    }
+
+    private static Coverage coverage(Campaign campaign, Row row) {
+        return campaign.coverage().getOrDefault(row, Coverage.NONE);
     }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.vm;
 
+import heartbeat4j.Parallel;
 import heartbeat4j.live.Await;
 import heartbeat4j.live.ManualPage;
 import heartbeat4j.live.ManualPage.Step;
@@ -14,6 +15,8 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,7 +69,9 @@ final class VmLab {
     }
 
     static void onBoth(String script) {
-        HOSTS.parallelStream().forEach(host -> run(host, script));
+        try (ExecutorService threads = Executors.newFixedThreadPool(HOSTS.size())) {
+            Parallel.map(threads, HOSTS.stream(), host -> run(host, script));
+        }
     }
 
     static void copyToBoth(Path file) {
