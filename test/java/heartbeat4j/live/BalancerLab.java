@@ -2,7 +2,6 @@ package heartbeat4j.live;
 
 import heartbeat4j.cli.admin.DirectorText;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -92,8 +91,8 @@ final class BalancerLab {
 
     /** What {@code ha director} prints on a running host. */
     static String view(Lab lab, LabHost host) {
-        long init = new HostNamespaces(lab.folder().resolve(host.name())).process().orElseThrow();
-        return DirectorText.of(Path.of("/proc/" + init + "/root/run/heartbeat/control"));
+        HostNamespaces namespaces = new HostNamespaces(lab.folder().resolve(host.name()));
+        return DirectorText.of(namespaces.file("/run/heartbeat/control").orElseThrow());
     }
 
     private BalancerLab() {}

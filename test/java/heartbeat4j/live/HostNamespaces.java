@@ -31,9 +31,14 @@ record HostNamespaces(Path disk) {
         }
     }
 
+    /** The path that leads to a file of the host from outside; empty while the host is off. */
+    Optional<Path> file(String path) {
+        return process().map(pid -> Path.of("/proc", pid.toString(), "root", path));
+    }
+
     /** Empty if the host is off or has no such file. */
     Optional<String> read(String path) {
-        Optional<Path> file = process().map(process -> Path.of("/proc", process + "/root" + path));
+        Optional<Path> file = file(path);
         try {
             return file.isEmpty() ? Optional.empty() : Optional.of(Files.readString(file.get()));
         } catch (IOException e) {
@@ -43,9 +48,7 @@ record HostNamespaces(Path disk) {
 
     /** Whether the host is on and has such a file. */
     boolean has(String path) {
-        return process()
-                .filter(process -> Files.exists(Path.of("/proc", process + "/root" + path)))
-                .isPresent();
+        return file(path).filter(Files::exists).isPresent();
     }
 
     /** The daemon's process id inside the host, as "hosts.sh daemon" prints it. */
@@ -60,8 +63,8 @@ record HostNamespaces(Path disk) {
 
     /** A file below the host's /etc, which may be an overlay that only the running host has. */
     Path etc(String path) {
-        long process = process().orElseThrow(() -> new AssertionError(disk + " is off"));
-        return Path.of("/proc", process + "/root" + disk.toAbsolutePath(), "etc", path);
+        return file(disk.toAbsolutePath() + "/etc/" + path)
+                .orElseThrow(() -> new AssertionError(disk + " is off"));
     }
 
     /** Runs a command there, as "hosts.sh run" does; empty while the host is off. */
