@@ -64,11 +64,15 @@ final class CLog {
         }
     }
 
-    /** Logged when two of C's own scripts write to its FIFO at the same time. */
+    /**
+     * Logged when two of C's own scripts write to its FIFO at the same time. The message that C
+     * then reads has a line that is not a field, no field at all, or no type.
+     */
     private static final Pattern SPOILED =
             Pattern.compile(
                     "ERROR: NV failure \\(msgfromsteam\\)"
-                            + "|ERROR: msg2string: Message with zero fields");
+                            + "|ERROR: msg2string: Message with zero fields"
+                            + "|ERROR: Invalid message in send_cluster_msg");
 
     /** Complaints of C about its own host, which do not depend on the peer. */
     private static final Pattern ABOUT_ITSELF =
