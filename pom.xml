@@ -341,6 +341,10 @@
             <configuration>
               <skip>${skipAotCaches}</skip>
               <executable>${project.build.directory}/heartbeat/lib/make-archives</executable>
+              <arguments>
+                <argument>--timeout</argument>
+                <argument>300</argument>
+              </arguments>
               <!-- Where one cannot be made, the tests are only slower. -->
               <successCodes>
                 <successCode>0</successCode>
@@ -379,7 +383,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.5.6</version>
         <configuration>
           <argLine>${test.jvm.flags}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -438,7 +442,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.5.6</version>
         <configuration>
           <!-- This JVM mostly waits; the optimising compiler would only take CPU time from the daemons. -->
           <argLine>${test.jvm.flags} -XX:TieredStopAtLevel=1</argLine>
@@ -868,7 +872,7 @@
       <properties>
         <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
         <failsafe.failOnFlakeCount>4</failsafe.failOnFlakeCount>
-        <!-- Seconds: what no test's own limit ends fails by name, too. -->
+        <!-- Seconds until a hung test JVM is killed, with a thread dump; needs Surefire 3.5.6. -->
         <surefire.timeout>2100</surefire.timeout>
         <failsafe.timeout>3600</failsafe.timeout>
       </properties>

@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 
-/** Names the tests that failed in the last run, each try with its first words and its place. */
+/**
+ * Lists the tests that failed in the last run, each attempt with its message and location, and the
+ * threads of a test JVM that was killed after its timeout.
+ */
 final class Failures {
     private static final List<String> KINDS =
             List.of("flakyFailure", "flakyError", "failure", "error", "rerunFailure", "rerunError");
@@ -23,7 +26,7 @@ final class Failures {
     public static void main(String[] arguments)
             throws IOException, ParserConfigurationException, SAXException {
         var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-        for (Path report : reports()) {
+        for (Path report : reports("TEST-.*\\.xml")) {
             var tests = parser.parse(report.toFile());
             for (String kind : KINDS) {
                 NodeList tries = tests.getElementsByTagName(kind);
@@ -32,13 +35,33 @@ final class Failures {
                 }
             }
         }
+        for (Path dump : reports(".*\\.dump")) {
+            printThreads(dump);
+        }
     }
 
-    private static List<Path> reports() throws IOException {
+    private static List<Path> reports(String name) throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("."), 3)) {
-            return files.filter(it -> it.toString().matches("./target/.*-reports/TEST-.*\\.xml"))
+            return files.filter(it -> it.toString().matches("./target/.*-reports/" + name))
                     .sorted()
                     .toList();
+        }
+    }
+
+    /** Prints only the threads that are in the project's code. */
+    private static void printThreads(Path dump) throws IOException {
+        System.out.println("thread dump: " + dump);
+        for (String thread : Files.readString(dump).split("(?m)^(?=\")", -1)) {
+            List<String> places =
+                    thread.lines()
+                            .map(String::strip)
+                            .filter(it -> it.matches("at (app//)?heartbeat4j\\..*"))
+                            .limit(PLACES_MAX)
+                            .toList();
+            if (!places.isEmpty()) {
+                System.out.println(thread.lines().findFirst().orElseThrow());
+                places.forEach(it -> System.out.println("    " + it));
+            }
         }
     }
 
