@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -50,6 +51,9 @@ final class SimulatedScheduler {
     /** Runs everything up to and including {@code end}. */
     void runUntil(long end) {
         while (!entries.isEmpty() && entries.peek().at() <= end) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new CancellationException("the test has timed out");
+            }
             Entry next = entries.poll();
             now = next.at();
             next.what().run();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -58,7 +59,10 @@ class FifoTest {
     private int shell(String script) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", CLUSTER_MESSAGE + script);
         builder.environment().put("HA_FIFO", path().toString());
-        Process process = builder.inheritIO().start();
+        // A blocked writer that held this JVM's output open would keep Maven waiting.
+        builder.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
+        Process process = builder.start();
+        process.getOutputStream().close();
         assertTrue(process.waitFor(GENEROUS_SECONDS, TimeUnit.SECONDS), "the writer blocks");
         return process.exitValue();
     }
