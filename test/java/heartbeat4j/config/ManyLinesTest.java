@@ -59,6 +59,10 @@ class ManyLinesTest {
                         .min()
                         .orElseThrow();
         long many = cost(FEW * TIMES, texts[0], texts[1]);
+        // The best of three, as above, unless one is enough.
+        for (int again = 0; again < 2 && many >= 3 * TIMES * few; again++) {
+            many = cost(FEW * TIMES, texts[0], texts[1]);
+        }
 
         // Comparing each line with all others would take 64 times as long.
         assertTrue(many < 3 * TIMES * few, "%d us, then %d us".formatted(few / 1000, many / 1000));

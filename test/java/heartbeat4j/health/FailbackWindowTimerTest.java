@@ -34,11 +34,17 @@ class FailbackWindowTimerTest {
     @Test
     void itIsToldAtTheStartAndWhenTheHoursBegin() throws Exception {
         clock.set(LocalTime.of(21, 59, 59, 950_000_000));
-        hours.configure(Optional.of(NIGHT));
-        assertEquals(false, next());
+        // Reading advances the clock, so exactly one report precedes the window.
+        FailbackWindowTimer timer =
+                new FailbackWindowTimer(() -> clock.getAndSet(NIGHT.from()), told::add);
+        try {
+            timer.configure(Optional.of(NIGHT));
 
-        clock.set(LocalTime.of(22, 0));
-        assertEquals(true, next());
+            assertEquals(false, next());
+            assertEquals(true, next());
+        } finally {
+            timer.end();
+        }
     }
 
     @Test
