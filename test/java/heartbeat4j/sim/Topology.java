@@ -12,7 +12,6 @@ import java.util.Optional;
 record Topology(Row row, int machines, int witnesses, boolean quorum) {
     static final long SEEDS_FROM = 8_000_000_000_000_000L;
 
-    /** Kept seeds depend on the length and the order of this list. */
     private static final List<Topology> ALL =
             List.of(
                     new Topology(Row.FENCING, 2, 0, true),
