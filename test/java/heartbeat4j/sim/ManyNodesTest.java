@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
 
 /** Tests clusters that are too large for a readable scenario file, with up to sixteen nodes. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ManyNodesTest {
     private static final List<String> NODES = ClusterSetup.all(16);
 

@@ -8,6 +8,7 @@ import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.ownership.ClusterSnapshot.Member;
 import heartbeat4j.sim.PlanTrial.Result;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * sets the number of seeds, and {@code -Dplan.seed} replays one with its transcript.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class PlanTest {
     private static final int SEEDS = Integer.getInteger("plan.seeds", 108);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import java.util.stream.LongStream;
  * Tests that the simulator fails when a rule is broken, without which a pass would mean nothing.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SabotageTest {
     private static final int SEEDS_MAX = 600;
 

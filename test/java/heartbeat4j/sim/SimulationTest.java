@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.core.policy.GroupMoves;
 
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -26,6 +27,7 @@ import java.util.stream.LongStream;
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(value = 30, unit = TimeUnit.MINUTES) // its methods share the CPUs
+@Tag("slow")
 class SimulationTest {
     private static final long ALL_KINDS_FROM = 10_000_000;
 
