@@ -433,7 +433,8 @@ await_off() {
 
 is_off() { ! is_on "$1"; }
 
-remove_group() { find "$1" -depth -type d -exec rmdir {} + 2>/dev/null; }
+# Another caller, such as a fence device, may remove it at the same time.
+remove_group() { find "$1" -depth -type d -exec rmdir {} + 2>/dev/null || [ ! -d "$1" ]; }
 
 cut_cable() {
     local port way=${3:-both}
@@ -542,9 +543,7 @@ find_group() {
 freeze() {
     local group
     find_group "$1" || fail "this machine has no control groups of version 2" 4
-    mkdir -p "$group" && inside "$1" bash -c "$family"'
-        group=$0
-        for pid; do echo "$pid" >"$group/cgroup.procs" || exit 1; done' "$group" ||
+    mkdir -p "$group" && on_daemon "$1" visit_family is_helper join_group "$group" ||
         fail "the daemon of $1 cannot be put into $group" 4
     echo 1 >"$group/cgroup.freeze"
     wait_until frozen "$group" || fail "the daemon of $1 does not freeze"
@@ -557,41 +556,63 @@ thaw() {
     find_group "$1" && echo 0 >"$group/cgroup.freeze"
 }
 
-# Shell code for inside a host: sets $daemon, or exits with 1.
-find_daemon='
+# --- inside a host: the daemon's processes ----------------------------------------------------------
+
+on_daemon() { # on_daemon HOST FUNCTION ARG...: runs one of the functions below on the host
+    local code
+    code=$(declare -f find_daemon print_daemon visit_family is_helper join_group \
+        pause_family resume_family kill_family)
+    inside "$1" bash -c "$code"'; find_daemon && "$@"' _ "${@:2}"
+}
+
+find_daemon() { # false when none runs
+    local file
     for file in /run/heartbeat.pid /run/lab-daemon.pid; do
-        daemon=; [ -r $file ] && read -r daemon <$file
-        [ -n "$daemon" ] && [ -e /proc/$daemon/exe ] && break
-        daemon=
+        { read -r daemon <$file; } 2>/dev/null
+        [ -z "${daemon:-}" ] || [ ! -e "/proc/$daemon/exe" ] || return 0
     done
-    [ -n "$daemon" ] || exit 1'
+    return 1
+}
 
-# Likewise: sets "$@" to the daemon and its helper processes (same program, descendants), the daemon first.
-family=$find_daemon'
-    found=" $daemon "; grown=yes
-    while [ -n "$grown" ]; do grown=
+print_daemon() { echo "$daemon"; }
+
+# Runs "ACTION... PID" for the daemon and each descendant that passes "FILTER PID", and lists them in
+# the array family. Processes start and exit meanwhile: a parent is visited before its children are
+# listed, so that no new child escapes, and a child that has exited is no error.
+visit_family() { # visit_family FILTER ACTION...
+    local filter=$1 parents=("$daemon") children stat line parent pid
+    shift
+    "$@" "$daemon" || return 1
+    family=()
+    while [ ${#parents[@]} -gt 0 ]; do
+        family+=("${parents[@]}")
+        children=()
         for stat in /proc/[0-9]*/stat; do
-            pid=${stat#/proc/}; pid=${pid%/stat}
-            case $found in *" $pid "*) continue ;; esac
-            { read -r line <$stat; } 2>/dev/null || continue
-            set -- ${line##*) }
-            case $found in *" $2 "*) ;; *) continue ;; esac
-            [ /proc/$pid/exe -ef /proc/$daemon/exe ] || continue
-            found="$found$pid "; grown=yes
+            { read -r line <"$stat"; } 2>/dev/null || continue
+            pid=${line%% *} line=${line##*) ? }
+            parent=${line%% *}
+            [[ " ${parents[*]} " = *" $parent "* ]] && "$filter" "$pid" || continue
+            "$@" "$pid" 2>/dev/null || [ ! -e "/proc/$pid/exe" ] || return 1
+            children+=("$pid")
         done
+        parents=("${children[@]}")
     done
-    set -- $found'
-
-daemon() { inside "$1" bash -c "$find_daemon"'; echo $daemon'; }
-
-signal_daemon() { # signal_daemon SIGNAL HOST
-    inside "$2" bash -c "$family"'; kill -'"$1"' $*' || fail "no daemon runs on $2"
 }
 
-# Stop all processes first, so that none reacts to the death of another.
-kill_daemon() {
-    inside "$1" bash -c "$family"'; kill -STOP $* && kill -KILL $*' || fail "no daemon runs on $1"
-}
+is_helper() { [ "/proc/$1/exe" -ef "/proc/$daemon/exe" ]; }
+
+join_group() { echo "$2" >"$1/cgroup.procs"; }
+
+pause_family() { visit_family is_helper kill -STOP; }
+
+# All descendants: a child may have executed another program just before it was stopped.
+# The kill command of bash succeeds if any of the processes exists.
+resume_family() { visit_family true true && kill -CONT "${family[@]}" 2>/dev/null; }
+
+# Stops all processes first, so that none reacts to the death of another.
+kill_family() { pause_family && kill -KILL "${family[@]}" 2>/dev/null; }
+
+# --- removal and dispatch ---------------------------------------------------------------------------
 
 down() {
     local host hosts=() pid
@@ -623,10 +644,9 @@ main() {
     case $command in
         up | down | lose | lost | seat) "$command" "$@" ;;
         run) inside "$@" ;;
-        start | daemon) "$command" "$@" ;;
-        kill) kill_daemon "$1" ;;
-        pause) signal_daemon STOP "$1" ;;
-        resume) signal_daemon CONT "$1" ;;
+        start) start "$@" ;;
+        daemon) on_daemon "$1" print_daemon ;;
+        kill | pause | resume) on_daemon "$1" "${command}_family" || fail "no daemon runs on $1" ;;
         power_cut | power_on | freeze | thaw) "$command" "$1" ;;
         card) unplug "$1" "${2:-eth0}"; wire "$1" "${2:-eth0}" ;;
         cut) cut_cable "$@" ;;

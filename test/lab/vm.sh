@@ -53,7 +53,7 @@ client() { ip netns exec "$namespace" "$@"; }
 alive() { [ -s "$dir/$1.pid" ] && grep -qsaF "$dir/$1" "/proc/$(<"$dir/$1.pid")/cmdline"; }
 
 terminate() {
-    ! alive "$1" || kill -9 "$(<"$dir/$1.pid")"
+    ! alive "$1" || kill -9 "$(<"$dir/$1.pid")" 2>/dev/null || ! alive "$1"
     while alive "$1"; do sleep 0.1; done
 }
 

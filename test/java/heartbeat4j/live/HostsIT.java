@@ -9,10 +9,36 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The lab itself: what the other live tests rely on. */
 @LabTest
 class HostsIT {
+    private static final int ROUNDS = 3;
+
+    /**
+     * Starts two helpers every few milliseconds. One exits by itself; the other stays until the
+     * daemon ends it, so it is left over if a command misses it.
+     */
+    private static final String FORKING_DAEMON =
+            """
+            #!/bin/bash
+            sleep 1000 &
+            echo $! >/run/other.pid
+            until [ "$(cat /proc/$!/comm)" = sleep ]; do :; done
+            [ -p /run/silent ] || mkfifo /run/silent
+            exec 3<>/run/silent
+            for ((i = 0; i < 20000; i++)); do
+                (read -r -t 0.01 -u 3) &
+                (read -r -u 3) &
+                [ $i -lt 20 ] || kill "${helpers[i % 20]}"
+                helpers[i % 20]=$!
+                [ $i != 20 ] || : >/run/ready
+                read -r -t 0.002 -u 3
+            done
+            """;
+
     private static boolean reaches(LabHost from, LabHost to) {
         return from.run("ping", "-n", "-c1", "-W1", to.address()).exit() == 0;
     }
@@ -103,6 +129,64 @@ class HostsIT {
             lab.await("it ends", () -> !primary.daemonRuns());
             assertEquals("over", primary.run("cat", "/run/word").line());
         }
+    }
+
+    @Test
+    void freezeReachesEveryHelperWhileHelpersStartAndExit() {
+        try (Lab lab = Lab.up(Pair.underTest(), 1, "primary")) {
+            LabHost host = lab.host("primary");
+            for (int round = 0; round < ROUNDS; round++) {
+                startForkingDaemon(lab, host);
+
+                host.freeze();
+
+                // A process that exits meanwhile has no cgroup to print.
+                String cgroups =
+                        "for p in $(pgrep -x forking -r RSD); do grep -s ^0: /proc/$p/cgroup; done";
+                String found = host.run("sh", "-c", cgroups).text();
+                assertEquals(1, found.lines().distinct().count(), found);
+                host.thaw();
+                killForkingDaemon(lab, host);
+            }
+        }
+    }
+
+    @Test
+    void pauseResumeAndKillReachEveryHelperWhileHelpersStartAndExit() {
+        try (Lab lab = Lab.up(Pair.underTest(), 1, "primary")) {
+            LabHost host = lab.host("primary");
+            for (int round = 0; round < ROUNDS; round++) {
+                startForkingDaemon(lab, host);
+
+                host.pause();
+                lab.await("all are stopped", () -> !anyProcess(host, "-x", "forking", "-r", "RSD"));
+                // As a child that was stopped just after it had executed another program.
+                host.run("sh", "-c", "kill -STOP $(cat /run/other.pid)").mustSucceed();
+                host.resume();
+                assertFalse(anyProcess(host, "-r", "T"));
+
+                killForkingDaemon(lab, host);
+            }
+        }
+    }
+
+    private static void startForkingDaemon(Lab lab, LabHost host) {
+        host.write("ha.d/forking", "rwxr-xr-x", FORKING_DAEMON);
+        lab.script("start", host.name(), "/etc/ha.d/forking").mustSucceed();
+        lab.await("it has helpers", () -> host.run("rm", "/run/ready").exit() == 0);
+    }
+
+    private static void killForkingDaemon(Lab lab, LabHost host) {
+        host.kill();
+        lab.await("no helper is left", () -> !anyProcess(host, "-x", "forking"));
+    }
+
+    private static boolean anyProcess(LabHost host, String... criteria) {
+        List<String> command = new ArrayList<>(List.of("pgrep"));
+        command.addAll(List.of(criteria));
+        Shell.Output found = host.run(command.toArray(String[]::new));
+        assertTrue(found.exit() <= 1, found::text);
+        return found.exit() == 0;
     }
 
     @Test

@@ -41,6 +41,7 @@ final class IdleBench {
             for folder in /proc/[0-9]*; do
                 [ "$(readlink $folder/exe)" = "$exe" ] || continue
                 { read -r line <$folder/stat; } 2>/dev/null || continue
+                memory=$(cat $folder/smaps_rollup 2>/dev/null) || continue
                 set -- ${line##*) }
                 ticks=$((ticks + ${12} + ${13}))
                 processes=$((processes + 1))
@@ -49,7 +50,7 @@ final class IdleBench {
                         Rss:) rss=$((rss + value)) ;;
                         Pss:) pss=$((pss + value)) ;;
                     esac
-                done <$folder/smaps_rollup
+                done <<<"$memory"
             done
             echo $processes $rss $pss $((ticks * 1000 / $(getconf CLK_TCK)))
             """;

@@ -2,7 +2,6 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -170,7 +169,10 @@ class NodeHealthCheckIT {
 
             sandbox.heartbeat("-k").mustSucceed();
 
-            assertNotEquals(0, sandbox.run("kill", "-0", first).exit());
+            Await.until(
+                    "it has ended",
+                    () -> sandbox.read("ha-log"),
+                    () -> sandbox.run("kill", "-0", first).exit() != 0);
         }
     }
 }

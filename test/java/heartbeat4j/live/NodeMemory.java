@@ -32,16 +32,25 @@ record NodeMemory(int processes, long pssKilobytes, long residentKilobytes, long
 
     /** Measures the processes whose executable matches the regular expression. */
     static NodeMemory of(LabHost host, String executablePattern) throws IOException {
-        List<Path> processes = processes(host, executablePattern);
         Set<Long> frames = new HashSet<>();
+        int processes = 0;
         long pss = 0;
         long locked = 0;
-        for (Path process : processes) {
-            pss += kilobytes(process, "Pss:");
-            locked += kilobytes(process, "Locked:");
-            addFrames(process, frames);
+        for (Path process : processes(host, executablePattern)) {
+            try {
+                List<String> totals = Files.readAllLines(process.resolve("smaps_rollup"));
+                frames.addAll(frames(process));
+                pss += kilobytes(totals, "Pss:");
+                locked += kilobytes(totals, "Locked:");
+                processes++;
+            } catch (IOException e) {
+                boolean hasExited = link(process, "exe").isEmpty();
+                if (!hasExited) {
+                    throw e;
+                }
+            }
         }
-        return new NodeMemory(processes.size(), pss, frames.size() * PAGE_BYTES / 1024, locked);
+        return new NodeMemory(processes, pss, frames.size() * PAGE_BYTES / 1024, locked);
     }
 
     private static List<Path> processes(LabHost host, String pattern) throws IOException {
@@ -67,14 +76,15 @@ record NodeMemory(int processes, long pssKilobytes, long residentKilobytes, long
         }
     }
 
-    private static long kilobytes(Path process, String field) throws IOException {
-        return Files.readAllLines(process.resolve("smaps_rollup")).stream()
+    private static long kilobytes(List<String> totals, String field) {
+        return totals.stream()
                 .filter(line -> line.startsWith(field))
                 .mapToLong(line -> Long.parseLong(line.split(" +", -1)[1]))
                 .sum();
     }
 
-    private static void addFrames(Path process, Set<Long> frames) throws IOException {
+    private static Set<Long> frames(Path process) throws IOException {
+        Set<Long> frames = new HashSet<>();
         try (RandomAccessFile pagemap = new RandomAccessFile(process + "/pagemap", "r")) {
             for (String mapping : Files.readAllLines(process.resolve("maps"))) {
                 // Skips reserved address space, and the vsyscall page, which pagemap lacks.
@@ -86,6 +96,7 @@ record NodeMemory(int processes, long pssKilobytes, long residentKilobytes, long
                 }
             }
         }
+        return frames;
     }
 
     private static void addFrames(RandomAccessFile pagemap, long first, long end, Set<Long> frames)

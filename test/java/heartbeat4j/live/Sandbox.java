@@ -5,10 +5,10 @@ import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -105,9 +105,10 @@ final class Sandbox implements AutoCloseable {
     }
 
     String read(String name) {
-        Path file = folder.resolve(name);
         try {
-            return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+            return Files.readString(folder.resolve(name), StandardCharsets.ISO_8859_1);
+        } catch (NoSuchFileException _) {
+            return "";
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -194,10 +195,7 @@ final class Sandbox implements AutoCloseable {
                 run("umount", line).mustSucceed();
             }
         }
-        try (Stream<Path> files = Files.walk(folder)) {
-            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(f -> f.delete());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        // Not Files.walk, which fails if a process that is still exiting removes its files.
+        run("rm", "-rf", "--one-file-system", folder.toString());
     }
 }
