@@ -6,7 +6,7 @@
 
   <groupId>heartbeat4j</groupId>
   <artifactId>heartbeat4j</artifactId>
-  <version>4.1.0</version>
+  <version>4.2.0</version>
   <packaging>jar</packaging>
   <name>heartbeat4j</name>
   <description>High-availability cluster manager with virtual IP and service failover; drop-in successor of Linux-HA Heartbeat</description>
@@ -859,8 +859,7 @@
         <deb.arch>arm64</deb.arch>
       </properties>
     </profile>
-    <!-- One live test that lost a race with a busy machine must not hold up everything, but it must be seen.
-         After a failed safety assertion, LiveTestPolicy fails the rerun without running it. -->
+    <!-- Only in CI, because a campaign with -Dsim.seconds may take any time. -->
     <profile>
       <id>ci</id>
       <activation>
@@ -870,19 +869,15 @@
         </property>
       </activation>
       <properties>
-        <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
-        <failsafe.failOnFlakeCount>4</failsafe.failOnFlakeCount>
         <!-- Seconds until a hung test JVM is killed, with a thread dump; needs Surefire 3.5.6. -->
         <surefire.timeout>2100</surefire.timeout>
         <failsafe.timeout>3600</failsafe.timeout>
       </properties>
     </profile>
-    <!-- test/run calls this with "deb": only the tests on virtual machines, and no reruns. -->
+    <!-- test/run calls this with "deb": only the tests on virtual machines. -->
     <profile>
       <id>vm</id>
       <properties>
-        <failsafe.rerunFailingTestsCount>0</failsafe.rerunFailingTestsCount>
-        <failsafe.failOnFlakeCount>0</failsafe.failOnFlakeCount>
         <failsafe.timeout>7200</failsafe.timeout>
       </properties>
       <build>

@@ -12,12 +12,11 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 
 /**
- * Lists the tests that failed in the last run, each attempt with its message and location, and the
- * threads of a test JVM that was killed after its timeout.
+ * Lists the tests that failed in the last run, each with its message and location, and the threads
+ * of a test JVM that was killed after its timeout.
  */
 final class Failures {
-    private static final List<String> KINDS =
-            List.of("flakyFailure", "flakyError", "failure", "error", "rerunFailure", "rerunError");
+    private static final List<String> KINDS = List.of("failure", "error");
     private static final int PLACES_MAX = 6;
     private static final int LINE_MAX = 300;
 
@@ -29,9 +28,9 @@ final class Failures {
         for (Path report : reports("TEST-.*\\.xml")) {
             var tests = parser.parse(report.toFile());
             for (String kind : KINDS) {
-                NodeList tries = tests.getElementsByTagName(kind);
-                for (int i = 0; i < tries.getLength(); i++) {
-                    tell((Element) tries.item(i));
+                NodeList failures = tests.getElementsByTagName(kind);
+                for (int i = 0; i < failures.getLength(); i++) {
+                    tell((Element) failures.item(i));
                 }
             }
         }

@@ -7,37 +7,27 @@ import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-
 /**
- * Fails the rerun of a test that has violated {@link Safety}, and with CI=true fails every live
- * test that would be skipped. JUnit loads it as a service, so no test class can omit it.
+ * Fails a live test that has violated {@link Safety}, even if it caught the error, and with CI=true
+ * every live test that would be skipped. JUnit loads it as a service, so no test class can omit it.
  */
 public final class LiveTestPolicy
         implements BeforeEachCallback,
                 AfterEachCallback,
                 TestExecutionExceptionHandler,
                 LifecycleMethodExecutionExceptionHandler {
-    /** Static: Failsafe reruns a test in the same JVM, but with new extension instances. */
-    private static final Map<String, Safety> BY_TEST = new ConcurrentHashMap<>();
-
     @Override
     public void beforeEach(ExtensionContext context) {
         if (isLive(context.getRequiredTestClass())) {
-            safetyOf(context).beginAttempt();
+            new Safety().beginAttempt();
         }
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
         if (isLive(context.getRequiredTestClass())) {
-            safetyOf(context).endAttempt();
+            Safety.current().endAttempt();
         }
-    }
-
-    private static Safety safetyOf(ExtensionContext context) {
-        return BY_TEST.computeIfAbsent(context.getUniqueId(), _ -> new Safety());
     }
 
     @Override

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Safety assertions, and their results across all attempts of one test. A retry can excuse a
- * timeout on a busy machine, but never a resource that was active on two hosts.
+ * Safety assertions, and their results across all attempts of one test. {@link ScenarioRetry} can
+ * excuse a defect of Heartbeat 3.0.6, but never a resource that was active on two hosts.
  */
 final class Safety {
     private static final ThreadLocal<Safety> CURRENT = ThreadLocal.withInitial(Safety::new);

@@ -26,7 +26,7 @@ class SafetyTest {
     }
 
     @Test
-    void aCaughtViolationStillFailsTheAttemptAndTheRerun() {
+    void aCaughtViolationStillFailsTheAttemptAndAllowsNoOther() {
         Error first = assertThrows(Safety.Violation.class, () -> Safety.check(() -> fail("twice")));
 
         assertSame(first, assertThrows(Safety.Violation.class, safety::endAttempt));
