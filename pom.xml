@@ -21,6 +21,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <skipTests>false</skipTests>
+    <quick.excludedTags>slow</quick.excludedTags>
     <format.mode>check</format.mode>
     <!-- The tests that start real daemons; -DskipLab leaves them out. -->
     <skipLab>${skipTests}</skipLab>
@@ -218,6 +219,39 @@
           </execution>
         </executions>
       </plugin>
+      <!-- "mvn test" is the quick build: no format check, no lint and no slow tests. A profile cannot
+           depend on the goals, so two properties are derived from their list, such as "[clean, test]". -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>quick</id>
+            <goals>
+              <goal>regex-properties</goal>
+            </goals>
+            <configuration>
+              <regexPropertySettings>
+                <!-- "true" in the quick build; otherwise the value of skipTests. -->
+                <regexPropertySetting>
+                  <name>skipFormatAndLint</name>
+                  <value>${session.goals} true ${skipTests}</value>
+                  <regex>^.*[\[ ]test\] (true) .*|^.* (.*)</regex>
+                  <replacement>$1$2</replacement>
+                </regexPropertySetting>
+                <!-- The value of quick.excludedTags in the quick build; otherwise empty. -->
+                <regexPropertySetting>
+                  <name>excludedTags</name>
+                  <value>${session.goals} ${quick.excludedTags}</value>
+                  <regex>^.*[\[ ]test\] (.*)|^.*</regex>
+                  <replacement>$1</replacement>
+                </regexPropertySetting>
+              </regexPropertySettings>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -249,12 +283,12 @@
                mvn -q validate exec:exec@format -Dformat.mode=write repairs. -->
           <execution>
             <id>format</id>
-            <phase>prepare-package</phase>
+            <phase>process-test-classes</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${skipFormatAndLint}</skip>
               <arguments>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
@@ -278,12 +312,12 @@
           <!-- Every warning and every finding of Error Prone is an error, in main and test sources alike. -->
           <execution>
             <id>lint</id>
-            <phase>prepare-package</phase>
+            <phase>process-test-classes</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${skipFormatAndLint}</skip>
               <includeProjectDependencies>true</includeProjectDependencies>
               <classpathScope>test</classpathScope>
               <arguments>
@@ -386,6 +420,7 @@
         <version>3.5.6</version>
         <configuration>
           <argLine>${test.jvm.flags}</argLine>
+          <excludedGroups>${excludedTags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -833,6 +868,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- A test that -Dtest names runs even if it is slow. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <quick.excludedTags/>
+      </properties>
     </profile>
     <!-- Without root, the tests that start daemons are skipped. -->
     <profile>
