@@ -4,7 +4,6 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.GroupRunner;
@@ -27,13 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * This node's claim on one {@link Bundle}: it requests votes, owns the groups and releases them.
- *
- * <pre>
- * IDLE --placed here, unowned--> ASKING --majority of votes--> OWNING
- * OWNING --majority lost, handover or shutdown--> RELEASING --all stopped--> IDLE
- * OWNING --start fails, another node is eligible--> UNFIT --timeout--> IDLE
- * FOUND (running at startup) --majority of votes--> OWNING
- * </pre>
+ * {@link Transition} lists every change of its {@link Stance}.
  */
 final class Candidacy {
     /** How long the other nodes reserve a group for the target of a handover. */
@@ -50,15 +43,13 @@ final class Candidacy {
     private Stance stance = Stance.IDLE;
     private Moment since;
     private long askedFrom;
-    private Moment askAgainFrom = Moment.LONG_AGO;
-    private Moment unownedSince = Moment.NEVER;
     private Optional<Handover> handover = Optional.empty();
     private Moment handoverUntil = Moment.NEVER;
     private Optional<Preemption.Move> offer = Optional.empty();
+    private final RequestSchedule schedule;
     private final Preemption preemption;
     private final OwnershipLog log;
     private boolean everOwned;
-    private boolean taken;
     private boolean regrouped;
     private boolean foundAfterManualMove;
     private boolean leftToOthers;
@@ -76,6 +67,7 @@ final class Candidacy {
         this.resources = resources;
         this.outbox = outbox;
         this.since = now;
+        this.schedule = new RequestSchedule(this, electorate);
         this.preemption = new Preemption(this, electorate);
         this.log = new OwnershipLog(this, electorate, outbox);
     }
@@ -145,7 +137,7 @@ final class Candidacy {
      */
     void found(Moment now, boolean ordered) {
         foundAfterManualMove = ordered;
-        enter(now, Stance.FOUND);
+        enter(now, Transition.FIND);
     }
 
     /** Stops what a peer owns, even while this daemon still waits for absent nodes. */
@@ -168,7 +160,16 @@ final class Candidacy {
         }
     }
 
-    void enter(Moment now, Stance next) {
+    /** For {@code ha plan}: copies a failed start from the real cluster, whatever the stance. */
+    void restoreFailedStart(Moment now) {
+        setStance(now, Stance.UNFIT);
+    }
+
+    private void enter(Moment now, Transition transition) {
+        setStance(now, transition.apply(stance));
+    }
+
+    private void setStance(Moment now, Stance next) {
         if (next.holdsVotes() && !stance.holdsVotes()) {
             askedFrom = electorate.nextBeat();
         }
@@ -223,14 +224,8 @@ final class Candidacy {
         boolean occupied = electorate.occupiedByOther(now, name());
         everOwned |= occupied;
         log.observeOwner(now, occupied);
-        // The wait for better nodes starts only once this node is willing to take over.
-        boolean takes =
-                electorate.willing()
-                        && electorate.admin().excludes(electorate.self(), this).isEmpty();
-        boolean unowned = takes && !occupied && !stance.occupies();
-        unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
+        schedule.observe(now, occupied);
         contested = contested(now);
-        taken = taken || stance.occupies() || takenByOther(now);
         settleHandover(now, occupied);
         boolean majority = stance.holdsVotes() && !now.reached(supportedUntil(ownVote));
         switch (stance) {
@@ -247,7 +242,7 @@ final class Candidacy {
                         electorate.handedToUs(name()).filter(Handover::manual).isPresent();
                 boolean again = now.reached(until) || ordered || !electorate.otherPresent(this);
                 if (again || bundle.any(resources::cleared)) {
-                    enter(now, Stance.IDLE);
+                    enter(now, Transition.RETRY);
                 }
             }
         }
@@ -289,7 +284,7 @@ final class Candidacy {
     /** Drops an unstarted bundle when a peer returns, since the peer may run it. */
     void reconsider(Moment now) {
         if (notBegun() && !bundle.empty()) {
-            enter(now, Stance.IDLE);
+            enter(now, Transition.DROP_UNSTARTED);
         }
     }
 
@@ -337,33 +332,10 @@ final class Candidacy {
         handoverUntil = Moment.NEVER;
     }
 
-    private boolean due(Moment now) {
-        return electorate.eligible(now, electorate.self(), this) && now.reached(requestFrom(now));
-    }
-
-    /** When this node may request votes: each better node gets one vote timeout first. */
-    private Moment requestFrom(Moment now) {
-        if (electorate.translated()) {
-            return unownedSince;
-        }
-        Moment second = unownedSince.plus(electorate.voteTimeout());
-        if (!taken && !now.reached(second) && electorate.expected(now, bundle.preferred(), this)) {
-            // Returning early spares each node from ranking all groups at a cold start.
-            return second;
-        }
-        int better =
-                taken ? electorate.eligibleBefore(now, this) : electorate.expectedBefore(now, this);
-        if (better > 0 && electorate.peerMayLackLines()) {
-            return Moment.NEVER;
-        }
-        return unownedSince.plus(Durations.times(electorate.voteTimeout(), better));
-    }
-
     private void settleIdle(Moment now, boolean occupied, boolean ends) {
-        boolean free = !ends && !occupied && now.reached(askAgainFrom);
-
-        if (free && due(now) && winnable() && !electorate.betterNodeRequests(now, this)) {
-            enter(now, Stance.ASKING);
+        boolean free = !ends && !occupied;
+        if (free && schedule.due(now) && winnable() && !electorate.betterNodeRequests(now, this)) {
+            enter(now, Transition.REQUEST);
         }
     }
 
@@ -373,17 +345,14 @@ final class Candidacy {
 
     private void settleAsking(Moment now, boolean occupied, boolean majority, boolean ends) {
         if (ends || !electorate.eligible(now, electorate.self(), this)) {
-            enter(now, Stance.IDLE);
+            enter(now, Transition.WITHDRAW);
         } else if (majority && !occupied && objection(now).isEmpty()) {
-            own(now, log.whyHere(now) + log.voters());
+            own(now, Transition.WIN, log.whyHere(now) + log.voters());
         } else if (occupied || electorate.betterNodeRequests(now, this)) {
-            enter(now, Stance.IDLE);
+            enter(now, Transition.WITHDRAW);
         } else if (now.reached(since.plus(electorate.voteTimeout()))) {
-            // The vote may be split: a higher-priority node retries sooner.
-            int place = 1 + electorate.place(this);
-            askAgainFrom =
-                    now.plus(Durations.part(Durations.times(electorate.voteTimeout(), place), 4));
-            enter(now, Stance.IDLE);
+            schedule.timedOut(now);
+            enter(now, Transition.WITHDRAW);
         }
     }
 
@@ -391,13 +360,13 @@ final class Candidacy {
         return electorate.selfFence().objection(now, electorate, this);
     }
 
-    private void own(Moment now, String because) {
+    private void own(Moment now, Transition transition, String because) {
         Optional<Handover> given = electorate.handedToUs(name());
         log.acquired(now, given, because);
         // The target of any earlier handover from this node did not take the bundle.
         endHandover();
         boolean ordered = stance == Stance.FOUND && foundAfterManualMove;
-        enter(now, Stance.OWNING);
+        enter(now, transition);
         preemption.begin(
                 now,
                 ordered
@@ -472,7 +441,7 @@ final class Candidacy {
         }
         log.leftToOthers(failed);
         leftToOthers = !released();
-        enter(now, leftToOthers ? Stance.RELEASING : Stance.UNFIT);
+        enter(now, leftToOthers ? Transition.RELEASE : Transition.FAIL);
     }
 
     private void settleFound(
@@ -488,7 +457,7 @@ final class Candidacy {
         } else if (loss.isPresent()) {
             giveUp(now, OwnershipReason.CONFLICT, loss.get().because());
         } else if (majority && !occupied && objection(now).isEmpty()) {
-            own(now, "already running on this node" + log.voters());
+            own(now, Transition.ADOPT, "already running on this node" + log.voters());
         } else if (!majority && takenByOther(now)) {
             settleFoundTwice(now, ownVote);
         } else if (now.reached(since.plus(electorate.voteTimeout()))
@@ -498,7 +467,10 @@ final class Candidacy {
             } else if (!occupied && electorate.votesForUnreachable(name())) {
                 giveUp(now, OwnershipReason.QUORUM, "a peer votes for an unreachable node");
             } else if (!occupied && !electorate.any(electorate::reachableOnlyElsewhere)) {
-                own(now, "already running on this node, and no other node claims ownership");
+                own(
+                        now,
+                        Transition.ADOPT_UNOPPOSED,
+                        "already running on this node, and no other node claims ownership");
             }
         }
     }
@@ -517,27 +489,30 @@ final class Candidacy {
                 electorate.onlyPeer().isPresent() && bundle.preferred().equals(electorate.self());
         boolean peerYields = atHome && ownVote && electorate.owners(now, this).isEmpty();
         if (atHome && regrouped) {
-            own(now, "already partly running on this node, which is the preferred node");
+            own(
+                    now,
+                    Transition.ADOPT_MERGED,
+                    "already partly running on this node, which is the preferred node");
         } else if (!peerYields) {
             giveUp(now, OwnershipReason.CONFLICT, "another node has taken over");
         }
     }
 
-    private boolean takenByOther(Moment now) {
+    boolean takenByOther(Moment now) {
         return electorate.any(member -> member.hasTaken(now, name()));
     }
 
     private void settleReleasing(Moment now, boolean mayKeep) {
         if (released()) {
             handoverUntil = now.plus(HANDOVER_TIMEOUT);
-            enter(now, leftToOthers ? Stance.UNFIT : Stance.IDLE);
+            enter(now, leftToOthers ? Transition.FINISH_FAILED_RELEASE : Transition.FINISH_RELEASE);
             leftToOthers = false;
         } else if (mayKeep && handover.isPresent() && bundle.any(resources::blocked)) {
             outbox.decide(
                     WARN, bundle.asSubject() + " kept on this node", "a resource failed to stop");
             handover = Optional.empty();
             leftToOthers = false;
-            enter(now, Stance.OWNING);
+            enter(now, Transition.KEEP_BLOCKED);
             preemption.stopFailed(now);
         }
     }
@@ -554,7 +529,7 @@ final class Candidacy {
         log.released(to, reason, because);
         handover = to;
         handoverUntil = Moment.NEVER;
-        enter(now, Stance.RELEASING);
+        enter(now, Transition.RELEASE);
     }
 
     /** The handover to the best other node, for a bundle that leaves this node. */
@@ -567,7 +542,7 @@ final class Candidacy {
     /** Ignores a recent start failure because the bundle is requested here. */
     void tryAgain(Moment now) {
         if (stance == Stance.UNFIT) {
-            enter(now, Stance.IDLE);
+            enter(now, Transition.RETRY);
         }
     }
 
@@ -645,7 +620,7 @@ final class Candidacy {
         wake = Moment.earlier(wake, preemption.wakeAt(now, stance.occupies()));
         Moment limit =
                 switch (stance) {
-                    case IDLE -> idleUntil(now);
+                    case IDLE -> schedule.wakeAt(now);
                     case ASKING, FOUND -> voteTimeoutEnd(now);
                     case OWNING -> supportedUntil(ownVote);
                     case RELEASING ->
@@ -665,16 +640,6 @@ final class Candidacy {
     private Moment unfitUntil(Moment now) {
         Moment retry = since.plus(GroupRunner.RETRY);
         return now.reached(retry) ? since.plus(HealthReport.FAILED_START_TIMEOUT) : retry;
-    }
-
-    private Moment idleUntil(Moment now) {
-        if (unownedSince.equals(Moment.NEVER)
-                || !electorate.eligible(now, electorate.self(), this)) {
-            return Moment.NEVER;
-        }
-        Moment due = Moment.later(askAgainFrom, requestFrom(now));
-        // A candidacy that is already due waits for a peer's report, not for a timer.
-        return now.reached(due) ? Moment.NEVER : due;
     }
 
     boolean manuallyPlaced() {

@@ -225,6 +225,6 @@ public final class OwnershipState {
 
     /** For a model node: the bundle, which another node owns, has just failed to start here. */
     public void restoreFailedStart(Moment now, GroupName bundle) {
-        candidacies.byName().get(bundle).enter(now, Stance.UNFIT);
+        candidacies.byName().get(bundle).restoreFailedStart(now);
     }
 }
