@@ -15,6 +15,7 @@ import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlServer;
 import heartbeat4j.control.status.StatusFixture;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** What the commands leave to a running daemon, and what to a Java of their own. */
+@Tag("slow")
 class AskDaemonTest extends LauncherLayout {
     /** Ready to answer; Java would say its name instead. */
     private Path daemonsSocket() throws IOException {

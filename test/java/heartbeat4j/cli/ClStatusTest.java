@@ -8,6 +8,7 @@ import heartbeat4j.control.clientapi.FakeClientDaemon;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusFixture;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Every row shows what Heartbeat 3.0.6 prints; "~" stands for a tab, "|" for a newline. */
+@Tag("slow")
 class ClStatusTest {
     private static final String BLOCKS =
             "|198.51.100.254~ping~(nodetype: ping)|~198.51.100.254~up|"

@@ -3,6 +3,7 @@ package heartbeat4j.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Long files, and the bounds of what is taken. */
+@Tag("slow")
 class ManyLinesTest {
     private static final int FEW = 1500;
     private static final int TIMES = 8;

@@ -18,6 +18,7 @@ import heartbeat4j.director.model.TrafficDistribution.Member;
 import heartbeat4j.director.probe.ProbeRunner;
 import heartbeat4j.director.runtime.ProgramRunner;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,7 @@ import javax.net.ssl.SSLContext;
  *   <li>Connections are reset when the director changes: {@code heartbeat4j.live.DirectorIT}.
  * </ol>
  */
+@Tag("slow")
 class ReportedFaultsTest {
     private static final Moment START = new Moment(0);
     private static final CheckResult GOOD = new CheckResult(true, "good", Duration.ZERO);

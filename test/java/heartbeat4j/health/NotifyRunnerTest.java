@@ -12,6 +12,7 @@ import heartbeat4j.host.process.OperatorCommands;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 
 /** Real commands are told; what they write down is what they learned. */
+@Tag("slow")
 class NotifyRunnerTest {
     private static final GroupName WEB = new GroupName("192.0.2.10");
     private static final GroupName MAIL = new GroupName("192.0.2.11");

@@ -18,6 +18,7 @@ import heartbeat4j.host.address.ScriptCall;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 
 /** floatip with provider=hetzner, against {@link HetznerMock}. */
+@Tag("slow")
 class FloatipHetznerTest {
     private static final String ASSIGN = "POST " + ACTIONS + "assign {\"server\":" + OWN_ID + "}";
     private static final String UNASSIGN = "POST " + ACTIONS + "unassign";

@@ -18,6 +18,7 @@ import heartbeat4j.host.process.ScriptRunner;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** floatip with its default provider, against a mock of DigitalOcean's API and metadata service. */
+@Tag("slow")
 class FloatipTest {
     private static final String TOKEN = "dop_v1_secret";
     private static final String OWN_ID = "4711";

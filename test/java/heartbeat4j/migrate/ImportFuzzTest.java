@@ -9,6 +9,7 @@ import heartbeat4j.migrate.syntax.IncludeResolver;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** Whatever stands in the files, an import ends with files or with mistakes. */
+@Tag("slow")
 class ImportFuzzTest {
     private static final String BYTES = " \t\n\r{}\"'\\#!$~@()/=.:-0159aV\u00e2\u00ff";
     static final List<String> SAMPLES = samples();

@@ -21,6 +21,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.statistics.Statistics;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.net.InetAddress;
@@ -35,6 +36,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** What an import writes passes the validation of {@code ha check}, or the import says why not. */
+@Tag("slow")
+@net.jqwik.api.Tag("slow")
 class ImportValidityTest {
     private static final List<String> SAMPLES =
             Stream.concat(

@@ -11,6 +11,7 @@ import heartbeat4j.migrate.syntax.ImportCoverage;
 import heartbeat4j.migrate.syntax.KnownKeywords;
 import heartbeat4j.migrate.syntax.Remark;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * people write them, and looks at each word: nothing may be lost in silence.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class NothingIsLostTest {
     /**
      * What says which things belong together, how another word is read, or which of two hosts is

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -19,6 +20,7 @@ import java.util.List;
 @ParameterizedClass
 @ValueSource(ints = {2, 3})
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ColocationTest {
     private static final String SEPARATE = "group alice a web; group alice b mail";
     private static final String CHAIN =

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,6 +19,7 @@ import java.util.List;
  * Tests that a seed produces the same run every time and in every JVM, so that it can be replayed.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class DeterminismTest {
     private static final List<Long> SEEDS = List.of(3L, 7L, 12L, 17L, 33L);
 

@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** Clusters with many groups on a network that drops every datagram over 1,200 bytes. */
+@Tag("slow")
 class DroppedFragmentsTest {
     private static final int GROUPS = 60;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.core.policy.GroupMoves;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * -Drewrite} records the transcripts instead; review them before committing.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ScenarioTest {
     /** Matches the settings of scenarios that are not replayed with other values of groups_move. */
     private static final String OTHER_KIND = "(nodes|witness|groups_move|auto_failback legacy).*";

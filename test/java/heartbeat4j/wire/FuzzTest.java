@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.message.Message;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Throws damaged packets at all that reads them; fixed seeds, so that a failure comes again. */
+@Tag("slow")
 class FuzzTest {
     /** Far above what a packet of these sizes needs, far below what its lengths may promise. */
     private static final long ALLOCATED_BYTES_MAX = 4 << 20;

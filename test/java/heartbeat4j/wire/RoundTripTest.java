@@ -9,12 +9,14 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Whatever we send, we read again, in every form of the wire. */
+@Tag("slow")
 class RoundTripTest {
     private static final String SIGNATURE = "1 0123456789abcdef";
 

@@ -10,11 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.CountedCalls;
 import heartbeat4j.core.NodeName;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.function.IntUnaryOperator;
 
 /** A step looks at each group, and at each resource, so many times, however many there are. */
+@Tag("slow")
 class ManyGroupsTest {
     /** So many times as many. */
     private static final int MORE = 8;

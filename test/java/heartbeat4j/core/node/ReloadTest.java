@@ -8,6 +8,7 @@ import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceKey;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 @NullSource
 @EnumSource(GroupMoves.class)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ReloadTest {
     private static final List<String> PAIR = List.of("alice", "bob");
 

@@ -12,6 +12,7 @@ import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.ServerCheck;
 import heartbeat4j.director.runtime.DirectorLog;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Health checks in a child process, against servers on the loopback interface. */
+@Tag("slow")
 class CheckSupervisorTest {
     private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
 

@@ -14,6 +14,7 @@ import heartbeat4j.director.runtime.ProgramRunner;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /** Looks at servers that the tests open on the loopback interface. */
+@Tag("slow")
 class ProbeRunnerTest {
     private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
 

@@ -12,6 +12,7 @@ import heartbeat4j.host.process.OperatorCommands.Command;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** Real commands, with all that operators' scripts do. */
+@Tag("slow")
 class OperatorCommandsTest {
     private static final String ME = System.getProperty("user.name");
     private static final Duration LONG = Duration.ofMinutes(2);

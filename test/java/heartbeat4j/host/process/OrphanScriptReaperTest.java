@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.core.resource.JobId;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 
 /** Scripts whose daemon is killed with SIGKILL, a real process, while they run. */
+@Tag("slow")
 class OrphanScriptReaperTest {
     private static final Duration GRACE = Duration.ofMillis(500);
 

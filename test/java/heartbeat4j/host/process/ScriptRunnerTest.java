@@ -10,6 +10,7 @@ import heartbeat4j.core.resource.ScriptResult;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
+@Tag("slow")
 public class ScriptRunnerTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 
