@@ -39,6 +39,7 @@ final class Machine {
     private final SimulatedWatchdog watchdog;
     private final SimulatedLeases leases;
     private final AdminDisk admin;
+    private final StateDirectories directories = new StateDirectories();
     private final long clockOffset;
     private final double clockRate;
     private long clockStoodStill;
@@ -96,6 +97,10 @@ final class Machine {
 
     AdminDisk admin() {
         return admin;
+    }
+
+    StateDirectories directories() {
+        return directories;
     }
 
     SimulatedLeases leases() {
@@ -182,7 +187,9 @@ final class Machine {
     // ---- faults ----
 
     void start() {
-        if (daemon.isEmpty() && !suspended()) {
+        if (daemon.isEmpty() && !directories.writable()) {
+            world.trace(name, "does not start: it cannot store its generation");
+        } else if (daemon.isEmpty() && !suspended()) {
             awaySince = HERE;
             startedAt = world.now();
             world.install(this);
@@ -239,6 +246,7 @@ final class Machine {
         suspended = false;
         leases.powerCut();
         marks.clear();
+        directories.takeRestartState();
         scripts.powerCut();
         world.verifier().roles().powerCut(this);
     }
@@ -367,6 +375,10 @@ final class Machine {
     }
 
     void restart(int seconds) {
+        if (!directories.writable()) {
+            world.trace(name, "reply false the state directory is not writable");
+            return;
+        }
         daemon.ifPresent(
                 d -> {
                     RequestId number = new RequestId(++requests);

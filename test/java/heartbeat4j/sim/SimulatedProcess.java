@@ -6,6 +6,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PeerEndpoints;
+import heartbeat4j.core.membership.RestartState;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.message.OwnershipReport;
@@ -69,6 +70,10 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     private final Deque<Runnable> backlog = new ArrayDeque<>();
     private final Map<Integer, Long> heartbeats = new HashMap<>();
     private final SegmentedHeartbeats segments = new SegmentedHeartbeats();
+
+    /** What this process has stored, which it remembers even if the write failed. */
+    private final SortedMap<NodeName, Generation> peerGenerations = new TreeMap<>();
+
     private final SimulatedAddresses addresses;
     private final NodeProgram program;
     private boolean paused;
@@ -366,12 +371,17 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     @Override
     public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
-        machine.peerGenerations().putAll(generations);
+        peerGenerations.putAll(generations);
+        if (machine.directories().writable()) {
+            machine.peerGenerations().putAll(generations);
+        }
     }
 
     @Override
     public SortedMap<NodeName, Generation> storedPeerGenerations() {
-        return new TreeMap<>(machine.peerGenerations());
+        SortedMap<NodeName, Generation> all = new TreeMap<>(machine.peerGenerations());
+        all.putAll(peerGenerations);
+        return all;
     }
 
     @Override
@@ -386,12 +396,24 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     @Override
     public void storeTakeoverWait(Duration wait) {
-        machine.watchdog().storeWait(wait);
+        if (machine.directories().writable()) {
+            machine.watchdog().storeWait(wait);
+        }
     }
 
     @Override
     public Duration storedTakeoverWait() {
         return machine.watchdog().storedWait();
+    }
+
+    @Override
+    public void storeRestartState(RestartState state) {
+        machine.directories().storeRestartState(state);
+    }
+
+    @Override
+    public Optional<RestartState> takeRestartState() {
+        return machine.directories().takeRestartState();
     }
 
     @Override
@@ -460,6 +482,9 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     @Override
     public Optional<Generation> nextGeneration(Generation floor) {
+        if (!machine.directories().writable()) {
+            return Optional.empty();
+        }
         machine.raiseGeneration(floor);
         mustBeginAnew = false;
         return Optional.of(machine.beginLife());

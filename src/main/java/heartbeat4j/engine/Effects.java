@@ -6,6 +6,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.RestartState;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
@@ -96,6 +97,14 @@ public interface Effects {
     /** The wait that a former daemon has stored. */
     default Duration storedTakeoverWait() {
         return Duration.ZERO;
+    }
+
+    /** Keeps the state for the next daemon; a reboot discards it. */
+    default void storeRestartState(RestartState state) {}
+
+    /** Removes and returns the state that the directly preceding daemon has left. */
+    default Optional<RestartState> takeRestartState() {
+        return Optional.empty();
     }
 
     /** Reboots this host immediately, without stopping resources. */

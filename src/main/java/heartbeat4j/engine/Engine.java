@@ -19,6 +19,7 @@ import heartbeat4j.core.message.ClientEvent;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.node.Node;
 import heartbeat4j.core.ownership.ClusterSnapshot;
+import heartbeat4j.core.ownership.RestartRules;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.resource.BuiltInAddresses;
 import heartbeat4j.core.resource.Group;
@@ -102,6 +103,7 @@ public final class Engine implements EventLoop.Driven {
                         PreviousGeneration.stored(effects.storedTakeoverWait()));
         node.daemonStartedAt(now, effects.wallSeconds());
         node.restore(now, effects.storedPeerGenerations(), effects.storedAdminState());
+        effects.takeRestartState().filter(it -> !now.reached(it.until())).ifPresent(node::inherit);
         return new Engine(setup, effects, node);
     }
 
@@ -274,6 +276,10 @@ public final class Engine implements EventLoop.Driven {
     /** Requests a restart that leaves resources running; the reply precedes the exit. */
     public void requestRestart(Moment now, RequestId request, int seconds) {
         step(now, new Event.RestartRequested(request, seconds));
+    }
+
+    public RestartRules restartRules() {
+        return node.restartRules();
     }
 
     public void scriptMessage(Moment now, List<Message.Text> texts) {
@@ -451,6 +457,7 @@ public final class Engine implements EventLoop.Driven {
                 end();
                 addresses.leaveRunning(until);
                 performAddressActions(now);
+                effects.storeRestartState(node.restartRules().state(now, until));
                 effects.leaveRunning(until);
             }
             case Action.Exit(String why) -> exit(why);

@@ -6,6 +6,7 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
@@ -317,8 +318,8 @@ public final class Membership {
     }
 
     public Duration limitFor(Peer peer) {
-        boolean initial = !communicationUp && initialLimit.compareTo(peer.deadtime()) > 0;
-        return health.extended(initial ? initialLimit : peer.deadtime());
+        Duration initial = communicationUp ? Duration.ZERO : peer.startupWait(initialLimit);
+        return health.extended(Durations.longer(initial, peer.deadtime()));
     }
 
     private void die(Moment now, Peer peer) {

@@ -102,6 +102,7 @@ public final class Peer {
     private HealthReport health = HealthReport.HEALTHY;
     private Optional<AdminReport> admin = Optional.empty();
     private String version = "";
+    private Optional<Duration> startupWait = Optional.empty();
 
     public Peer(NodeName name, Moment now, Duration deadtime, Jitter jitter) {
         this.name = name;
@@ -116,6 +117,24 @@ public final class Peer {
         deadtime = memory.deadtime();
         addresses = memory.addresses();
         endpoints = memory.endpoints();
+    }
+
+    /** Marks it dead from the start, as the daemon before a planned restart knew it to be. */
+    public void inherit(RestartState.AbsentPeer absent) {
+        beginGeneration(absent.generation());
+        lastStatusSequence = absent.beat();
+        lastStatus = absent.silentSince();
+        departed = absent.reason() == RestartState.Reason.SHUT_DOWN;
+        enter(DEAD);
+    }
+
+    /** Waits at most this long for its first heartbeat, even if initdead is longer. */
+    public void limitStartupWait(Duration wait) {
+        startupWait = Optional.of(wait);
+    }
+
+    Duration startupWait(Duration initdead) {
+        return heard ? initdead : Durations.shorter(initdead, startupWait.orElse(initdead));
     }
 
     /** What this node's next generation must know about the peer. */

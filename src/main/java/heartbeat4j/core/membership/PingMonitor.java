@@ -52,7 +52,7 @@ public final class PingMonitor {
     }
 
     private final Outbox outbox;
-    private final Duration initialLimit;
+    private Duration initialLimit;
     private final Map<NodeName, Watched> watched = new LinkedHashMap<>();
     private PingNodes policy = PingNodes.NONE;
     private boolean allKnown;
@@ -62,6 +62,11 @@ public final class PingMonitor {
         this.outbox = outbox;
         this.initialLimit = initialLimit;
         setPolicy(now, policy);
+    }
+
+    /** The network is known to be up, so deadping applies from the start. */
+    public void skipInitialLimit() {
+        initialLimit = Duration.ZERO;
     }
 
     /** Applies a reload: existing ping nodes keep their state, and new ones get a full deadping. */

@@ -62,14 +62,17 @@ public final class RollbackDetector {
     public ReceptionReport reception(Collection<Peer> peers, List<OwnershipReport.Echo> used) {
         List<OwnershipReport.Echo> absent = new ArrayList<>(used);
         for (Peer peer : peers) {
+            if (peer.departed() && !peer.heard()) {
+                // The previous daemon received the shutdown notice.
+                shutDown.put(peer.name(), peer.generation());
+            }
             if (peer.generation().equals(shutDown.get(peer.name()))) {
                 // A generation that has shut down has no sequence numbers left.
                 absent.add(
                         new OwnershipReport.Echo(peer.name(), peer.generation(), Long.MAX_VALUE));
-            } else if (peer.heard() && peer.dead()) {
-                absent.add(
-                        new OwnershipReport.Echo(
-                                peer.name(), peer.generation(), peer.window().highest()));
+            } else if (peer.dead() && !peer.generation().equals(Generation.UNKNOWN)) {
+                long highest = Math.max(peer.window().highest(), peer.lastStatusSequence());
+                absent.add(new OwnershipReport.Echo(peer.name(), peer.generation(), highest));
             }
         }
         return new ReceptionReport(absent);

@@ -26,6 +26,7 @@ import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.membership.PreviousGeneration;
+import heartbeat4j.core.membership.RestartState;
 import heartbeat4j.core.membership.RollbackDetector;
 import heartbeat4j.core.membership.Roster;
 import heartbeat4j.core.membership.SilentNodes;
@@ -43,6 +44,7 @@ import heartbeat4j.core.ownership.OwnershipState;
 import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.ownership.PhaseTracker;
 import heartbeat4j.core.ownership.ReportCompactor;
+import heartbeat4j.core.ownership.RestartRules;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.VotingOwnership;
 import heartbeat4j.core.policy.Policy;
@@ -60,7 +62,6 @@ import heartbeat4j.core.step.HostEvidence;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.core.step.StateChange;
-import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.List;
@@ -194,6 +195,16 @@ public final class Node implements ClusterView {
         condition.admin().restore(now, admin);
     }
 
+    /** Continues a planned restart; call after {@link #restore} and before the first step. */
+    public void inherit(RestartState state) {
+        restartRules().inherit(state);
+        pings.skipInitialLimit();
+    }
+
+    public RestartRules restartRules() {
+        return ownership.restartRules();
+    }
+
     /** Processes one event; the time must not go backwards. */
     public List<Action> step(Moment now, Event event) {
         outbox.beginStep(now);
@@ -269,7 +280,9 @@ public final class Node implements ClusterView {
         ownership.setPingLimits(ipfail.mayFailBack(now), ipfail.mayGiveAway(now));
         // Before the ownership protocol, which may let a blocked group continue to run.
         stopFailures.settle();
-        ownership.settle(pings.allKnown(membership.communicationUp()));
+        // Ping nodes affect placement only in a pair, so a voter does not wait for them.
+        boolean peersKnown = membership.communicationUp();
+        ownership.settle(pings.allKnown(peersKnown) || (peersKnown && policy.majorityDecides()));
         roles.settle(ownership.leaving() && !ownership.phase().rejoins());
         restart.settle(now);
         if (!outbox.ending()) {
@@ -280,24 +293,8 @@ public final class Node implements ClusterView {
             silentNodes.settle(now, membership.peers(), policy.timing());
         }
         consistency.logMismatches(outbox);
-        waits.settle(now, membership.communicationUp() ? ownership.waits() : startupWaits());
+        waits.settle(now, Waits.open(membership, ownership));
         beat(now);
-    }
-
-    /** Nothing is decided until every peer has sent a heartbeat or has timed out. */
-    private List<Wait> startupWaits() {
-        return membership.peers().stream()
-                .filter(peer -> !peer.heard() && !peer.dead() && !ownership.silent())
-                .map(
-                        peer ->
-                                Wait.atMostUntil(
-                                        peer.lastStatus().plus(membership.limitFor(peer)),
-                                        "Groups are not acquired",
-                                        peer.name()
-                                                + " has sent no heartbeat so far and will"
-                                                + " be declared dead"))
-                .limit(1)
-                .toList();
     }
 
     private void logHealth(Moment now) {

@@ -30,7 +30,8 @@ import java.util.OptionalInt;
  * <pre>
  * none --asked--> announced --settled, and acknowledged by all--> left running
  *   ^                 |
- *   +-----refused-----+  when a peer does not acknowledge in time, or this node stops
+ *   +-----refused-----+  when a peer does not acknowledge in time, this node stops,
+ *                        or the restart would stop a group
  * </pre>
  */
 final class PlannedRestart {
@@ -164,8 +165,9 @@ final class PlannedRestart {
         if (alone() && !restart.alone()) {
             return Optional.of("the peer has died or shut down meanwhile");
         }
-        if (!now.reached(restart.refusedAt())) {
-            return Optional.empty();
+        Optional<String> obstacle = ownership.restartRules().obstacle(now);
+        if (obstacle.isPresent() || !now.reached(restart.refusedAt())) {
+            return obstacle;
         }
         if (acknowledged && !selfFence.coversRestart()) {
             return Optional.of("the watchdog timeout could not be extended for the restart");

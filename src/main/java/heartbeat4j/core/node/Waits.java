@@ -3,6 +3,8 @@ package heartbeat4j.core.node;
 import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.Wait;
 
@@ -25,6 +27,25 @@ final class Waits {
 
     Waits(Outbox outbox) {
         this.outbox = outbox;
+    }
+
+    /** The current waits. Nothing is decided until every peer has sent a heartbeat or is dead. */
+    static List<Wait> open(Membership membership, OwnershipProtocol ownership) {
+        if (membership.communicationUp()) {
+            return ownership.waits();
+        }
+        return membership.peers().stream()
+                .filter(peer -> !peer.heard() && !peer.dead() && !ownership.silent())
+                .map(
+                        peer ->
+                                Wait.atMostUntil(
+                                        peer.lastStatus().plus(membership.limitFor(peer)),
+                                        "Groups are not acquired",
+                                        peer.name()
+                                                + " has sent no heartbeat so far and will"
+                                                + " be declared dead"))
+                .limit(1)
+                .toList();
     }
 
     /** Takes all current waits; called at the end of each step. */

@@ -13,7 +13,6 @@ import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.FlapLimit;
 import heartbeat4j.core.policy.Policy;
@@ -28,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -72,22 +70,9 @@ final class Electorate {
         this.term = new VoteLease(policy);
         this.majority = new Majority(policy, members.values(), term);
         for (Peer peer : peers) {
-            Duration wait = Durations.longer(defaultWait(peer, policy), selfFence().initialWait());
+            Duration wait = StartupWait.initial(peer, policy, selfFence());
             members.put(peer.name(), new PeerOwnershipState(peer, policy, wait));
         }
-    }
-
-    /**
-     * The wait for a peer that has not advertised its vote timeout. The peer may be in a planned
-     * restart; if a previous generation of this node knew the peer, its deadtime covers that.
-     */
-    private static Duration defaultWait(Peer peer, Policy policy) {
-        Duration silence = peer.known() ? peer.deadtime() : policy.timing().initdead();
-        OptionalInt lease = policy.lease().seconds(policy.timing());
-        if (!peer.known() && !policy.probesAddresses() && lease.isPresent()) {
-            silence = Durations.longer(silence, AddressLease.expiredAfter(lease.getAsInt()));
-        }
-        return Durations.longer(VoteLease.waitOf(policy), silence);
     }
 
     void setPolicy(Policy changed) {
@@ -108,6 +93,7 @@ final class Electorate {
     /** Updates the state that depends on connectivity; called before the groups are evaluated. */
     void settle(Moment now, Tiebreak tiebreak, Collection<Candidacy> candidacies) {
         tiebreakLost = tiebreak.undecided(now);
+        StartupWait.settle(policy, this);
         dualOwnership.settle(now, candidacies);
         if (majority.decides()) {
             renewal.expiresAt(majority.recordQuorum(now), voteTimeout());

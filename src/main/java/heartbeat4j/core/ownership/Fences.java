@@ -273,7 +273,9 @@ public final class Fences {
         boolean lost = member.peer().dead() && !electorate.reachableElsewhere(member);
         // Without majority voting, the peer may have taken groups since its last report; and a peer
         // that holds nothing may be about to fence this node.
-        boolean open = !electorate.majority().decides() && (!holdsAll || delays());
+        boolean inheritedIdle = member.believed() && !member.peer().heard();
+        boolean open =
+                !electorate.majority().decides() && (!(holdsAll || inheritedIdle) || delays());
         return lost && (open || member.asOnlyPeer().mayHold() || wantedElsewhere(member));
     }
 
@@ -282,7 +284,7 @@ public final class Fences {
     }
 
     /** Whether the peer was fenced or has shut down, and no newer generation is known. */
-    private boolean settled(PeerOwnershipState member) {
+    boolean settled(PeerOwnershipState member) {
         Generation generation = member.off() ? member.offUpTo() : member.peer().generation();
         return (member.off() || member.left()) && !newer(lastGeneration(member), generation);
     }

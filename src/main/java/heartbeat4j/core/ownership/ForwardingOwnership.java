@@ -174,6 +174,11 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
+    public RestartRules restartRules() {
+        return rules().restartRules();
+    }
+
+    @Override
     public Optional<Status.Quorate> quorum() {
         return rules().quorum();
     }

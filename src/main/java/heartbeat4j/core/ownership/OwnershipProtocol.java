@@ -158,6 +158,8 @@ public interface OwnershipProtocol {
 
     Fences fences();
 
+    RestartRules restartRules();
+
     /** The quorum status; present only with more than two nodes. */
     default Optional<Status.Quorate> quorum() {
         return Optional.empty();

@@ -256,6 +256,12 @@ final class PeerOwnershipState implements OnlyPeer {
         knownOtherwise = stored;
     }
 
+    /** For a peer without a heartbeat: sets its vote timeout, and whether it holds nothing. */
+    void assume(Duration timeout, boolean idle) {
+        voteTimeout = timeout;
+        believed |= idle;
+    }
+
     /** The peer's newest known generation. */
     Generation generation() {
         return knownOtherwise.compareTo(peer.generation()) > 0 ? knownOtherwise : peer.generation();

@@ -67,6 +67,9 @@ final class PeerWatchdogs {
             } else if (policy.quorum().selfFence() && member.peer().heard()) {
                 noteUnconfigured(now, member);
             }
+            if (policy.majorityDecides() && outlastsOwnTimeout(now, electorate, member)) {
+                longest = Durations.longer(longest, member.voteTimeout());
+            }
         }
         if (!now.reached(started.plus(inherited))) {
             longest = Durations.longer(longest, inherited);
@@ -75,6 +78,14 @@ final class PeerWatchdogs {
             stored = longest;
             outbox.addBeforeEnd(new Action.StoreTakeoverWait(longest));
         }
+    }
+
+    /** As in the peer's planned restart; {@link StartupWait} relies on finding this wait. */
+    private static boolean outlastsOwnTimeout(
+            Moment now, Electorate electorate, PeerOwnershipState member) {
+        return member.peer().heard()
+                && !member.gone(now)
+                && member.voteTimeout().compareTo(electorate.voteTimeout()) > 0;
     }
 
     private void noteUnconfigured(Moment now, PeerOwnershipState member) {

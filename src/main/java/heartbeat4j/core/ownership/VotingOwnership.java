@@ -670,6 +670,11 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
+    public RestartRules restartRules() {
+        return new RestartRules(policy, electorate, candidacies, fences, context);
+    }
+
+    @Override
     public Optional<OwnershipState> state() {
         return Optional.of(new OwnershipState(this, policy, electorate, candidacies, context));
     }

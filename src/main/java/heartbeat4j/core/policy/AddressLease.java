@@ -98,6 +98,13 @@ public sealed interface AddressLease {
         return longest(wanted, timing.initdead());
     }
 
+    /** Whether a peer's advertised deadtime is one that only a planned restart produces. */
+    static boolean announcesRestart(Duration deadtime, Timing own) {
+        int seconds = longest(SECONDS_MAX, deadtime.plusMillis(1));
+        return deadtime.compareTo(own.deadtime()) > 0
+                && expiredAfter(seconds).toMillis() == deadtime.toMillis();
+    }
+
     /** The minimum lease: with less, one missed renewal would lose the address. */
     static int minSeconds(Duration keepalive) {
         return ceilSeconds(keepalive.plus(keepalive).plus(LOOP_SLACK));

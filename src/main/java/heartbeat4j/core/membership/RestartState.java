@@ -1,0 +1,50 @@
+package heartbeat4j.core.membership;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * What a daemon knows about absent peers when it exits for a planned restart. It is valid only for
+ * the daemon that directly follows on the same host, without a reboot.
+ *
+ * @param until the end of the announced restart, after which peers may have taken over
+ * @param majorityDecided ownership required the votes of a majority
+ */
+public record RestartState(Moment until, boolean majorityDecided, List<AbsentPeer> peers) {
+    /** Why an absent peer is known to run nothing. */
+    public enum Reason {
+        /** It announced that it had stopped all resources. */
+        SHUT_DOWN,
+        /** A fence device, another node or an operator confirmed that it is off. */
+        OFF,
+        /** It is dead, reported holding nothing, and cannot have acquired anything since. */
+        IDLE,
+        /** It is dead and its vote timeout has passed, which suffices without a fence device. */
+        TIMED_OUT
+    }
+
+    /**
+     * One absent peer.
+     *
+     * @param generation the generation of its last heartbeat
+     * @param beat the sequence number of that heartbeat
+     * @param silentSince when that heartbeat arrived, or the wait for the first one began
+     * @param upTo its newest generation to which the reason applies
+     */
+    public record AbsentPeer(
+            NodeName name,
+            Reason reason,
+            Generation generation,
+            long beat,
+            Moment silentSince,
+            Duration voteTimeout,
+            Generation upTo) {}
+
+    public RestartState {
+        peers = List.copyOf(peers);
+    }
+}
