@@ -389,6 +389,22 @@ class TidyTest {
         assertEquals(List.of(), found(Pattern.compile("\\.parallel(Stream)?\\("), _ -> true));
     }
 
+    /**
+     * A check that matches wording stops checking when the wording changes. Scenario reads its own
+     * syntax, and Heartbeat3Jobs a script's output.
+     */
+    @Test
+    void theSimulatorMatchesNoWording() {
+        // String literals have been removed from the lines, which leaves empty parentheses.
+        Pattern match =
+                Pattern.compile(
+                        "\\.(contains|startsWith|endsWith|matches)\\(\\)|Pattern\\.compile");
+        Pattern exempt = Pattern.compile("(Test|/Scenario|/Heartbeat3Jobs)\\.java$");
+        Predicate<Source> checks =
+                it -> it.layer().equals("sim") && !exempt.matcher(it.file().toString()).find();
+        assertEquals(List.of(), found(match, checks));
+    }
+
     private static List<String> found(Pattern banned, Predicate<Source> where) {
         List<String> wrong = new ArrayList<>();
         for (Source source : SOURCES) {

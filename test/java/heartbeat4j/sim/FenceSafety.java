@@ -37,7 +37,7 @@ final class FenceSafety {
     }
 
     void begins(Machine by, Machine victim, String reason) {
-        if (reason.startsWith(FenceLog.REASON_DEAD)) {
+        if (reason.equals(FenceLog.REASON_DEAD)) {
             requireEvidence(by, victim);
             requireTurn(by, victim);
         }

@@ -23,6 +23,12 @@ interface Heartbeat3Host {
 
     void announce(Notice notice);
 
+    /** Logs an error. */
+    void error(Heartbeat3Error error, String line);
+
+    /** Reports that the peer has just been declared dead. */
+    void peerDied();
+
     void reply(RequestId request, boolean accepted, String text);
 
     void exit(String why);

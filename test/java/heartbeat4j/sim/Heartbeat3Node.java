@@ -196,6 +196,7 @@ final class Heartbeat3Node implements NodeProgram {
 
     private void declareDead() {
         warn("node %s: is dead".formatted(other));
+        host.peerDied();
         peer.state = "dead";
         peer.forgetNumbers();
         if (communicationUp) {
@@ -265,7 +266,9 @@ final class Heartbeat3Node implements NodeProgram {
         voice.meets(header.uuid());
         boolean isStatus = message.body() instanceof Body.Status;
         if (header.generation().compareTo(peer.generation) < 0) {
-            error("should_drop_message: attempted replay attack [%s]?".formatted(other));
+            host.error(
+                    Heartbeat3Error.OLD_GENERATION,
+                    "should_drop_message: attempted replay attack [%s]?".formatted(other));
             return;
         }
         if (isStatus && header.generation().compareTo(peer.generation) > 0) {
@@ -371,10 +374,6 @@ final class Heartbeat3Node implements NodeProgram {
 
     private void warn(String line) {
         host.log(Notice.Level.WARN, line);
-    }
-
-    void error(String line) {
-        host.log(Notice.Level.ERROR, line);
     }
 
     @Override

@@ -112,18 +112,18 @@ abstract class Heartbeat3ResourceState {
 
     void audit() {
         if (mine.local() && theirs.foreign()) {
-            node.error("Both machines own our resources!");
+            host.error(Heartbeat3Error.BOTH_OWN_LOCAL, "Both machines own our resources!");
         }
         if (mine.foreign() && theirs.local()) {
-            node.error("Both machines own foreign resources!");
+            host.error(Heartbeat3Error.BOTH_OWN_FOREIGN, "Both machines own foreign resources!");
         }
         // Heartbeat 3 also logs this after a reordered report, and takes no action.
         if (settled() && phase == Phase.STABLE && !peer.dead() && !peer.misses()) {
             if (!mine.local() && !theirs.foreign()) {
-                node.error("No one owns our local resources!");
+                host.error(Heartbeat3Error.NO_OWNER, "No one owns our local resources!");
             }
             if (!mine.foreign() && !theirs.local()) {
-                node.error("No one owns foreign resources!");
+                host.error(Heartbeat3Error.NO_OWNER, "No one owns foreign resources!");
             }
         }
     }

@@ -156,7 +156,8 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
     private void peerStarts() {
         boolean wasStable = phase == Phase.STABLE;
         if (phase == Phase.INIT || phase == Phase.BOTHSTARTING) {
-            node.error("process_resources: starting in phase " + phase);
+            host.error(
+                    Heartbeat3Error.WRONG_PHASE, "process_resources: starting in phase " + phase);
             return;
         }
         if (phase == Phase.STARTING) {
@@ -194,7 +195,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
 
     private void reportedByPeer(Body.ResourceReport report) {
         if (phase == Phase.INIT) {
-            node.error("process_resources: resource in phase INIT");
+            host.error(Heartbeat3Error.WRONG_PHASE, "process_resources: resource in phase INIT");
             return;
         }
         Phase before = phase;
@@ -330,12 +331,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
                 };
         // Its own "other" message is delivered locally too, and is ignored silently.
         if (!fits && !(byUs && step == Step.OTHER)) {
-            // Its own message is late after a takeover with slow scripts, which is not the peer's
-            // fault.
-            log(
-                    byUs ? Notice.Level.WARN : Notice.Level.ERROR,
-                    "Ignored standby message '%s' from %s in state %s"
-                            .formatted(step, byUs ? policy.self() : other, standby));
+            logIgnored(step, byUs);
         } else if (fits) {
             proceed(scope, byUs);
         }
@@ -359,6 +355,20 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         }
     }
 
+    /**
+     * Its own message is late after a takeover with slow scripts, which is not the peer's fault.
+     */
+    private void logIgnored(Step step, boolean byUs) {
+        String line =
+                "Ignored standby message '%s' from %s in state %s"
+                        .formatted(step, byUs ? policy.self() : other, standby);
+        if (byUs) {
+            log(Notice.Level.WARN, line);
+        } else {
+            host.error(Heartbeat3Error.STANDBY_IGNORED, line);
+        }
+    }
+
     private void proceed(Holdings scope, boolean byUs) {
         switch (standby) {
             case NOT -> {}
@@ -375,7 +385,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
             case OTHER -> {
                 standby = StandbyState.DONE;
                 if (scope == Holdings.NONE) {
-                    log(Notice.Level.ERROR, "no resources to acquire");
+                    host.error(Heartbeat3Error.NOTHING_TO_ACQUIRE, "no resources to acquire");
                 } else {
                     work(jobs.takeAll(groups(scope.swapped())), scope);
                 }

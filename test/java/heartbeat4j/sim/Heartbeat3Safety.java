@@ -23,32 +23,29 @@ final class Heartbeat3Safety {
         this.world = world;
     }
 
-    /**
-     * Called when Heartbeat 3 logs an error, which fails a run without faults. "Ignored standby
-     * message" is exempt: two Heartbeat 3 nodes log it too after simultaneous commands on both.
-     */
-    void complains(Machine machine, String line) {
-        boolean miscounted =
-                machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
-                        && heartbeat.resources().miscounted
-                        && line.startsWith("Both machines own foreign");
-        // The last packet of one heartbeat4j generation may arrive after the first of the next.
-        boolean overtaken =
-                world.faults().delayMean() > Time.MILLISECOND
-                        && line.startsWith("should_drop_message");
-        // Likewise, a restarted Heartbeat 3 may receive an ack meant for its previous generation.
-        boolean crossed =
-                line.startsWith("got ack") && world.now() - machine.startedAt() < Time.SECOND;
+    /** Called when Heartbeat 3 logs an error, which fails a run without faults. */
+    void complains(Machine machine, Heartbeat3Error error) {
         require(
-                !world.faults().harmless()
-                        || crossed
-                        || overtaken
-                        || miscounted
-                        || line.startsWith("Ignored standby message"),
-                "%s logs at %s s: %s",
+                !world.faults().harmless() || excused(machine, error),
+                "%s logs the error %s at %s s",
                 machine.name(),
-                Time.text(world.now()),
-                line);
+                error,
+                Time.text(world.now()));
+    }
+
+    private boolean excused(Machine machine, Heartbeat3Error error) {
+        return switch (error) {
+            // Two Heartbeat 3 nodes log this too after simultaneous commands on both.
+            case STANDBY_IGNORED -> true;
+            case BOTH_OWN_FOREIGN ->
+                    machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
+                            && heartbeat.resources().miscounted;
+            // The last packet of one heartbeat4j generation may arrive after the first of the next.
+            case OLD_GENERATION -> world.faults().delayMean() > Time.MILLISECOND;
+            // Likewise, a restarted Heartbeat 3 may receive an ack for its previous generation.
+            case ACK_TOO_HIGH -> world.now() - machine.startedAt() < Time.SECOND;
+            case BOTH_OWN_LOCAL, NO_OWNER, WRONG_PHASE, NOTHING_TO_ACQUIRE -> false;
+        };
     }
 
     /** Records that Heartbeat 3 has declared its peer dead. */

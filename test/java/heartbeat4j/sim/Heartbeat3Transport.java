@@ -5,7 +5,6 @@ import heartbeat4j.auth.Verdict;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Notice;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.engine.EngineConfig;
@@ -139,7 +138,9 @@ final class Heartbeat3Transport {
         switch (body) {
             case Body.Ack(long number) -> {
                 if (number > last) {
-                    host.log(Notice.Level.ERROR, "got ack %d above the highest".formatted(number));
+                    host.error(
+                            Heartbeat3Error.ACK_TOO_HIGH,
+                            "got ack %d above the highest".formatted(number));
                 } else {
                     acknowledged(number);
                 }

@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.status.Status;
 
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,8 @@ final class IdleNodeFailure {
     static long failedStarts(Machine machine) {
         return machine.status().stream()
                 .flatMap(status -> status.groups().stream())
-                .filter(group -> group.reason().contains("recently failed to start on this node"))
+                .flatMap(group -> group.ownership().stream())
+                .filter(Status.Ownership::failedStart)
                 .count();
     }
 

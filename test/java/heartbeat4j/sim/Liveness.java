@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
@@ -173,7 +174,7 @@ final class Liveness {
 
     private static boolean seesActive(Status status, NodeName name) {
         return status.nodes().stream()
-                .anyMatch(node -> node.name().equals(name) && node.state().equals("active"));
+                .anyMatch(node -> node.name().equals(name) && node.state().equals(Peer.ACTIVE));
     }
 
     private static List<NodeName> owners(Status status, GroupName name) {

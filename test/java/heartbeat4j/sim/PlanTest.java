@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.ownership.ClusterSnapshot.Member;
+import heartbeat4j.core.plan.NoPlanException;
 import heartbeat4j.sim.PlanTrial.Result;
 
 import org.junit.jupiter.api.Tag;
@@ -43,7 +44,9 @@ class PlanTest {
             PlanTrial trial = new PlanTrial(replay);
             Result result = trial.run(UnaryOperator.identity());
             trial.transcript().forEach(System.out::println);
-            assertEquals(Optional.empty(), result.difference().or(result::noPlan));
+            assertEquals(
+                    Optional.empty(),
+                    result.difference().or(() -> result.noPlan().map(Throwable::getMessage)));
             return;
         }
         List<Result> results =
@@ -51,8 +54,9 @@ class PlanTest {
                         .mapToObj(seed -> new PlanTrial(seed).run(UnaryOperator.identity()))
                         .toList();
 
-        List<String> refusals = results.stream().flatMap(it -> it.noPlan().stream()).toList();
-        long notReproduced = refusals.stream().filter(it -> it.contains("the simulation")).count();
+        List<NoPlanException> refusals =
+                results.stream().flatMap(it -> it.noPlan().stream()).toList();
+        long notReproduced = refusals.stream().filter(NoPlanException::modelFailed).count();
         Map<String, Integer> features = new TreeMap<>();
         results.forEach(
                 result -> result.features().forEach(it -> features.merge(it, 1, Integer::sum)));

@@ -22,6 +22,7 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event.OperatorCommand;
 
 import java.time.Duration;
@@ -35,8 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One comparison of a plan with the simulator: a random cluster suffers random faults, a random
@@ -59,7 +59,7 @@ final class PlanTrial {
      */
     record Result(
             long seed,
-            Optional<String> noPlan,
+            Optional<NoPlanException> noPlan,
             Optional<String> difference,
             Set<String> features) {}
 
@@ -76,10 +76,6 @@ final class PlanTrial {
 
     /** Longer than a takeover with self-fencing. */
     private static final long REST = 30 * Time.SECOND;
-
-    private static final Pattern SCRIPT =
-            Pattern.compile(" *\\S+ (\\S+): (start|stop) (\\S+) true ");
-    private static final Pattern FENCE = Pattern.compile(" *\\S+ (\\S+): fencing of (\\S+) begins");
 
     private final long seed;
     private final Random random;
@@ -174,22 +170,23 @@ final class PlanTrial {
         local.input(engine -> captured.add(engine.snapshot(local.moment()).orElseThrow()));
         ClusterSnapshot snapshot = captured.getFirst();
         Kind kind = Kind.values()[(int) (seed % Kind.values().length)];
-        int changedAt = transcript.size();
+        List<Operation> actual = new ArrayList<>();
+        world.verifier().observe(actual::add);
         Change change = perform(kind, local);
         Plan plan;
         try {
             plan = Planner.plan(sabotage.apply(snapshot), change, () -> false);
         } catch (NoPlanException e) {
-            return new Result(seed, Optional.of(e.getMessage()), Optional.empty(), features);
+            return new Result(seed, Optional.of(e), Optional.empty(), features);
         }
         runFor(REST);
         if (snapshot.claims().stream().anyMatch(it -> !it.failedOn().isEmpty())) {
             runFor(GroupRunner.RETRY.toNanos());
         }
-        List<String> actual = operations(transcript.subList(changedAt, transcript.size()));
+
         transcript.add("%s on %s:%n%s%n%s".formatted(change, local.name(), snapshot, plan));
         noteFeatures(kind, snapshot, plan);
-        return new Result(seed, Optional.empty(), difference(plan, actual), features);
+        return new Result(seed, Optional.empty(), difference(snapshot, plan, actual), features);
     }
 
     private void fault() {
@@ -283,34 +280,22 @@ final class PlanTrial {
                 .toList();
     }
 
-    /** The starts, stops and fencing operations of a transcript, as in "bob start web". */
-    private static List<String> operations(List<String> lines) {
-        List<String> operations = new ArrayList<>();
-        for (String line : lines) {
-            Matcher script = SCRIPT.matcher(line);
-            Matcher fence = FENCE.matcher(line);
-            if (script.matches()) {
-                operations.add(script.group(1) + " " + script.group(2) + " " + script.group(3));
-            } else if (fence.matches()) {
-                operations.add(fence.group(1) + " fence " + fence.group(2));
-            }
-        }
-        return operations;
-    }
-
-    private static List<String> operations(Plan.Step step) {
+    private static List<Operation> operations(Plan.Step step) {
         return switch (step) {
-            case Plan.Fence(NodeName node, NodeName victim) -> List.of(node + " fence " + victim);
+            case Plan.Fence(NodeName node, NodeName victim) ->
+                    List.of(new Operation.Fencing(node, victim));
             case Plan.Scripts(NodeName node, Verb verb, _, List<Resource> resources) ->
-                    resources.stream().map(it -> node + " " + verb.word() + " " + it).toList();
+                    resources.stream()
+                            .<Operation>map(it -> new Operation.Script(node, verb, it))
+                            .toList();
         };
     }
 
-    private Optional<String> difference(Plan plan, List<String> actual) {
+    private Optional<String> difference(ClusterSnapshot before, Plan plan, List<Operation> actual) {
         boolean alternativeTaken = false;
         for (Plan.Outcome outcome : plan.groups()) {
             if (outcome.effect() != Plan.Effect.REMOVED) {
-                List<NodeName> nodes = runningOn(outcome);
+                List<NodeName> nodes = runningOn(before, outcome.group());
                 boolean alternative =
                         outcome.alternative().map(List::of).equals(Optional.of(nodes));
                 if (!alternative && !nodes.equals(outcome.to().stream().toList())) {
@@ -324,17 +309,18 @@ final class PlanTrial {
             features.add("alternative taken");
             return Optional.empty();
         }
-        List<String> planned =
+        List<Operation> planned =
                 plan.steps().stream().flatMap(it -> operations(it).stream()).toList();
         return sameOperations(planned, actual)
                 ? Optional.empty()
                 : Optional.of("planned %s, but the nodes did %s".formatted(planned, actual));
     }
 
-    /** A group runs completely, unless the plan says that maintenance postpones its new line. */
-    private List<NodeName> runningOn(Plan.Outcome outcome) {
-        GroupName group = outcome.group();
-        boolean partly = outcome.reason().contains("its new line takes effect only when");
+    /** A group runs completely, unless maintenance postpones its new line. */
+    private List<NodeName> runningOn(ClusterSnapshot before, GroupName group) {
+        boolean partly =
+                !before.policy().groups().contains(world.group(group))
+                        && statuses().anyMatch(it -> it.admin().unmanaged().contains(group));
         return world.machines().stream()
                 .filter(it -> partly ? it.scripts().runsAny(group) : it.scripts().runsAll(group))
                 .map(Machine::name)
@@ -342,7 +328,7 @@ final class PlanTrial {
     }
 
     /** Groups run in parallel, so the order is compared for each line together with the fencing. */
-    private boolean sameOperations(List<String> planned, List<String> actual) {
+    private boolean sameOperations(List<Operation> planned, List<Operation> actual) {
         if (!effective(planned).equals(effective(actual))) {
             return false;
         }
@@ -354,40 +340,40 @@ final class PlanTrial {
      * The sorted operations. Of two lines with one address, the second adds it again only if its
      * status call was the faster one; such a repetition has no effect and is omitted.
      */
-    private static List<String> effective(List<String> operations) {
+    private static List<String> effective(List<Operation> operations) {
         List<String> effective = new ArrayList<>();
-        Map<String, String> last = new TreeMap<>();
-        for (String operation : operations) {
-            List<String> words = List.of(operation.split(" ", -1));
-            Resource resource = Resource.parse(words.get(2));
-            String subject = words.get(0) + " " + resource.key().what();
-            boolean repeated = words.get(1).equals(last.put(subject, words.get(1)));
-            if (!repeated || !resource.script().equals("IPaddr")) {
-                effective.add(subject + " " + words.get(1));
+        Map<String, Verb> last = new TreeMap<>();
+        for (Operation operation : operations) {
+            if (operation
+                    instanceof Operation.Script(NodeName node, Verb verb, Resource resource)) {
+                String subject = node + " " + resource.key().what();
+                boolean repeated = verb == last.put(subject, verb);
+                if (!repeated || !resource.script().equals("IPaddr")) {
+                    effective.add(subject + " " + verb);
+                }
+            } else {
+                effective.add(operation.toString());
             }
         }
         return effective.stream().sorted().toList();
     }
 
     /** Omits addresses, which the daemon adds in parallel, and the resources of several lines. */
-    private List<String> ordered(List<String> operations, Group line) {
-        List<String> own =
-                line.resources().stream()
-                        .filter(it -> !it.script().equals("IPaddr"))
-                        .filter(
-                                it ->
-                                        world.groups().stream()
-                                                        .filter(
-                                                                other ->
-                                                                        other.resources()
-                                                                                .contains(it))
-                                                        .count()
-                                                == 1)
-                        .map(it -> " " + it)
-                        .toList();
+    private List<Operation> ordered(List<Operation> operations, Group line) {
         return operations.stream()
-                .filter(it -> it.contains(" fence ") || own.stream().anyMatch(it::endsWith))
+                .filter(
+                        it ->
+                                !(it instanceof Operation.Script script)
+                                        || onlyIn(line, script.resource()))
                 .toList();
+    }
+
+    private boolean onlyIn(Group line, Resource resource) {
+        return !resource.script().equals("IPaddr")
+                && world.groups().stream()
+                        .filter(it -> it.resources().contains(resource))
+                        .toList()
+                        .equals(List.of(line));
     }
 
     private void noteFeatures(Kind kind, ClusterSnapshot snapshot, Plan plan) {
@@ -395,9 +381,10 @@ final class PlanTrial {
         plan.steps().stream()
                 .filter(Plan.Fence.class::isInstance)
                 .forEach(_ -> features.add("fencing"));
-        plan.groups().stream()
-                .filter(it -> it.reason().contains("no quorum"))
-                .forEach(_ -> features.add("quorum loss"));
+        if (plan.groups().stream().anyMatch(it -> it.effect() == Plan.Effect.NOWHERE)
+                && statuses().flatMap(it -> it.quorum().stream()).anyMatch(it -> !it.present())) {
+            features.add("quorum loss");
+        }
         snapshot.settings().forEach(it -> features.add(it.key().kind().word()));
         snapshot.members().forEach(it -> features.add("node " + it.presence()));
         snapshot.members().stream()
@@ -409,6 +396,10 @@ final class PlanTrial {
         snapshot.claims().stream()
                 .filter(ClusterSnapshot.Claim::manual)
                 .forEach(_ -> features.add("manual move"));
+    }
+
+    private Stream<Status> statuses() {
+        return world.machines().stream().flatMap(it -> it.status().stream());
     }
 
     private List<Machine> live() {

@@ -170,7 +170,9 @@ class SelfFenceTest {
     void ownerWithAMajorityKeepsRunning(String event) {
         String transcript = play(START + event + "; run 90s");
 
-        assertFalse(transcript.contains("RESET") || transcript.contains("Releasing"), transcript);
+        assertFalse(
+                transcript.contains("RESET") || transcript.contains("alice: stop disk"),
+                transcript);
         assertRunsOn("alice", transcript);
     }
 
@@ -193,7 +195,7 @@ class SelfFenceTest {
                                 + START
                                 + "kill carol; run 90s; reason disk on alice");
 
-        assertFalse(transcript.contains("alice: info: Acquiring"), transcript);
+        assertFalse(transcript.contains("alice: start disk"), transcript);
         assertTrue(transcript.contains("this node has no armed watchdog"), transcript);
         assertRunsOn("bob", transcript);
     }

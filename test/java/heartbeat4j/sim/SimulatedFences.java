@@ -85,6 +85,7 @@ final class SimulatedFences {
         String key = key(by, attempt.attempt());
         underWay.put(key, whenDone);
         world.trace(by.name(), "fencing of " + victim.name() + " begins");
+        world.verifier().performed(new Operation.Fencing(by.name(), victim.name()));
         world.verifier().fence().begins(by, victim, attempt.reason());
         long length = (long) (quality.length() * (0.2 + random.nextDouble()));
         boolean hangs = hangNext-- > 0 || random.nextDouble() < quality.hangs();

@@ -23,6 +23,7 @@ import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.RequestId;
+import heartbeat4j.core.step.StateChange;
 import heartbeat4j.engine.AddressEffects;
 import heartbeat4j.engine.Engine;
 
@@ -469,15 +470,23 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void announce(Notice notice) {
-        super.announce(notice);
-        world.verifier().health().said(machine, notice);
-        if (!ours() && notice.level() == Notice.Level.ERROR) {
-            world.verifier().told().complains(machine, notice.line());
+    public void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+        for (StateChange change : changes) {
+            if (change instanceof StateChange.PeerDead dead) {
+                world.verifier().health().declaresDead(machine, dead.node());
+            }
         }
-        if (!ours() && notice.line().endsWith("is dead")) {
-            world.verifier().told().declaresDead();
-        }
+    }
+
+    @Override
+    public void error(Heartbeat3Error error, String line) {
+        log(Notice.Level.ERROR, line);
+        world.verifier().told().complains(machine, error);
+    }
+
+    @Override
+    public void peerDied() {
+        world.verifier().told().declaresDead();
     }
 
     @Override

@@ -324,6 +324,10 @@ final class SimulatedScripts {
         world.trace(
                 machine.name(),
                 job.verb().word() + " " + job.resource() + " " + !fails + " " + text);
+        if (job.verb() != Verb.STATUS && !fails) {
+            world.verifier()
+                    .performed(new Operation.Script(machine.name(), job.verb(), job.resource()));
+        }
         if (job.verb() == Verb.STOP && world.sabotage() == Sabotage.STOP_FAILURE_IS_IGNORED) {
             return new ScriptResult(0, false, text, "");
         }

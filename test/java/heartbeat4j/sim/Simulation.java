@@ -6,6 +6,7 @@ import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.status.Status;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -398,7 +399,8 @@ final class Simulation {
     private static boolean holdsAMove(Machine machine) {
         return machine.status().stream()
                 .flatMap(status -> status.groups().stream())
-                .anyMatch(group -> group.reason().contains(" moves in "));
+                .flatMap(group -> group.ownership().stream())
+                .anyMatch(Status.Ownership::damped);
     }
 
     private void awaitOrderlyShutdown() {

@@ -3,18 +3,14 @@ package heartbeat4j.sim;
 import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Notice;
 
 import java.time.Duration;
 import java.util.function.ToLongBiFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Checks that a node that has recently stalled waits 1.5 deadtimes before declaring a peer dead.
  */
 final class StallSafety {
-    private static final Pattern DEATH = Pattern.compile("node (\\S+): is dead");
 
     /** Allows for clock drift. */
     private static final double EXACT = 0.998;
@@ -35,15 +31,10 @@ final class StallSafety {
         this.silence = silence;
     }
 
-    void said(Machine by, Notice notice) {
-        Matcher death = DEATH.matcher(notice.line());
-        boolean ours = world.kind(by.index()) == NodeProgram.Kind.OURS;
-        if (!ours || !death.matches() || !doubts(by)) {
+    /** Called when a heartbeat4j daemon declares a peer dead. */
+    void declaresDead(Machine by, NodeName name) {
+        if (!doubts(by) || !world.cast().names().contains(name)) {
             return;
-        }
-        NodeName name = NodeName.of(death.group(1));
-        if (!world.cast().names().contains(name)) {
-            return; // a ping node
         }
         Machine dead = world.machine(name);
         long silent = silence.applyAsLong(by, dead);

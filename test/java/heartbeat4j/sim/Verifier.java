@@ -6,6 +6,7 @@ import heartbeat4j.core.resource.Verb;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -35,6 +36,7 @@ final class Verifier {
     private final TiebreakSafety tiebreak;
     private final RoleNotificationSafety roles;
     private final AdminSafety admin;
+    private Consumer<Operation> observer = _ -> {};
 
     Verifier(World world) {
         this.world = world;
@@ -88,7 +90,16 @@ final class Verifier {
         return attention;
     }
 
+    /** Passes every operation from now on to the consumer. */
+    void observe(Consumer<Operation> consumer) {
+        observer = consumer;
+    }
+
     // ---- events ----
+
+    void performed(Operation operation) {
+        observer.accept(operation);
+    }
 
     /** A new heartbeat was sent. */
     void sent(Machine from, long heartbeat) {

@@ -3,6 +3,7 @@ package heartbeat4j.core.ownership;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.status.Status;
 
 import java.util.Optional;
@@ -14,7 +15,13 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
     /** Adds the explanation to the status of one of its groups. */
     UnaryOperator<Status.GroupView> annotation(Moment now) {
         String text = text(now);
-        var standing = Optional.of(new Status.Ownership(electorate.owners(now, candidacy), text));
+        var standing =
+                Optional.of(
+                        new Status.Ownership(
+                                electorate.owners(now, candidacy),
+                                text,
+                                candidacy.stance() == Stance.UNFIT,
+                                preemption.held(now)));
         Optional<Status.Wanted> wanted = wanted(now);
         return view ->
                 view.because(

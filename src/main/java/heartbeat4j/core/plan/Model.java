@@ -165,7 +165,7 @@ final class Model {
     private void requireSame(String what, Function<ClusterSnapshot, Object> part)
             throws NoPlanException {
         if (!part.apply(snapshot).equals(part.apply(cluster.snapshot(local)))) {
-            throw new NoPlanException("the simulation cannot reproduce the present " + what);
+            throw NoPlanException.ofModel("the simulation cannot reproduce the present " + what);
         }
     }
 

@@ -116,7 +116,7 @@ final class ModelCluster {
 
     private void countStep() throws NoPlanException {
         if (++stepCount > STEPS_MAX || timedOut.getAsBoolean()) {
-            throw new NoPlanException("the simulation did not finish within its limits");
+            throw NoPlanException.ofModel("the simulation did not finish within its limits");
         }
     }
 

@@ -4,7 +4,24 @@ package heartbeat4j.core.plan;
 public final class NoPlanException extends Exception {
     private static final long serialVersionUID = 1;
 
+    private final boolean modelFailed;
+
+    /** The state of the cluster, or the change itself, allows no plan. */
     NoPlanException(String reason) {
+        this(reason, false);
+    }
+
+    private NoPlanException(String reason, boolean modelFailed) {
         super(reason);
+        this.modelFailed = modelFailed;
+    }
+
+    static NoPlanException ofModel(String reason) {
+        return new NoPlanException(reason, true);
+    }
+
+    /** Whether the cause is a limit of the model, although the cluster is in a steady state. */
+    public boolean modelFailed() {
+        return modelFailed;
     }
 }

@@ -159,8 +159,11 @@ public record Status(
      * The owners of a group, according to the nodes' reports.
      *
      * @param words this node's pending action on the group, and its votes; may be empty
+     * @param failedStart this node refuses the group because its start has recently failed here
+     * @param damped flap damping on this node suppresses the group's optional moves
      */
-    public record Ownership(List<NodeName> owners, String words) {
+    public record Ownership(
+            List<NodeName> owners, String words, boolean failedStart, boolean damped) {
         public Ownership {
             owners = List.copyOf(owners);
         }
