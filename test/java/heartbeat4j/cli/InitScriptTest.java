@@ -74,6 +74,17 @@ class InitScriptTest {
     }
 
     @Test
+    void refusedRestartFailsAndLeavesTheDaemonAlone() throws Exception {
+        program("ha", "echo refused; exit 1");
+
+        Outcome outcome = run("restart");
+
+        assertEquals(1, outcome.code());
+        assertTrue(outcome.output().contains("refused"), outcome.output());
+        assertEquals(List.of("ha restart --stop", "heartbeat -s"), outcome.asked());
+    }
+
+    @Test
     void unknownWordIsAnExcessOrWrongArgument() throws Exception {
         for (List<String> words : List.of(List.of("begin"), List.<String>of())) {
             Outcome outcome = run(words.toArray(String[]::new));

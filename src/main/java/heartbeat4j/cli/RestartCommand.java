@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 
@@ -29,8 +30,8 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         description = {
             "Restart the daemon without stopping or moving its resources.",
-            "The other nodes wait for it instead of taking over. If one of them cannot wait, the"
-                    + " restart is refused."
+            "The other nodes wait for it instead of taking over. The restart is refused if one of"
+                    + " them cannot wait, or if it would interrupt a group."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -43,6 +44,9 @@ final class RestartCommand implements Callable<Integer> {
     /** The daemon reports a refusal within half of this time. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** How often a refused restart of the unit is tried again, until systemd's stop timeout. */
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
     @Option(
             names = "--within",
             paramLabel = "TIME",
@@ -53,7 +57,7 @@ final class RestartCommand implements Callable<Integer> {
             names = "--stop",
             description = {
                 "Stop the daemon only; the caller starts it again.",
-                "If the restart is refused, stop as heartbeat -k does: the groups fail over."
+                "If resources cannot keep running but can fail over, stop as heartbeat -k does."
             })
     private boolean stopOnly;
 
@@ -62,7 +66,7 @@ final class RestartCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description = {
                 "Like --stop, for ExecStop= of the named systemd unit. Resources keep running only"
-                        + " if systemd is restarting the unit."
+                        + " if systemd is restarting the unit; a refused restart then waits."
             })
     private String unit = "";
 
@@ -70,6 +74,7 @@ final class RestartCommand implements Callable<Integer> {
 
     private PrintWriter err;
     private int within;
+    private String lastRefusal = "";
 
     @Override
     public Integer call() throws InterruptedException {
@@ -98,6 +103,11 @@ final class RestartCommand implements Callable<Integer> {
 
     private ExitCode restart(OptionalLong pid) throws InterruptedException {
         if (pid.isPresent()) {
+            Optional<String> obstacle = RestartVerdict.query(paths()).obstacle();
+            if (obstacle.isPresent()) {
+                printError("refused: " + obstacle.get());
+                return ExitCode.FAILURE;
+            }
             if (SystemdUnit.runs(pid.getAsLong())) {
                 return restartUnit();
             }
@@ -152,14 +162,48 @@ final class RestartCommand implements Callable<Integer> {
         if (pid.isEmpty()) {
             return ExitCode.OK;
         }
-        boolean mayStay = unit.isEmpty() || SystemdUnit.restarts(unit);
-        if (mayStay && requestRestart(pid.getAsLong()) == ExitCode.OK) {
-            return ExitCode.OK;
+        if (unit.isEmpty()) {
+            return stopForRestart(pid.getAsLong()).orElse(ExitCode.FAILURE);
         }
-        if (mayStay) {
+        // systemd terminates the daemon as soon as ExecStop ends, so a refusal can only wait.
+        while (SystemdUnit.restarts(unit)) {
+            Optional<ExitCode> code = stopForRestart(pid.getAsLong());
+            if (code.isPresent()) {
+                return code.get();
+            }
+            Thread.sleep(RETRY_INTERVAL);
+        }
+        return shutDown(pid.getAsLong());
+    }
+
+    /** Ends the daemon, by a shutdown if necessary; empty if that would cause an outage. */
+    private Optional<ExitCode> stopForRestart(long pid) {
+        RestartVerdict verdict = RestartVerdict.query(paths());
+        if (verdict.obstacle().isEmpty()) {
+            if (requestRestart(pid) == ExitCode.OK) {
+                return Optional.of(ExitCode.OK);
+            }
+            // The cause of the refusal may be new, such as the death of a peer.
+            verdict = RestartVerdict.query(paths());
+        }
+        if (verdict.obstacle().isEmpty() && !verdict.lastOwner()) {
             printError("its groups move to another node");
+            return Optional.of(shutDown(pid));
         }
-        return DaemonStopper.stop(pid.getAsLong(), new HaLog("ha", System.err));
+        String why = verdict.obstacle().orElse("no other node could take the groups of this one");
+        if (!why.equals(lastRefusal)) {
+            lastRefusal = why;
+            printError("refused: " + why);
+            printError(
+                    unit.isEmpty()
+                            ? "the daemon keeps running; to stop it anyway, run: heartbeat -k"
+                            : "the restart waits; to stop anyway, run: systemctl stop " + unit);
+        }
+        return Optional.empty();
+    }
+
+    private static ExitCode shutDown(long pid) {
+        return DaemonStopper.stop(pid, new HaLog("ha", System.err));
     }
 
     /** Requests the restart and blocks until the daemon has exited. */

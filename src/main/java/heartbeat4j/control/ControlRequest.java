@@ -139,6 +139,12 @@ public sealed interface ControlRequest {
         }
     }
 
+    /** Changes nothing; refused if neither a planned restart nor a shutdown may begin now. */
+    record RestartCheck() implements ControlRequest {
+        /** The answer if no other node could take this node's groups after a shutdown. */
+        public static final String LAST_OWNER = "last-owner";
+    }
+
     /** The value of one ha.cf directive. */
     record Parameter(String name) implements ControlRequest {
         public Parameter {
@@ -207,6 +213,7 @@ public sealed interface ControlRequest {
                             ? new Parsed.Valid(new Clear(words.get(1)))
                             : new Parsed.Invalid("usage: clear GROUP");
             case "restart" -> restart(words);
+            case "restart-check" -> bare(bare, command, new RestartCheck());
             case "fence" -> fence(words);
             case "debug" -> debug(words);
             case "move" -> move(line);
@@ -220,7 +227,7 @@ public sealed interface ControlRequest {
                                     + printable(command)
                                     + "\"; known: status standby takeover stop restart reload fence"
                                     + " fence-confirm move clear balancer weigh parameter debug"
-                                    + " set history snapshot version ping");
+                                    + " set history snapshot restart-check version ping");
         };
     }
 
@@ -354,6 +361,7 @@ public sealed interface ControlRequest {
             case Snapshot _ -> "snapshot";
             case Stop _ -> "stop";
             case Restart(int seconds) -> "restart " + seconds;
+            case RestartCheck _ -> "restart-check";
             case Reload _ -> "reload";
             case ConfirmFence(String node) -> "fence-confirm " + node;
             case Fence(String node, boolean dry) -> "fence " + node + (dry ? " dry-run" : " yes");
@@ -385,6 +393,7 @@ public sealed interface ControlRequest {
                     Takeover _,
                     Stop _,
                     Restart _,
+                    RestartCheck _,
                     Reload _,
                     ConfirmFence _,
                     Fence _,

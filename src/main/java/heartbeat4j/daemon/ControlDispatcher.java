@@ -47,6 +47,9 @@ final class ControlDispatcher implements ControlHandler {
             ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
         if (request instanceof ControlRequest.History query) {
             reply.accept(components.history().answer(query, SocketUser.privileged(client)));
+        } else if (request instanceof ControlRequest.RestartCheck) {
+            // It changes nothing, so the history does not record it.
+            handle(request, reply);
         } else {
             handle(request, components.history().record(request, client, reply));
         }
@@ -70,6 +73,7 @@ final class ControlDispatcher implements ControlHandler {
                                         reply.accept(ControlAnswer.Ok.of("stopping"));
                                     });
             case ControlRequest.Restart(int seconds) -> restart(seconds, reply);
+            case ControlRequest.RestartCheck _ -> checkRestart(reply);
             case ControlRequest.Snapshot _ -> reply.accept(snapshots.answer());
             case ControlRequest.Reload _ -> reloadHandler.handle(reply);
             case ControlRequest.ConfirmFence(String node) ->
@@ -147,13 +151,34 @@ final class ControlDispatcher implements ControlHandler {
     }
 
     private void restart(int seconds, Consumer<ControlAnswer> reply) {
-        Optional<String> obstacle = RestartPrecheck.obstacle(context);
+        Optional<String> obstacle =
+                RestartPrecheck.hostObstacle(context).or(() -> RestartPrecheck.obstacle(context));
         if (obstacle.isPresent()) {
             reply.accept(new ControlAnswer.Refused(obstacle.get()));
         } else {
             context.loop()
                     .post(e -> e.requestRestart(context.now(), effects.register(reply), seconds));
         }
+    }
+
+    /** The files are examined here, so that a slow disk does not delay the event loop. */
+    private void checkRestart(Consumer<ControlAnswer> reply) {
+        Optional<String> host = RestartPrecheck.hostObstacle(context);
+        Optional<String> files = RestartPrecheck.obstacle(context);
+        context.loop().post(engine -> reply.accept(restartVerdict(engine, host, files)));
+    }
+
+    /** Changed or invalid files only require a failover first, if another node can take over. */
+    private ControlAnswer restartVerdict(
+            Engine engine, Optional<String> host, Optional<String> files) {
+        boolean lastOwner = engine.restartRules().lastOwner(context.now());
+        Optional<String> obstacle =
+                host.or(() -> engine.restartRules().obstacle(context.now()))
+                        .or(() -> files.filter(_ -> lastOwner));
+        if (obstacle.isPresent()) {
+            return new ControlAnswer.Refused(obstacle.get());
+        }
+        return ControlAnswer.Ok.of(lastOwner ? ControlRequest.RestartCheck.LAST_OWNER : "ok");
     }
 
     private void requestStatus(Consumer<ControlAnswer> reply) {

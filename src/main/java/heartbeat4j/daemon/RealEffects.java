@@ -10,6 +10,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PeerVersion;
+import heartbeat4j.core.membership.RestartState;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.resource.Group;
@@ -26,12 +27,14 @@ import heartbeat4j.daemon.resource.ResourceExecutor;
 import heartbeat4j.engine.AddressEffects;
 import heartbeat4j.engine.DropReason;
 import heartbeat4j.engine.Effects;
+import heartbeat4j.history.ClockReading;
 import heartbeat4j.host.LoadAverage;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.process.HookRunner;
 import heartbeat4j.host.state.AdminStateFile;
 import heartbeat4j.host.state.GenerationFile;
 import heartbeat4j.host.state.PeerGenerationsFile;
+import heartbeat4j.host.state.RestartStateFile;
 import heartbeat4j.host.state.TakeoverWaitFile;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
@@ -215,6 +218,29 @@ final class RealEffects implements Effects {
     }
 
     @Override
+    public void storeRestartState(RestartState state) {
+        if (restartStateFile().write(new Generation(lastGeneration), state)
+                instanceof Outcome.Failed(String why)) {
+            context.log(Notice.Level.ERROR, why);
+        }
+    }
+
+    @Override
+    public Optional<RestartState> takeRestartState() {
+        return restartStateFile()
+                .take(writer -> generationsFromClock() || writer.number() + 1 == lastGeneration);
+    }
+
+    private RestartStateFile restartStateFile() {
+        Path run = context.options().paths().controlSocket().toAbsolutePath().getParent();
+        return new RestartStateFile(run, ClockReading.system().get().boot());
+    }
+
+    private boolean generationsFromClock() {
+        return context.configuration().daemon().generationFrom() == Configuration.Source.TIME;
+    }
+
+    @Override
     public void reboot(String why) {
         components.services().rebootAndHalt(why);
     }
@@ -324,13 +350,14 @@ final class RealEffects implements Effects {
 
     @Override
     public Optional<Generation> nextGeneration(Generation floor) {
-        if (context.configuration().daemon().generationFrom() == Configuration.Source.TIME) {
+        if (generationsFromClock()) {
             lastGeneration = Math.max(wallSeconds(), Math.max(lastGeneration, floor.number()) + 1);
             return Optional.of(new Generation(lastGeneration));
         }
         return switch (components.generations().next(wallSeconds(), floor)) {
             case GenerationFile.Next.Stored(Generation generation, Optional<String> notice) -> {
                 notice.ifPresent(this::warn);
+                lastGeneration = generation.number();
                 yield Optional.of(generation);
             }
             case GenerationFile.Next.Failed(String reason) -> {

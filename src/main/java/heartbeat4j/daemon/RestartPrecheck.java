@@ -2,6 +2,7 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.diagnostics.Problem;
@@ -12,11 +13,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks before a planned restart that the next daemon would recognise what this one leaves
- * running.
+ * Checks before a planned restart that the next daemon would start, and recognise what this one
+ * leaves running.
  */
 final class RestartPrecheck {
     private RestartPrecheck() {}
+
+    /** Returns why the next daemon could not start on this host, even with valid files. */
+    static Optional<String> hostObstacle(DaemonContext context) {
+        RuntimePaths paths = context.options().paths();
+        Configuration current = context.configuration();
+        Configuration next =
+                ConfigReader.read(paths.configuration(), Optional.empty())
+                                instanceof ConfigResult.Accepted accepted
+                        ? accepted.configuration()
+                        : current;
+        return StartRequirements.unwritable(paths, next)
+                .or(() -> StartRequirements.unavailablePort(current, next))
+                .map(why -> "heartbeat could not start again: " + why);
+    }
 
     /** Returns why resources must not be left running for the next daemon, if there is a reason. */
     static Optional<String> obstacle(DaemonContext context) {

@@ -13,6 +13,7 @@ import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.daemon.StartRequirements;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.daemon.config.DirectorFiles.Verdict;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,8 +79,9 @@ public final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Path from = folder.orElseGet(CheckCommand::defaultDirectory);
-        ConfigResult checked = ConfigReader.readWithAgents(from, node);
         boolean live = folder.isEmpty() && node.isEmpty();
+        ConfigResult files = ConfigReader.readWithAgents(from, node);
+        ConfigResult checked = live ? withDirectories(files) : files;
         List<Verdict> balancers = DirectorFiles.read(from, checked, live);
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
@@ -95,6 +98,19 @@ public final class CheckCommand implements Callable<Integer> {
         }
         out.flush();
         return exitCode(checked, balancers);
+    }
+
+    /** Adds a warning if the daemon could not write its state; the files stay valid. */
+    private static ConfigResult withDirectories(ConfigResult files) {
+        if (!(files instanceof ConfigResult.Accepted accepted)) {
+            return files;
+        }
+        List<Problem> problems = new ArrayList<>(accepted.problems());
+        StartRequirements.unwritable(RuntimePaths.of(System.getenv()), accepted.configuration())
+                .map(why -> "heartbeat would not start: " + why)
+                .ifPresent(
+                        text -> problems.add(new Problem("this host", 0, Severity.WARNING, text)));
+        return new ConfigResult.Accepted(accepted.configuration(), problems);
     }
 
     /** What the running daemon reports: pending waits, and mismatches with other nodes' files. */

@@ -55,10 +55,14 @@ public final class RestartRules {
                 .findFirst();
     }
 
-    /** Whether a group of this node would run nowhere if this daemon shut down. */
+    /** Whether a shutdown would stop groups here, none of which another node could take. */
     public boolean lastOwner(Moment now) {
-        return candidacies.all().stream()
-                .anyMatch(it -> holds(it) && !electorate.otherEligible(now, it));
+        List<Candidacy> stopped =
+                candidacies.all().stream()
+                        .filter(it -> holds(it) && !electorate.admin().pinned(it))
+                        .toList();
+        return !stopped.isEmpty()
+                && stopped.stream().noneMatch(it -> electorate.otherEligible(now, it));
     }
 
     private static boolean holds(Candidacy candidacy) {

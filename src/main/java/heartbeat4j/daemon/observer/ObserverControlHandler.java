@@ -59,6 +59,7 @@ final class ObserverControlHandler implements ControlHandler {
                     ControlRequest.Snapshot _,
                     ControlRequest.Weigh _,
                     ControlRequest.Restart _,
+                    ControlRequest.RestartCheck _,
                     ControlRequest.Reload _,
                     ControlRequest.Parameter _,
                     ControlRequest.History _,

@@ -1,0 +1,69 @@
+package heartbeat4j.cli;
+
+import heartbeat4j.control.ControlClient;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.daemon.StartRequirements;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether the running daemon may be ended for a restart.
+ *
+ * @param obstacle why neither a planned restart nor a shutdown may begin
+ * @param lastOwner no other node could take its groups, so a shutdown is no substitute for a
+ *     planned restart
+ */
+record RestartVerdict(Optional<String> obstacle, boolean lastOwner) {
+    private static final RestartVerdict NO_OBJECTION = new RestartVerdict(Optional.empty(), false);
+
+    /** Queries the daemon. One that does not respond raises no objection, so it can be replaced. */
+    static RestartVerdict query(RuntimePaths paths) {
+        return switch (ControlClient.ask(
+                paths.controlSocket(), new ControlRequest.RestartCheck())) {
+            case ControlResult.Answered(List<String> lines) ->
+                    new RestartVerdict(
+                            Optional.empty(),
+                            lines.contains(ControlRequest.RestartCheck.LAST_OWNER));
+            case ControlResult.Refused(String reason) ->
+                    new RestartVerdict(Optional.of(reason), false);
+            case ControlResult.Failed _ -> ofEarlierRelease(paths);
+            case ControlResult.Unanswered _ -> NO_OBJECTION;
+        };
+    }
+
+    /** Release 4.1.0 and earlier ones reject the query, and pass nothing on to the next daemon. */
+    private static RestartVerdict ofEarlierRelease(RuntimePaths paths) {
+        return new RestartVerdict(
+                StartRequirements.unwritable(paths)
+                        .map(why -> "heartbeat could not start again: " + why)
+                        .or(() -> status(paths).flatMap(RestartVerdict::forgottenPeer)),
+                false);
+    }
+
+    private static Optional<StatusDocument> status(RuntimePaths paths) {
+        return ControlClient.ask(paths.controlSocket(), new ControlRequest.Status())
+                                instanceof ControlResult.Answered(List<String> lines)
+                        && StatusJson.read(String.join("", lines))
+                                instanceof StatusJson.Read.Valid(StatusDocument document)
+                ? Optional.of(document)
+                : Optional.empty();
+    }
+
+    private static Optional<String> forgottenPeer(StatusDocument status) {
+        return status.nodes().stream()
+                .filter(node -> !node.ping() && node.state().equals("dead"))
+                .findFirst()
+                .map(
+                        node ->
+                                ("%s is absent, and the running daemon is an earlier release that"
+                                                + " cannot pass that on: the next one would wait"
+                                                + " for %s for initdead, and may then fence it;"
+                                                + " repeat the restart when that node is back")
+                                        .formatted(node.name(), node.name()));
+    }
+}

@@ -1,0 +1,118 @@
+package heartbeat4j.host.state;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.RestartState;
+import heartbeat4j.core.membership.RestartState.AbsentPeer;
+import heartbeat4j.host.DurableFile;
+import heartbeat4j.host.Outcome;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * Passes a {@link RestartState} to the next daemon. The first line is "BOOT GENERATION UNTIL
+ * MAJORITY", and each further line describes one peer; times are nanoseconds since the boot.
+ */
+public final class RestartStateFile {
+    private static final Pattern HEADER = Pattern.compile("\\d+ \\d{1,18} \\d{1,18} (true|false)");
+    private static final Pattern PEER =
+            Pattern.compile("\\S+ (SHUT_DOWN|OFF|IDLE|TIMED_OUT)( \\d{1,18}){5}");
+
+    private final Path file;
+    private final String boot;
+
+    /**
+     * Uses a file in the run directory.
+     *
+     * @param boot identifies this boot of the host, in case that directory survives a reboot
+     */
+    public RestartStateFile(Path runDirectory, long boot) {
+        this.file = runDirectory.resolve("restart_state");
+        this.boot = Long.toUnsignedString(boot);
+    }
+
+    /** Stores the state of the generation that is about to end. */
+    public Outcome write(Generation writer, RestartState state) {
+        StringBuilder text = new StringBuilder();
+        text.append(
+                "%s %s %s %s\n"
+                        .formatted(boot, writer, state.until().nanos(), state.majorityDecided()));
+        for (AbsentPeer peer : state.peers()) {
+            text.append(
+                    "%s %s %s %s %s %s %s\n"
+                            .formatted(
+                                    peer.name(),
+                                    peer.reason(),
+                                    peer.generation(),
+                                    peer.beat(),
+                                    peer.silentSince().nanos(),
+                                    peer.voteTimeout().toNanos(),
+                                    peer.upTo()));
+        }
+        try {
+            DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+            return new Outcome.Done();
+        } catch (IOException e) {
+            return new Outcome.Failed(DurableFile.explain(file, e));
+        }
+    }
+
+    /**
+     * Removes the file and returns its content. A file that is damaged, is from another boot or
+     * cannot be removed yields nothing, so that no second daemon can rely on the same state.
+     *
+     * @param precedes whether that generation directly precedes the caller's. An earlier release
+     *     may have run in between, and would have left the file in place.
+     */
+    public Optional<RestartState> take(Predicate<Generation> precedes) {
+        List<String> lines;
+        try {
+            lines = Files.readAllLines(file);
+            Files.delete(file);
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+        if (lines.isEmpty() || !HEADER.matcher(lines.getFirst()).matches()) {
+            return Optional.empty();
+        }
+        String[] header = lines.getFirst().split(" ", -1);
+        if (!header[0].equals(boot) || !precedes.test(generation(header[1]))) {
+            return Optional.empty();
+        }
+        List<AbsentPeer> peers = new ArrayList<>();
+        for (String line : lines.subList(1, lines.size())) {
+            String[] fields = line.split(" ", -1);
+            if (!PEER.matcher(line).matches() || !NodeName.isValid(fields[0])) {
+                return Optional.empty();
+            }
+            peers.add(peer(fields));
+        }
+        Moment until = new Moment(Long.parseLong(header[2]));
+        return Optional.of(new RestartState(until, Boolean.parseBoolean(header[3]), peers));
+    }
+
+    private static AbsentPeer peer(String[] fields) {
+        return new AbsentPeer(
+                NodeName.of(fields[0]),
+                RestartState.Reason.valueOf(fields[1]),
+                generation(fields[2]),
+                Long.parseLong(fields[3]),
+                new Moment(Long.parseLong(fields[4])),
+                Duration.ofNanos(Long.parseLong(fields[5])),
+                generation(fields[6]));
+    }
+
+    private static Generation generation(String digits) {
+        return new Generation(Long.parseLong(digits));
+    }
+}
