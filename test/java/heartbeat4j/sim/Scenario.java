@@ -71,6 +71,7 @@ final class Scenario {
     private List<String> tiebreakers = List.of();
     private final HealthSettings health = new HealthSettings();
     private OptionalInt stonith = OptionalInt.empty();
+    private Duration initdead = TIMING.initdead();
     private Duration fenceDelay = Duration.ZERO;
     private StopFailure stopFailure = StopFailure.BLOCK;
     private Optional<World> world = Optional.empty();
@@ -117,6 +118,7 @@ final class Scenario {
                     stopFailure =
                             StopFailure.valueOf(
                                     words[1].toUpperCase(Locale.ROOT).replace('-', '_'));
+            case "initdead" -> initdead = Duration.ofSeconds(Integer.parseInt(words[1]));
             case "fence_delay" -> fenceDelay = Duration.ofSeconds(Integer.parseInt(words[1]));
             case "group" ->
                     groups.add(World.group(words[1], Arrays.copyOfRange(words, 2, words.length)));
@@ -170,7 +172,12 @@ final class Scenario {
                             new World(
                                     new Random(1),
                                     Faults.NONE,
-                                    TIMING,
+                                    new Timing(
+                                            TIMING.keepalive(),
+                                            TIMING.warntime(),
+                                            TIMING.deadtime(),
+                                            initdead,
+                                            TIMING.retransmitDelay()),
                                     cast(),
                                     groups,
                                     sabotage,
