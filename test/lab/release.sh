@@ -1,12 +1,12 @@
 #!/bin/bash
 # Builds every release from the history into target/releases/COMMIT, for ReleaseIT.
-# With --deb, it builds the last one's Debian package instead: target/releases/COMMIT.deb.
+# With --deb, it builds the Debian package that DatabaseIT upgrades instead: target/releases/COMMIT.deb.
 # Without the commit, that release's tests are skipped; with CI=true that is an error.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 
-commits='18442bc 8a47d4b' suffix='' profiles=()
-[ "${1:-}" != --deb ] || commits=${commits##* } suffix=.deb profiles=(-Pdeb)
+commits='18442bc 8a47d4b e0c9c8b8' suffix='' profiles=()
+[ "${1:-}" != --deb ] || commits=8a47d4b suffix=.deb profiles=(-Pdeb)
 
 for commit in $commits; do
     result=target/releases/$commit$suffix

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /** The version and the copyright file of the Debian package. */
 @LabTest
 class PackageMetadataIT {
-    /** What the packages of both earlier releases carry. */
-    private static final String RELEASED = "4.0.0~SNAPSHOT";
+    /** The version of the latest release's package. */
+    private static final String RELEASED = "4.1.0";
 
     @Test
     void versionIsNewerThanThatOfTheReleasesAndIsWhatTheProgramReports() throws IOException {

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import org.junit.jupiter.api.Order;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The configuration files, peers and stored state of each release keep working. */
 @LabTest
@@ -43,13 +46,16 @@ class ReleaseIT {
 
     /** The commits that test/lab/release.sh builds. */
     enum Release {
-        FIRST("18442bc"),
-        SECOND("8a47d4b");
+        FIRST("18442bc", "4.0.0-SNAPSHOT"),
+        SECOND("8a47d4b", "4.0.0-SNAPSHOT"),
+        THIRD("e0c9c8b8", "4.1.0");
 
         private final String commit;
+        private final String version;
 
-        Release(String commit) {
+        Release(String commit, String version) {
             this.commit = commit;
+            this.version = version;
         }
 
         Path home() {
@@ -67,7 +73,13 @@ class ReleaseIT {
 
             change(cluster.secondary, TODAY);
             cluster.awaitRscStatus("local", "local");
-            theOldPeerIsReportedAndPreventsMaintenance(cluster.secondary);
+            String peer = command(cluster.secondary, "ha", "explain", "primary");
+            assertTrue(peer.contains(release.version), peer);
+            if (release == Release.THIRD) {
+                settingsReachThePeerInBothDirections(cluster);
+            } else {
+                theOldPeerPreventsMaintenance(cluster.secondary);
+            }
             aManualMoveSurvivesUpgradeAndDowngrade(cluster, release);
             theUpgradedNodeHandsOverAndTakesOver(cluster);
         }
@@ -98,12 +110,20 @@ class ReleaseIT {
                 cluster.secondary.log("ha-log").contains(": is dead"), cluster.lab::diagnostics);
     }
 
-    private void theOldPeerIsReportedAndPreventsMaintenance(LabHost upgraded) {
+    private void settingsReachThePeerInBothDirections(Cluster cluster) {
+        for (LabHost host : cluster.lab.hosts()) {
+            LabHost peer = host == cluster.primary ? cluster.secondary : cluster.primary;
+            command(host, "ha", "maintenance", "Svc::q", "--wait");
+            assertEquals(1, settings(peer).size());
+            command(peer, "ha", "maintenance", "--off", "Svc::q", "--wait");
+            assertEquals(Set.of(), settings(host));
+        }
+    }
+
+    private void theOldPeerPreventsMaintenance(LabHost upgraded) {
         Shell.Output refused = upgraded.command("ha", "maintenance");
         assertEquals(1, refused.exit(), refused.text());
         assertTrue(refused.text().contains("upgrade that node first"), refused.text());
-        String peer = command(upgraded, "ha", "explain", "primary");
-        assertTrue(peer.contains("4.0.0-SNAPSHOT"), peer);
     }
 
     private void aManualMoveSurvivesUpgradeAndDowngrade(Cluster cluster, Release release) {
@@ -129,8 +149,9 @@ class ReleaseIT {
         cluster.assertAddressOn(cluster.secondary);
     }
 
+    /** The third release is tested with a fence device instead. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"FIRST", "SECOND"})
     void threeNodesAreUpgradedOneByOneAndFailOverWhileMixed(Release release) {
         Path old = release.home();
         try (Lab lab =
@@ -196,6 +217,150 @@ class ReleaseIT {
         lab.await(
                 "each node holds its own group",
                 () -> lab.hosts().stream().allMatch(host -> host.rscStatus().equals("local")));
+    }
+
+    @Test
+    void threeFencedNodesAreUpgradedAndDowngradedAndFenceEachOtherWhileMixed() {
+        Path old = Release.THIRD.home();
+        String directives = LONG_TIMEOUTS + "\n" + PowerSwitch.LINE;
+        try (DiskCluster cluster = new DiskCluster(3, directives, "alice Writer::disk\n")) {
+            List<LabHost> hosts = cluster.lab.hosts();
+            hosts.forEach(host -> install(host, old));
+            hosts.forEach(LabHost::startDaemon);
+            awaitHealthy(cluster);
+            LabHost oldOwner = cluster.writer();
+            List<LabHost> peers = cluster.others(oldOwner);
+
+            // Each failover needs the votes of one old and one upgraded node.
+            changeWhileWriting(cluster, peers.getFirst(), TODAY);
+            theOwnerIsFencedAndReturns(cluster);
+            changeWhileWriting(cluster, peers.getLast(), TODAY);
+            LabHost upgradedOwner = cluster.writer();
+            theOwnerIsFencedAndReturns(cluster);
+            changeWhileWriting(cluster, oldOwner, TODAY);
+            hosts.forEach(host -> changeWhileWriting(cluster, host, old));
+
+            assertEquals(
+                    List.of(oldOwner.name(), upgradedOwner.name()),
+                    cluster.power.cut(),
+                    cluster.lab::diagnostics);
+        }
+    }
+
+    private void changeWhileWriting(DiskCluster cluster, LabHost host, Path program) {
+        int handovers = cluster.log().handovers();
+
+        change(host, program);
+        awaitHealthy(cluster);
+
+        assertEquals(handovers, cluster.log().handovers(), cluster.lab::diagnostics);
+    }
+
+    /** The writing process outlives its daemon, so only fencing prevents a second writer. */
+    private void theOwnerIsFencedAndReturns(DiskCluster cluster) {
+        LabHost owner = cluster.writer();
+
+        owner.kill();
+        cluster.awaitTakeoverFrom(owner);
+
+        assertEquals("off", owner.power());
+        cluster.power.exclusively(owner::powerOn);
+        owner.startDaemon();
+        awaitHealthy(cluster);
+    }
+
+    private void awaitHealthy(DiskCluster cluster) {
+        for (LabHost host : cluster.lab.hosts()) {
+            cluster.await(
+                    "ha status is OK on " + host.name(),
+                    () -> run(host, "ha", "status").exit() == 0);
+        }
+        cluster.awaitRecords(1);
+    }
+
+    @Test
+    void settingsAndHistorySurviveUpgradeAndDowngrade() {
+        Path old = Release.THIRD.home();
+        try (Cluster cluster = released(old)) {
+            LabHost host = cluster.primary;
+            command(host, "ha", "disable", "Svc::q", "--wait");
+            command(host, "ha", "standby", "secondary", "--wait");
+            command(host, "ha", "maintenance", "Svc::p", "--for", "2h", "--wait");
+            awaitStored(cluster, "ha maintenance", "maintenance");
+            assertEquals(3, settings(host).size());
+
+            aRebootIntoTheOtherVersionKeepsTheState(cluster, TODAY);
+
+            // These changes make the new version write both files.
+            cluster.secondary.startDaemon();
+            cluster.awaitOwner("s", host);
+            cluster.lab.await(
+                    "the peer is online",
+                    () -> run(host, "ha", "online", "secondary", "--wait").exit() == 0);
+            command(host, "ha", "disable", "Svc::s", "--wait");
+            awaitStored(cluster, "ha online", "198.51.100.102");
+            assertEquals(3, settings(host).size());
+
+            aRebootIntoTheOtherVersionKeepsTheState(cluster, old);
+        }
+    }
+
+    /** Both files are written in the background. */
+    private static void awaitStored(Cluster cluster, String event, String setting) {
+        LabHost host = cluster.primary;
+        cluster.lab.await(
+                "the history has " + event + ", and the settings have " + setting,
+                () ->
+                        host.has("lib/admin_state")
+                                && host.read("lib/admin_state").contains(setting)
+                                && host.read("lib/history").contains(event));
+    }
+
+    /** The peer stays down, so everything comes from /var/lib/heartbeat. */
+    private void aRebootIntoTheOtherVersionKeepsTheState(Cluster cluster, Path program) {
+        LabHost host = cluster.primary;
+        Set<String> settings = settings(host);
+        cluster.lab.hosts().forEach(LabHost::powerCut);
+        cluster.lab.hosts().forEach(LabHost::powerOn);
+        List<JsonElement> events = events(host);
+        assertTrue(events.toString().contains("ha standby"), events::toString);
+
+        install(host, program);
+        host.startDaemon();
+
+        cluster.lab.await("the daemon answers", () -> status(host).startsWith("{"));
+        cluster.lab.await(
+                "the daemon has read its history", () -> events(host).size() > events.size());
+        assertEquals(events, events(host).subList(0, events.size()));
+        assertEquals(settings, settings(host));
+        assertFalse(host.log("ha-log").contains("damaged"), cluster.lab::diagnostics);
+    }
+
+    /** Describes each setting by the keys that the third release prints. */
+    private Set<String> settings(LabHost host) {
+        JsonObject status = JsonParser.parseString(status(host)).getAsJsonObject();
+        Set<String> settings = new TreeSet<>();
+        for (JsonElement element : status.getAsJsonObject("admin").getAsJsonArray("settings")) {
+            JsonObject setting = element.getAsJsonObject();
+            List<JsonElement> values =
+                    Stream.of("kind", "target", "user", "node", "setAt").map(setting::get).toList();
+            settings.add(values + (setting.has("leftMillis") ? " for a limited time" : ""));
+        }
+        return settings;
+    }
+
+    private String status(LabHost host) {
+        return run(host, "ha", "status", "--json").text();
+    }
+
+    /** Without a daemon, the command reads the history file. */
+    private List<JsonElement> events(LabHost host) {
+        String history = command(host, "ha", "history", "--json");
+        JsonArray events =
+                JsonParser.parseString(history).getAsJsonObject().getAsJsonArray("events");
+        // Each reading calculates the times again from the monotonic clock.
+        events.forEach(event -> event.getAsJsonObject().remove("time"));
+        return events.asList();
     }
 
     /** After a reboot and without a peer, the overrides can only come from /var/lib/heartbeat. */
@@ -269,8 +434,12 @@ class ReleaseIT {
     }
 
     private String command(LabHost host, String... arguments) {
+        return run(host, arguments).mustSucceed().text();
+    }
+
+    private Shell.Output run(LabHost host, String... arguments) {
         arguments[0] = installed.get(host.name()) + "/bin/" + arguments[0];
-        return host.run(arguments).mustSucceed().text();
+        return host.run(arguments);
     }
 
     private static long generation(LabHost host) {
