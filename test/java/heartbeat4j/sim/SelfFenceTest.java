@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -19,6 +20,7 @@ import java.util.List;
  * and carol the witness. The feed window is 4 s, the timeout 8 s and the takeover wait 22.25 s.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SelfFenceTest {
     private static final String START = "start alice; start bob; start carol; run 6s; ";
     private static final String STUCK = "hang disk on alice stop 99; ";
