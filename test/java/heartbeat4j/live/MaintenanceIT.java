@@ -54,6 +54,7 @@ class MaintenanceIT {
             cluster.secondary.command("hb_takeover", "local").mustSucceed();
             cluster.awaitOwner("s", cluster.secondary);
             cluster.awaitRscStatus("local", "local");
+            maintenanceFollowsAServiceIntoAnotherLine(cluster);
             waitExitsWithTheResultOfAMove(cluster);
         }
     }
@@ -97,6 +98,36 @@ class MaintenanceIT {
         assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "s", "start"));
         assertEquals(0, SvcLog.of(cluster.lab).count("primary", "s", "stop"));
         assertTrue(cluster.primary.serves("s"));
+    }
+
+    private static void maintenanceFollowsAServiceIntoAnotherLine(Cluster cluster) {
+        LabHost primary = cluster.primary;
+        String file = primary.read("ha.d/haresources");
+        ha(primary, "maintenance", "Svc::s");
+        long starts = SvcLog.of(cluster.lab).count("primary", "s", "start");
+
+        reload(
+                cluster,
+                file.lines().filter(it -> it.contains("Svc::p")).findFirst().orElseThrow()
+                        + " Svc::s\n");
+
+        String target = settings(primary).get(0).getAsJsonObject().get("target").getAsString();
+        assertTrue(target.contains(Cluster.FLOATING), target);
+        reload(cluster, file);
+        assertEquals(2, settings(primary).size());
+        ha(primary, "maintenance", "--off", "Svc::p");
+        assertEquals(1, settings(primary).size());
+        ha(primary, "maintenance", "--off", "Svc::s", "--wait");
+        cluster.awaitOwner("s", cluster.secondary);
+        cluster.awaitRscStatus("local", "local");
+        assertEquals(starts, SvcLog.of(cluster.lab).count("primary", "s", "start"));
+    }
+
+    private static void reload(Cluster cluster, String haresources) {
+        for (LabHost host : cluster.lab.hosts()) {
+            host.write("ha.d/haresources", "rw-r--r--", haresources);
+            ha(host, "reload");
+        }
     }
 
     private static void standbyAndADisabledGroupSurviveAPowerCutOfBothNodes(Cluster cluster) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.message.AdminReport;
 import heartbeat4j.core.status.Status.GroupState;
 
@@ -21,9 +22,13 @@ class AdminFieldsTest {
     private static final AdminReport REPORT =
             new AdminReport(
                     "Zk3x0P",
+                    Optional.of("Yk3x0P"),
                     List.of(
                             AdminSetting.parse(ROW).orElseThrow(),
-                            AdminSetting.parse("disabled web:: off 7 bob carol 5 -").orElseThrow()),
+                            AdminSetting.parse("disabled web:: off 7 bob carol 5 -")
+                                    .orElseThrow()
+                                    .withResources(List.of("eeeeee", "ff-ff_"))),
+                    SettingHistory.parse("5 alice 1800000001 bob 7").orElseThrow(),
                     List.of("aaaaaa"),
                     List.of("bbbbbb", "cc-cc_"),
                     new TreeMap<>(Map.of("dddddd", GroupState.STARTING)));
@@ -50,6 +55,18 @@ class AdminFieldsTest {
 
         assertEquals(
                 REPORT.settings().subList(0, 1), AdminFields.read(map).orElseThrow().settings());
+    }
+
+    @Test
+    void aReportOfRelease410HasNoDetails() {
+        List<Field> fields =
+                List.of(Field.text("h4j_admin", "Zk3x0P"), Field.text("h4j_settings", ROW));
+
+        AdminReport read = AdminFields.read(new FieldMap(fields)).orElseThrow();
+
+        assertEquals(REPORT.settings().subList(0, 1), read.settings());
+        assertEquals(Optional.empty(), read.detailsDigest());
+        assertEquals(SettingHistory.NONE, read.history());
     }
 
     @Test

@@ -4,11 +4,14 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The last administrative command for one target: maintenance, standby or disabled, on or off. One
@@ -18,6 +21,9 @@ import java.util.regex.Pattern;
  * @param node where the command was given
  * @param setAt Unix seconds, for display only
  * @param left time until it expires; relative, so that the nodes' clocks need not agree
+ * @param resources checksums of the {@code ResourceIdentity} of the resources that the setting
+ *     follows from line to line, sorted. Copies of one command are merged by union. Ended
+ *     maintenance keeps them for the probes.
  */
 public record AdminSetting(
         SettingKey key,
@@ -26,7 +32,8 @@ public record AdminSetting(
         NodeName node,
         String user,
         long setAt,
-        Optional<Duration> left) {
+        Optional<Duration> left,
+        List<String> resources) {
     /** The target of maintenance for the whole cluster. */
     public static final String CLUSTER = "*";
 
@@ -37,6 +44,10 @@ public record AdminSetting(
                     .thenComparing(it -> !it.on)
                     .thenComparing(AdminSetting::key);
 
+    /** Further resources are not followed. All settings of one heartbeat share this number. */
+    public static final int RESOURCES_MAX = 4096;
+
+    private static final Pattern SUM = Pattern.compile("[A-Za-z0-9_-]{6}");
     private static final Pattern TOKEN = Pattern.compile("[^\\x00-\\x20\\x7f]+");
 
     private static final Pattern ROW =
@@ -89,15 +100,44 @@ public record AdminSetting(
         check(TOKEN.matcher(user).matches(), "user \"%s\"", user);
         check(version >= 0 && setAt >= 0, "version %d, set at %d", version, setAt);
         check(left.filter(Duration::isNegative).isEmpty(), "%s left", left);
+        resources = resources.stream().distinct().sorted().limit(RESOURCES_MAX).toList();
+    }
+
+    public AdminSetting withKey(SettingKey changed) {
+        return new AdminSetting(changed, on, version, node, user, setAt, left, resources);
+    }
+
+    public AdminSetting withVersion(long changed, NodeName issuer) {
+        return new AdminSetting(key, on, changed, issuer, user, setAt, left, resources);
     }
 
     public AdminSetting withLeft(Optional<Duration> changed) {
-        return new AdminSetting(key, on, version, node, user, setAt, changed);
+        return new AdminSetting(key, on, version, node, user, setAt, changed, resources);
+    }
+
+    public AdminSetting withResources(Collection<String> changed) {
+        return new AdminSetting(key, on, version, node, user, setAt, left, List.copyOf(changed));
+    }
+
+    public AdminSetting withMoreResources(Collection<String> more) {
+        return withResources(Stream.concat(resources.stream(), more.stream()).toList());
     }
 
     /** The expired form, which is identical on all nodes, whichever sees the timeout first. */
     public AdminSetting expired() {
-        return new AdminSetting(key, false, version, node, user, setAt, Optional.empty());
+        return new AdminSetting(
+                key, false, version, node, user, setAt, Optional.empty(), resources);
+    }
+
+    /** The resources as one word. It is not in the {@link #row}, whose format is fixed. */
+    public String resourcesWord() {
+        return resources.isEmpty() ? "-" : String.join(",", resources);
+    }
+
+    /** Empty unless {@link #resourcesWord} could have written it. */
+    public static Optional<List<String>> parseResources(String word) {
+        List<String> sums = word.equals("-") ? List.of() : List.of(word.split(",", -1));
+        return Optional.of(sums).filter(it -> it.stream().allMatch(SUM.asMatchPredicate()));
     }
 
     /** The eight fields used in heartbeats and on disk; the time left is in milliseconds. */
@@ -134,6 +174,7 @@ public record AdminSetting(
                                         NodeName.of(cells.group(5)),
                                         cells.group(6),
                                         Long.parseLong(cells.group(7)),
-                                        left));
+                                        left,
+                                        List.of()));
     }
 }

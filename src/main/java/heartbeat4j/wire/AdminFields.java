@@ -1,6 +1,7 @@
 package heartbeat4j.wire;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.message.AdminReport;
 import heartbeat4j.core.status.Status.GroupState;
 
@@ -17,7 +18,10 @@ import java.util.regex.Pattern;
  *
  * <pre>
  * h4j_admin     DIGEST
+ * h4j_details   DIGEST           {@link AdminReport#detailsDigest}
  * h4j_settings  ROW ...          see {@link AdminSetting#row}
+ * h4j_follows   WORD ...         for each row, {@link AdminSetting#resourcesWord}
+ * h4j_history   ROW              see {@link SettingHistory#row}
  * h4j_unprobed  SUM ...          {@link AdminReport#unprobedOwned}
  * h4j_probing   SUM ...          {@link AdminReport#unprobedOthers}
  * h4j_states    SUM STATE ...
@@ -33,7 +37,13 @@ final class AdminFields {
         List<String> states = new ArrayList<>();
         report.transitions().forEach((group, state) -> states.add(group + " " + state.name()));
         fields.add(Field.text("h4j_admin", report.digest()));
-        write("h4j_settings", report.settings().stream().map(AdminSetting::row).toList(), fields);
+        write("h4j_details", report.detailsDigest().stream().toList(), fields);
+        List<AdminSetting> settings = report.settings();
+        write("h4j_settings", settings.stream().map(AdminSetting::row).toList(), fields);
+        write("h4j_follows", settings.stream().map(AdminSetting::resourcesWord).toList(), fields);
+        if (!report.history().equals(SettingHistory.NONE)) {
+            fields.add(Field.text("h4j_history", report.history().row()));
+        }
         write("h4j_unprobed", report.unprobedOwned(), fields);
         write("h4j_probing", report.unprobedOthers(), fields);
         write("h4j_states", states, fields);
@@ -51,7 +61,9 @@ final class AdminFields {
                         digest ->
                                 new AdminReport(
                                         digest,
+                                        map.text("h4j_details"),
                                         settings(map),
+                                        history(map),
                                         sums(map, "h4j_unprobed"),
                                         sums(map, "h4j_probing"),
                                         states(map)));
@@ -59,13 +71,34 @@ final class AdminFields {
 
     private static List<AdminSetting> settings(FieldMap map) {
         List<String> words = words(map, "h4j_settings", ROW_WORDS);
+        List<String> follows = words(map, "h4j_follows", 1);
+        if (!follows.isEmpty() && follows.size() * ROW_WORDS != words.size()) {
+            map.fail("h4j_follows does not match h4j_settings");
+            return List.of();
+        }
         List<AdminSetting> settings = new ArrayList<>();
         for (int i = 0; i < words.size(); i += ROW_WORDS) {
+            Optional<List<String>> resources =
+                    AdminSetting.parseResources(
+                            follows.isEmpty() ? "-" : follows.get(i / ROW_WORDS));
+            if (resources.isEmpty()) {
+                map.fail("h4j_follows is not a list of checksums");
+            }
             // Skip kinds that a later release may add; its heartbeat must still be accepted.
             AdminSetting.parse(String.join(" ", words.subList(i, i + ROW_WORDS)))
+                    .flatMap(it -> resources.map(it::withResources))
                     .ifPresent(settings::add);
         }
         return settings;
+    }
+
+    private static SettingHistory history(FieldMap map) {
+        Optional<String> row = map.text("h4j_history");
+        Optional<SettingHistory> history = row.flatMap(SettingHistory::parse);
+        if (row.isPresent() && history.isEmpty()) {
+            map.fail("h4j_history is not a list of versions");
+        }
+        return history.orElse(SettingHistory.NONE);
     }
 
     private static List<String> sums(FieldMap map, String name) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 class SettingStoreTest {
     private static final Moment START = new Moment(0);
@@ -24,7 +25,8 @@ class SettingStoreTest {
     private final SettingStore store = new SettingStore();
 
     private static AdminSetting setting(SettingKey key, boolean on, long version, String node) {
-        return new AdminSetting(key, on, version, NodeName.of(node), "root", 1, Optional.empty());
+        return new AdminSetting(
+                key, on, version, NodeName.of(node), "root", 1, Optional.empty(), List.of());
     }
 
     @Test
@@ -60,6 +62,88 @@ class SettingStoreTest {
         assertEquals(Moment.NEVER, store.wakeAt());
     }
 
+    /** Delivers a heartbeat in reply to one of the receiver. */
+    private static void send(SettingStore from, SettingStore to) {
+        List<AdminSetting> outdated = to.all(START).stream().filter(from::isOutdated).toList();
+        to.corrected(from.advertised(START, outdated)).forEach(it -> to.merge(START, it));
+        to.merge(from.history());
+    }
+
+    private static void exchange(SettingStore one, SettingStore other) {
+        send(one, other);
+        send(other, one);
+    }
+
+    private static void endMany(SettingStore store, String node) {
+        for (int i = 0; i < 100; i++) {
+            SettingKey key = new SettingKey(Kind.MAINTENANCE, "group" + i);
+            store.merge(START, setting(key, false, store.nextVersion(10), node));
+        }
+    }
+
+    @Test
+    void aSettingStaysOffAfterItsRecordHasBeenDropped() {
+        SettingStore absent = new SettingStore();
+        absent.merge(START, setting(BOB, true, 7, "bob"));
+        exchange(absent, store);
+        store.merge(START, setting(BOB, false, 8, "alice"));
+        endMany(store, "alice");
+        SettingStore added = new SettingStore();
+        exchange(store, added);
+
+        exchange(absent, added);
+
+        assertFalse(added.isOn(BOB));
+        assertFalse(absent.isOn(BOB));
+        assertEquals(store.digest(), absent.digest());
+        assertEquals(store.detailsDigest(), absent.detailsDigest());
+    }
+
+    @Test
+    void anExpiredSettingStaysOffAfterItsRecordHasBeenDropped() {
+        AdminSetting timed = setting(BOB, true, 7, "bob").withLeft(Optional.of(Duration.ZERO));
+        store.merge(START, timed);
+        endMany(store, "alice");
+        store.expired(START).forEach(it -> store.merge(START, it));
+
+        assertEquals(Optional.empty(), store.find(BOB));
+        assertEquals(List.of(timed.expired()), store.corrected(List.of(timed)));
+    }
+
+    @Test
+    void oldSettingsThatWereNeverEndedStayOn() {
+        SettingKey shared = new SettingKey(Kind.DISABLED, "db");
+        SettingStore alone = new SettingStore();
+        alone.merge(START, setting(shared, true, 6, "bob"));
+        exchange(alone, store);
+        alone.merge(START, setting(BOB, true, 7, "bob"));
+        endMany(store, "alice");
+
+        exchange(store, alone);
+
+        for (SettingStore each : List.of(store, alone)) {
+            assertTrue(each.isOn(shared));
+            assertTrue(each.isOn(BOB));
+        }
+    }
+
+    @Test
+    void aHeartbeatHasABoundedNumberOfResourcesAndTheDigestsStillConverge() {
+        List<String> sums = IntStream.range(100_000, 101_000).mapToObj(Integer::toString).toList();
+        for (int i = 0; i < SettingStore.ON_MAX; i++) {
+            SettingKey key = new SettingKey(Kind.MAINTENANCE, "group" + i);
+            store.merge(START, setting(key, true, i, "alice").withResources(sums));
+        }
+        SettingStore peer = new SettingStore();
+
+        exchange(store, peer);
+
+        assertEquals(
+                AdminSetting.RESOURCES_MAX,
+                peer.all(START).stream().mapToInt(it -> it.resources().size()).sum());
+        assertEquals(store.detailsDigest(), peer.detailsDigest());
+    }
+
     /** With more keys than a store keeps. */
     @Test
     void twoStoresConvergeByExchangingTheirSettings() {
@@ -76,7 +160,7 @@ class SettingStoreTest {
 
             for (int round = 0; round < 4; round++) {
                 SettingStore receiver = stores.get(round % 2);
-                stores.get(1 - round % 2).all(START).forEach(it -> receiver.merge(START, it));
+                send(stores.get(1 - round % 2), receiver);
             }
 
             assertEquals(stores.get(0).all(START), stores.get(1).all(START), "seed " + seed);

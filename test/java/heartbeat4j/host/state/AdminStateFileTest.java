@@ -3,6 +3,7 @@ package heartbeat4j.host.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.step.AdminState;
 
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,34 @@ class AdminStateFileTest {
         assertEquals(
                 List.of("saved 1000", "unprobed Zk3x0P", ROW),
                 Files.readAllLines(directory.resolve("admin_state")));
+    }
+
+    @Test
+    void theResourcesAndTheHistoryAreStoredOnLinesOfTheirOwn() throws IOException {
+        AdminSetting setting =
+                STATE.settings().getFirst().withResources(List.of("aaaaaa", "bbbbbb"));
+        SettingHistory history = SettingHistory.parse("5 alice 7").orElseThrow();
+        AdminState state = new AdminState(List.of(setting), List.of(), history, List.of("cccccc"));
+
+        open().store(state, 1000);
+
+        assertEquals(state, open().get(1000));
+        assertEquals(
+                List.of(
+                        "saved 1000",
+                        "history 5 alice 7",
+                        "known cccccc",
+                        ROW,
+                        "follows aaaaaa,bbbbbb"),
+                Files.readAllLines(directory.resolve("admin_state")));
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void aDamagedFileHasNoHistorySinceALostSettingWouldCountAsEnded() throws IOException {
+        Files.write(directory.resolve("admin_state"), List.of("history 9 alice 9", "disabled web"));
+
+        assertEquals(SettingHistory.NONE, open().get(1000).history());
     }
 
     @Test

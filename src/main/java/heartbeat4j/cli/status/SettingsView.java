@@ -28,6 +28,11 @@ final class SettingsView {
             return "Node %s is in standby".formatted(target);
         }
         boolean known = document.groups().stream().anyMatch(it -> it.name().equals(target));
+        if (known
+                && setting.kind().equals("disabled")
+                && !document.admin().disabled().contains(target)) {
+            return "Group %s is partly disabled".formatted(target);
+        }
         return "Group %s%s is %s"
                 .formatted(
                         target,

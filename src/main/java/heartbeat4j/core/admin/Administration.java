@@ -8,6 +8,7 @@ import heartbeat4j.core.AdminSetting.SettingKey;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.admin.Maintenance.PeerReport;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Peer;
@@ -15,6 +16,7 @@ import heartbeat4j.core.message.AdminReport;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.status.AdminStatus;
 import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Action;
@@ -25,12 +27,16 @@ import heartbeat4j.core.step.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -42,7 +48,7 @@ import java.util.stream.Collectors;
 public final class Administration {
     /** The inputs of the restrictions and of the report. */
     private record Inputs(
-            String digest, List<String> owned, List<String> others, SortedSet<String> anywhere) {}
+            long revision, List<String> owned, List<String> others, SortedSet<String> anywhere) {}
 
     private final ResourceTable resources;
     private final List<Peer> peers;
@@ -50,8 +56,15 @@ public final class Administration {
     private final SettingStore store = new SettingStore();
     private final Maintenance maintenance;
     private Policy policy;
-    private GroupTargets targets;
-    private Inputs inputs = new Inputs(store.digest(), List.of(), List.of(), new TreeSet<>());
+    private SettingScopes scopes;
+
+    /** The resources of haresources when it was last compared with the disabled groups. */
+    private Set<String> known = new TreeSet<>();
+
+    /** The peers' settings whose end the last heartbeat has reported. */
+    private List<AdminSetting> corrected = List.of();
+
+    private Inputs inputs = new Inputs(store.revision(), List.of(), List.of(), new TreeSet<>());
     private Restrictions restrictions = Restrictions.NONE;
     private SortedSet<NodeName> awaited = new TreeSet<>();
     private Moment stepAt = Moment.NEVER;
@@ -63,77 +76,102 @@ public final class Administration {
         this.peers = peers;
         this.resources = resources;
         this.outbox = outbox;
-        this.targets = new GroupTargets(policy.groups());
-        this.maintenance = new Maintenance(targets, resources);
+        this.scopes = new SettingScopes(new GroupTargets(policy.groups()), store);
+        this.maintenance = new Maintenance(scopes, resources);
     }
 
     /** Restores the last {@link Action.StoreAdminState}; called before the first step. */
     public void restore(Moment now, AdminState stored) {
         stored.unprobed().forEach(id -> maintenance.set(id, false));
         stored.settings().forEach(it -> store.merge(now, it));
+        store.merge(stored.history());
+        if (stored.history().equals(SettingHistory.NONE) && !stored.settings().isEmpty()) {
+            // Release 4.1.0 does not record whose commands its settings have overridden.
+            long newest = store.history().newest();
+            policy.nodes().forEach(it -> store.merge(SettingHistory.NONE.withSeen(it, newest)));
+        }
+        known = new TreeSet<>(stored.known());
         store.active(now).stream()
                 .filter(it -> it.key().kind() == Kind.MAINTENANCE)
                 .forEach(it -> maintenance.set(id(it), true));
     }
 
-    /** A group keeps its settings when a reload changes its first resource, and so its name. */
     public void setPolicy(Moment now, Policy changed) {
-        GroupTargets before = targets;
         policy = changed;
-        targets = new GroupTargets(changed.groups());
-        maintenance.setTargets(targets);
+        scopes = new SettingScopes(new GroupTargets(changed.groups()), store);
+        maintenance.setScopes(scopes);
         reloaded = true;
-        for (AdminSetting old : store.active(now)) {
-            for (Group renamed :
-                    old.key().ofGroup() ? targets.successors(before, id(old)) : List.<Group>of()) {
-                SettingKey key = new SettingKey(old.key().kind(), target(renamed));
-                // With the old version, so that a node that reloads late undoes no newer command.
-                merge(
-                        now,
-                        new AdminSetting(
-                                key,
-                                true,
-                                old.version(),
-                                old.node(),
-                                old.user(),
-                                old.setAt(),
-                                old.left()));
-            }
-        }
+        follow(now);
     }
 
-    /** Applies a command given on this node. */
-    void set(
-            Moment now,
-            SettingKey key,
-            boolean on,
-            String user,
-            long setAt,
-            Optional<Duration> left) {
-        long version = store.nextVersion(setAt);
-        merge(now, new AdminSetting(key, on, version, policy.self(), user, setAt, left));
+    /** Extends the settings by the resources that this node's haresources adds to them. */
+    private void follow(Moment now) {
+        List<AdminSetting> active = store.active(now);
+        boolean disabled = active.stream().anyMatch(it -> it.key().kind() == Kind.DISABLED);
+        Set<String> current = disabled ? scopes.targets().sums() : new TreeSet<>();
+        for (AdminSetting setting : active) {
+            Set<String> joining = scopes.joining(setting, known.isEmpty() ? current : known);
+            merge(now, setting.withMoreResources(joining));
+        }
+        known = current;
+    }
+
+    /** Applies a command given on this node, and gives it the next version. */
+    void set(Moment now, AdminSetting command) {
+        merge(now, command.withVersion(store.nextVersion(command.setAt()), policy.self()));
+    }
+
+    /** The resources of the setting with that key, while it is on or its probes are missing. */
+    List<String> resourcesInUse(SettingKey key) {
+        return store.find(key)
+                .filter(it -> it.on() || inputs.anywhere().contains(id(it)))
+                .map(AdminSetting::resources)
+                .orElse(List.of());
     }
 
     /** Merges the settings from a peer's newest heartbeat. */
     public void receive(Moment now, AdminReport report) {
-        report.settings().forEach(it -> merge(now, it));
+        if (!report.settings().isEmpty()) {
+            store.corrected(report.settings()).forEach(it -> merge(now, it));
+            store.merge(report.history());
+            unsent |= !corrected.containsAll(outdated());
+        }
+    }
+
+    /** The settings that live peers have on, although they have ended. */
+    private List<AdminSetting> outdated() {
+        return peers.stream()
+                .filter(Peer::alive)
+                .flatMap(peer -> peer.admin().stream())
+                .flatMap(report -> report.settings().stream())
+                .filter(store::isOutdated)
+                .map(it -> it.withLeft(Optional.empty()))
+                .distinct()
+                .toList();
     }
 
     private void merge(Moment now, AdminSetting setting) {
-        Optional<AdminSetting> before = store.on(setting.key());
+        SettingKey key = setting.key();
+        Optional<AdminSetting> before = store.on(key);
+        boolean timed = store.expires(key);
         if (!store.merge(now, setting)) {
             return;
         }
-        if (setting.key().kind() == Kind.MAINTENANCE) {
-            maintenance.set(id(setting), setting.on());
+        Optional<AdminSetting> after = store.on(key);
+        if (key.kind() == Kind.MAINTENANCE) {
+            maintenance.set(id(setting), after.isPresent());
         }
-        if (before.isPresent() || setting.on()) {
-            boolean expired = before.map(AdminSetting::expired).equals(Optional.of(setting));
+        if (!before.map(AdminSetting::row).equals(after.map(AdminSetting::row))) {
+            boolean expired =
+                    before.map(it -> it.expired().row()).equals(Optional.of(setting.row()));
             outbox.decide(
-                    INFO,
-                    describe(setting.key(), setting.on()),
-                    expired ? "the setting has expired" : origin(setting));
+                    INFO, describe(key, setting.on()), expired ? ending(timed) : origin(setting));
         }
+    }
+
+    /** A peer corrects an outdated setting by sending its expired form. */
+    private static String ending(boolean timed) {
+        return timed ? "the setting has expired" : "it was ended while this node was away";
     }
 
     private static String origin(AdminSetting setting) {
@@ -161,15 +199,14 @@ public final class Administration {
 
     /** The target as operators know it. */
     String name(SettingKey key) {
-        return group(key).map(it -> it.name().text()).orElse(GroupTargets.spelled(key.target()));
+        return scopes.targets()
+                .group(key)
+                .map(it -> it.name().text())
+                .orElse(GroupTargets.spelled(key.target()));
     }
 
-    String target(Group group) {
-        return targets.target(group.name());
-    }
-
-    Optional<Group> group(SettingKey key) {
-        return key.ofGroup() ? targets.group(GroupTargets.id(key.target())) : Optional.empty();
+    SettingScopes scopes() {
+        return scopes;
     }
 
     private static String id(AdminSetting setting) {
@@ -196,6 +233,10 @@ public final class Administration {
             store.expired(now).forEach(it -> merge(now, it));
         }
         if (!idle()) {
+            if (inputs.revision() != store.revision()) {
+                follow(now);
+                maintenance.widenForgotten();
+            }
             List<PeerReport> reports = reports(now, gone);
             if (leaving) {
                 maintenance.restartProbes();
@@ -209,6 +250,11 @@ public final class Administration {
         return restrictions;
     }
 
+    /** Stops the disabled resources of lines that also have enabled ones. */
+    public void limitLines(Restrictions applied) {
+        resources.setFirstDisabled(applied.firstDisabled());
+    }
+
     /** True in nearly every step. */
     private boolean idle() {
         for (Peer peer : peers) {
@@ -219,7 +265,7 @@ public final class Administration {
         return !reloaded
                 && maintenance.idle()
                 && inputs.anywhere().isEmpty()
-                && inputs.digest().equals(store.digest());
+                && inputs.revision() == store.revision();
     }
 
     private List<PeerReport> reports(Moment now, Predicate<Peer> gone) {
@@ -235,27 +281,33 @@ public final class Administration {
     }
 
     private boolean differs(Peer peer) {
-        return peer.admin().filter(it -> !it.digest().equals(store.digest())).isPresent();
+        return peer.admin().filter(it -> !store.matches(it)).isPresent();
     }
 
     private void update(Moment now, SortedSet<String> unprobed) {
         Inputs before = inputs;
         inputs =
                 new Inputs(
-                        store.digest(),
+                        store.revision(),
                         maintenance.unprobedOwned(),
                         maintenance.unprobedOthers(),
                         unprobed);
         if (inputs.equals(before) && !reloaded) {
             return;
         }
-        reloaded = false;
-        if (!inputs.equals(new Inputs(before.digest, before.owned, before.others, unprobed))) {
-            unsent = true;
+        boolean changed =
+                !inputs.equals(new Inputs(before.revision, before.owned, before.others, unprobed));
+        if (changed || (reloaded && !known.isEmpty())) {
             outbox.addBeforeEnd(
                     new Action.StoreAdminState(
-                            new AdminState(store.all(now), maintenance.unprobed())));
+                            new AdminState(
+                                    store.all(now),
+                                    maintenance.unprobed(),
+                                    store.history(),
+                                    List.copyOf(known))));
         }
+        unsent |= changed;
+        reloaded = false;
         Restrictions next = restrictions(now);
         // A reload alone can also change the unmanaged groups, by renaming or removing one.
         if (!unprobed.containsAll(before.anywhere)
@@ -268,20 +320,35 @@ public final class Administration {
     private Restrictions restrictions(Moment now) {
         SortedSet<NodeName> standby = new TreeSet<>();
         SortedSet<GroupName> disabled = new TreeSet<>();
+        Map<GroupName, Resource> firstDisabled = new TreeMap<>();
         for (AdminSetting setting : store.active(now)) {
             SettingKey key = setting.key();
             if (key.kind() == Kind.STANDBY && NodeName.isValid(key.target())) {
                 standby.add(NodeName.of(key.target()));
             } else if (key.kind() == Kind.DISABLED) {
-                group(key).ifPresent(it -> disabled.add(it.name()));
+                for (Group line : scopes.targets().lines(setting)) {
+                    scopes.firstDisabled(setting, line)
+                            .ifPresentOrElse(
+                                    it -> firstDisabled.merge(line.name(), it, leftmost(line)),
+                                    () -> disabled.add(line.name()));
+                }
             }
         }
+        SortedSet<GroupName> unmanaged = scopes.affected(inputs.anywhere());
+        // The probes after maintenance must cover the whole line.
+        firstDisabled.keySet().removeAll(unmanaged);
+        firstDisabled.keySet().removeAll(disabled);
         return new Restrictions(
                 standby,
                 disabled,
-                targets.affected(inputs.anywhere()),
-                targets.affected(inputs.owned()),
+                firstDisabled,
+                unmanaged,
+                scopes.affected(inputs.owned()),
                 store.isOn(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER)));
+    }
+
+    private static BinaryOperator<Resource> leftmost(Group line) {
+        return BinaryOperator.minBy(Comparator.comparingInt(line.resources()::indexOf));
     }
 
     public Moment wakeAt() {
@@ -314,16 +381,20 @@ public final class Administration {
                 .sorted(Comparator.comparing(it -> it.getValue() == GroupState.STOPPED))
                 .limit(AdminReport.TRANSITIONS_MAX)
                 .forEach(it -> transitions.put(id(it.getKey()), it.getValue()));
+        boolean confirmed = unconfirmed().isEmpty();
+        corrected = confirmed ? List.of() : outdated();
         return new AdminReport(
                 store.digest(),
-                unconfirmed().isEmpty() ? List.of() : store.all(now),
+                store.detailsDigest(),
+                confirmed ? List.of() : store.advertised(now, corrected),
+                confirmed ? SettingHistory.NONE : store.history(),
                 maintenance.unprobedOwned(),
                 maintenance.unprobedOthers(),
                 transitions);
     }
 
     private String id(GroupName group) {
-        return GroupTargets.id(targets.target(group));
+        return GroupTargets.id(scopes.targets().target(group));
     }
 
     private List<NodeName> unconfirmed() {
@@ -362,7 +433,7 @@ public final class Administration {
             }
         }
         return new AdminStatus(
-                store.active(now).stream().map(this::view).toList(),
+                views(now),
                 unconfirmed(),
                 unsupported(),
                 List.copyOf(restrictions.unmanaged()),
@@ -373,12 +444,28 @@ public final class Administration {
     }
 
     private Optional<AdminStatus.Transition> transition(String id, Peer peer, GroupState state) {
-        return targets.group(id)
+        return scopes.targets()
+                .group(id)
                 .map(it -> new AdminStatus.Transition(it.name(), peer.name(), state));
     }
 
-    private AdminStatus.Setting view(AdminSetting it) {
-        return new AdminStatus.Setting(
-                it.key().kind(), name(it.key()), it.user(), it.node(), it.setAt(), it.left());
+    /** A setting whose resources are now in several lines is listed for each of them. */
+    private List<AdminStatus.Setting> views(Moment now) {
+        Map<List<String>, AdminStatus.Setting> views = new LinkedHashMap<>();
+        for (AdminSetting it : store.active(now)) {
+            List<String> names = scopes.parts(it).stream().map(line -> line.name().text()).toList();
+            for (String name : names.isEmpty() ? List.of(name(it.key())) : names) {
+                views.putIfAbsent(
+                        List.of(it.key().kind().word(), name),
+                        new AdminStatus.Setting(
+                                it.key().kind(),
+                                name,
+                                it.user(),
+                                it.node(),
+                                it.setAt(),
+                                it.left()));
+            }
+        }
+        return List.copyOf(views.values());
     }
 }

@@ -1,20 +1,27 @@
 package heartbeat4j.core.admin;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.AdminSetting.Kind;
 import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Maps the targets of settings, and their checksums, to the groups of one haresources file. */
+/** Maps the targets and resources of settings to the lines of one haresources file. */
 final class GroupTargets {
     static final String CLUSTER_ID = id(AdminSetting.CLUSTER);
 
@@ -23,9 +30,16 @@ final class GroupTargets {
     // Filled on first use, since most clusters have no settings.
     private final Map<GroupName, String> targets = new TreeMap<>();
     private final Map<String, Group> byId = new TreeMap<>();
+    private final Map<Resource, String> sums = new LinkedHashMap<>();
+    private final Map<String, Set<Group>> byResource = new TreeMap<>();
+    private final Map<String, List<Group>> byExclusiveKey = new TreeMap<>();
 
     GroupTargets(List<Group> groups) {
         this.groups = groups;
+    }
+
+    List<Group> groups() {
+        return groups;
     }
 
     /** See {@link AdminSetting.SettingKey#target}. */
@@ -35,10 +49,19 @@ final class GroupTargets {
             groups.forEach(it -> uses.merge(first(it), 1, Integer::sum));
             for (Group it : groups) {
                 String target = uses.get(first(it)) == 1 ? first(it) : "=" + it.name();
-                targets.put(it.name(), target.replaceAll("\\p{Cntrl}", "?"));
+                targets.put(it.name(), printable(target));
             }
         }
         return targets.getOrDefault(group, "=" + group);
+    }
+
+    /** The target of a line that would begin with this resource. */
+    static String target(Resource resource) {
+        return printable(resource.key().what());
+    }
+
+    private static String printable(String target) {
+        return target.replaceAll("\\p{Cntrl}", "?");
     }
 
     private static String first(Group group) {
@@ -61,46 +84,80 @@ final class GroupTargets {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** The group of each target, and the lines whose scripts would touch its resources. */
-    SortedSet<GroupName> affected(Collection<String> ids) {
-        SortedSet<GroupName> affected = new TreeSet<>();
-        SortedSet<String> keys = new TreeSet<>();
-        for (String id : ids) {
-            if (id.equals(CLUSTER_ID)) {
-                groups.forEach(it -> affected.add(it.name()));
-                return affected;
+    /** The line that a setting's target names; never one for the cluster or a node. */
+    Optional<Group> group(AdminSetting.SettingKey key) {
+        return key.ofGroup() ? group(id(key.target())) : Optional.empty();
+    }
+
+    /** See {@link AdminSetting#resources}. */
+    String sum(Resource resource) {
+        return sums.computeIfAbsent(resource, it -> id(ResourceIdentity.of(it).name()));
+    }
+
+    /** The checksums of all resources in the file. */
+    Set<String> sums() {
+        return byResource().keySet();
+    }
+
+    private Map<String, Set<Group>> byResource() {
+        if (byResource.isEmpty()) {
+            for (Group line : groups) {
+                for (Resource it : line.resources()) {
+                    byResource.computeIfAbsent(sum(it), _ -> new LinkedHashSet<>()).add(line);
+                }
             }
-            group(id).ifPresent(it -> affected.add(it.name()));
-            group(id).ifPresent(it -> keys.addAll(ResourceIdentity.exclusiveKeys(it)));
         }
-        if (!keys.isEmpty()) {
-            groups.stream().filter(it -> shares(it, keys)).forEach(it -> affected.add(it.name()));
-        }
-        return affected;
+        return byResource;
     }
 
     /**
-     * The successors of a target in the previous file: the same line, or new lines with its
-     * resources.
+     * The resources of a line that a setting follows. Maintenance leaves out a service that runs on
+     * several nodes, and a disabled group leaves every shared resource running.
      */
-    List<Group> successors(GroupTargets before, String id) {
-        Optional<Group> old = before.group(id);
-        if (old.isEmpty() || group(id).isPresent()) {
-            return List.of();
+    SortedSet<String> followed(Kind kind, Group line) {
+        SortedSet<String> followed = new TreeSet<>();
+        for (Resource resource : line.resources()) {
+            Set<Group> users = byResource().get(sum(resource));
+            boolean oneNode =
+                    users.stream().allMatch(it -> it.preferred().equals(line.preferred()));
+            boolean exclusive =
+                    switch (ResourceIdentity.of(resource).kind()) {
+                        case ADDRESS -> true;
+                        case STORAGE, SERVICE -> oneNode;
+                        case STATELESS -> false;
+                    };
+            if (exclusive && (kind == Kind.MAINTENANCE || users.size() == 1)) {
+                followed.add(sum(resource));
+            }
         }
-        List<Group> same =
-                groups.stream().filter(it -> it.name().equals(old.get().name())).toList();
-        List<String> keys = ResourceIdentity.exclusiveKeys(old.get());
-        return same.isEmpty()
-                ? groups.stream().filter(it -> shares(it, keys) && !before.has(it.name())).toList()
-                : same;
+        return followed;
     }
 
-    private boolean has(GroupName name) {
-        return groups.stream().anyMatch(it -> it.name().equals(name));
+    /** The line of the setting's target first, then the lines that name one of its resources. */
+    List<Group> lines(AdminSetting setting) {
+        Set<Group> lines = new LinkedHashSet<>();
+        group(setting.key()).ifPresent(lines::add);
+        setting.resources()
+                .forEach(it -> lines.addAll(byResource().getOrDefault(it, Collections.emptySet())));
+        return List.copyOf(lines);
     }
 
-    private static boolean shares(Group line, Collection<String> keys) {
-        return ResourceIdentity.exclusiveKeys(line).stream().anyMatch(keys::contains);
+    /** These lines, and those whose scripts would touch their resources, directly or in a chain. */
+    List<Group> withSharers(Collection<Group> lines) {
+        if (byExclusiveKey.isEmpty()) {
+            for (Group line : groups) {
+                for (String key : ResourceIdentity.exclusiveKeys(line)) {
+                    byExclusiveKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(line);
+                }
+            }
+        }
+        Set<Group> found = new LinkedHashSet<>(lines);
+        List<Group> all = new ArrayList<>(found);
+        for (int i = 0; i < all.size(); i++) {
+            for (String key : ResourceIdentity.exclusiveKeys(all.get(i))) {
+                byExclusiveKey.get(key).stream().filter(found::add).forEach(all::add);
+            }
+        }
+        return all;
     }
 }

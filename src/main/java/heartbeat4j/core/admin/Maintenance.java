@@ -46,22 +46,27 @@ final class Maintenance {
 
     private final ResourceTable resources;
     private final SortedMap<String, Stage> stages = new TreeMap<>();
-    private GroupTargets targets;
+    private SettingScopes scopes;
 
-    Maintenance(GroupTargets targets, ResourceTable resources) {
-        this.targets = targets;
+    Maintenance(SettingScopes scopes, ResourceTable resources) {
+        this.scopes = scopes;
         this.resources = resources;
     }
 
-    void setTargets(GroupTargets changed) {
-        targets = changed;
+    void setScopes(SettingScopes changed) {
+        scopes = changed;
         restartProbes();
     }
 
-    /** Switches maintenance on or off, even for a target whose maintenance this node has missed. */
+    /**
+     * Switches maintenance on or off, even for a target whose maintenance this node has missed.
+     * With too many targets to report, all groups are probed instead.
+     */
     void set(String id, boolean on) {
         if (on || stages.containsKey(id) || stages.size() < AdminReport.ENTRIES_MAX / 4) {
             stages.put(id, on ? Stage.ON : Stage.ENDED);
+        } else {
+            stages.putIfAbsent(GroupTargets.CLUSTER_ID, Stage.ENDED);
         }
         restartProbes();
     }
@@ -76,6 +81,20 @@ final class Maintenance {
         return stages.isEmpty();
     }
 
+    /**
+     * The resources of a setting that is no longer stored are unknown, so all groups are probed.
+     */
+    void widenForgotten() {
+        if (stages.keySet()
+                .removeIf(
+                        id ->
+                                !id.equals(GroupTargets.CLUSTER_ID)
+                                        && scopes.store().maintenance(id).isEmpty())) {
+            stages.putIfAbsent(GroupTargets.CLUSTER_ID, Stage.ENDED);
+            restartProbes();
+        }
+    }
+
     void settle(List<PeerReport> peers) {
         for (String id : List.copyOf(stages.keySet())) {
             if (stages.get(id) != Stage.ON) {
@@ -85,8 +104,8 @@ final class Maintenance {
     }
 
     private void advance(String id, List<PeerReport> peers) {
-        SortedSet<GroupName> groups = targets.affected(List.of(id));
-        groups.removeAll(targets.affected(ids(it -> it == Stage.ON)));
+        SortedSet<GroupName> groups = scopes.affected(List.of(id));
+        groups.removeAll(scopes.affected(ids(it -> it == Stage.ON)));
         if (stages.get(id) == Stage.ENDED && resources.probed()) {
             groups.stream().filter(resources::holds).forEach(resources::probe);
             stages.put(id, Stage.PROBING_OWNED);

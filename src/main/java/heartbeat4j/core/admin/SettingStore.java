@@ -1,9 +1,11 @@
 package heartbeat4j.core.admin;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.AdminSetting.Kind;
 import heartbeat4j.core.AdminSetting.SettingKey;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.message.AdminReport;
 
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * This node's copy of the administrative settings. For each key the newest command wins, so all
@@ -25,17 +28,45 @@ final class SettingStore {
      */
     static final int ON_MAX = 32;
 
-    /** The oldest settings that are off are forgotten beyond this. */
+    /**
+     * Beyond this, only the {@link SettingHistory} remembers the oldest settings that are off.
+     * Peers of release 4.1.0 must drop the same ones, or the digests would never match.
+     */
     private static final int OFF_MAX = 32;
 
     private record Entry(AdminSetting setting, Moment end) {}
 
     private final Map<SettingKey, Entry> entries = new TreeMap<>();
+    private final Map<String, SettingKey> maintenanceKeys = new TreeMap<>();
+    private SettingHistory history = SettingHistory.NONE;
     private String digest = ConfigChecksums.sum("");
+    private Optional<String> detailsDigest = Optional.empty();
+    private long revision;
 
-    /** Equal on two nodes if their settings are. */
+    /** Equal on two nodes if their settings are, apart from the resources. */
     String digest() {
         return digest;
+    }
+
+    /** See {@link AdminReport#detailsDigest}. */
+    Optional<String> detailsDigest() {
+        return detailsDigest;
+    }
+
+    /** Whether the sender has the same settings, as far as its release can report them. */
+    boolean matches(AdminReport report) {
+        return report.digest().equals(digest)
+                && (report.detailsDigest().isEmpty()
+                        || report.detailsDigest().equals(detailsDigest));
+    }
+
+    /** Grows with every change. */
+    long revision() {
+        return revision;
+    }
+
+    SettingHistory history() {
+        return history;
     }
 
     boolean isOn(SettingKey key) {
@@ -44,43 +75,145 @@ final class SettingStore {
 
     /** The setting with that key, if it is on. */
     Optional<AdminSetting> on(SettingKey key) {
-        return Optional.ofNullable(entries.get(key)).map(Entry::setting).filter(AdminSetting::on);
+        return find(key).filter(AdminSetting::on);
+    }
+
+    /** Whether the setting with that key is on for a limited time. */
+    boolean expires(SettingKey key) {
+        return entries.containsKey(key) && !entries.get(key).end().equals(Moment.NEVER);
+    }
+
+    /** The setting with that key, whether it is on or off. */
+    Optional<AdminSetting> find(SettingKey key) {
+        return Optional.ofNullable(entries.get(key)).map(Entry::setting);
+    }
+
+    /** The maintenance setting whose target has that checksum, whether it is on or off. */
+    Optional<AdminSetting> maintenance(String id) {
+        return Optional.ofNullable(maintenanceKeys.get(id)).flatMap(this::find);
     }
 
     /** Unix time makes the later command win also between nodes that were out of contact. */
     long nextVersion(long unixSeconds) {
-        return entries.values().stream()
-                .mapToLong(it -> it.setting().version() + 1)
-                .reduce(unixSeconds, Math::max);
+        return Math.max(unixSeconds, history.newest() + 1);
     }
 
-    /** Returns false if this setting or a newer one is known already. */
-    boolean merge(Moment now, AdminSetting setting) {
-        Entry known = entries.get(setting.key());
-        if (known != null && AdminSetting.BY_AGE.compare(setting, known.setting()) <= 0) {
+    /**
+     * A peer's settings as they must be merged: one that has ended here, and has been dropped
+     * since, is switched off.
+     */
+    List<AdminSetting> corrected(List<AdminSetting> received) {
+        return received.stream().map(it -> isOutdated(it) ? it.expired() : it).toList();
+    }
+
+    /** Whether a peer has a setting on whose end only the history still records. */
+    boolean isOutdated(AdminSetting setting) {
+        if (!setting.on() || !history.includes(setting)) {
             return false;
         }
-        Moment end = setting.left().filter(_ -> setting.on()).map(now::plus).orElse(Moment.NEVER);
-        entries.put(setting.key(), new Entry(setting.withLeft(Optional.empty()), end));
+        // At a rename, release 4.1.0 copies a setting to another key and keeps its version.
+        boolean active =
+                entries.values().stream()
+                        .map(Entry::setting)
+                        .anyMatch(
+                                it ->
+                                        it.on()
+                                                && it.version() == setting.version()
+                                                && it.node().equals(setting.node()));
+        return !active
+                && find(setting.key())
+                        .filter(it -> AdminSetting.BY_AGE.compare(it, setting) > 0)
+                        .isEmpty();
+    }
+
+    /** Call after merging all the settings that came with that history. */
+    void merge(SettingHistory other) {
+        SettingHistory merged = history.merge(other);
+        if (!merged.equals(history)) {
+            history = merged;
+            changed();
+        }
+    }
+
+    /** Returns false if this setting or a newer one is known already, with all its resources. */
+    boolean merge(Moment now, AdminSetting setting) {
+        Entry known = entries.get(setting.key());
+        Entry merged = merged(now, known, setting);
+        if (merged.equals(known)) {
+            return false;
+        }
+        entries.put(setting.key(), merged);
+        SettingHistory before = history;
+        history = history.withSeen(setting.node(), setting.version());
         keepNewest(false, OFF_MAX);
         keepNewest(true, AdminReport.ENTRIES_MAX - OFF_MAX);
-        String before = digest;
-        digest =
-                ConfigChecksums.sum(
-                        entries.values().stream()
-                                .map(it -> it.setting().row())
-                                .collect(Collectors.joining(" ")));
-        return !digest.equals(before);
+        boolean stored = known != null || entries.containsKey(setting.key());
+        if (stored || !history.equals(before)) {
+            changed();
+        }
+        return stored;
+    }
+
+    private static Entry merged(Moment now, Entry known, AdminSetting setting) {
+        Moment end = setting.left().filter(_ -> setting.on()).map(now::plus).orElse(Moment.NEVER);
+        Entry offered = new Entry(setting.withLeft(Optional.empty()), end);
+        int age = known == null ? 1 : AdminSetting.BY_AGE.compare(setting, known.setting());
+        Entry newer = age > 0 ? offered : known;
+        AdminSetting winner = newer.setting();
+        if (!winner.on() && winner.key().kind() != Kind.MAINTENANCE) {
+            return new Entry(winner.withResources(List.of()), newer.end());
+        }
+        // The end of maintenance must lead to a probe of everything that any copy has covered.
+        if (known != null && (age == 0 || !winner.on())) {
+            AdminSetting older = age > 0 ? known.setting() : setting;
+            return new Entry(winner.withMoreResources(older.resources()), newer.end());
+        }
+        return newer;
     }
 
     private void keepNewest(boolean on, int count) {
-        entries.values().stream()
-                .map(Entry::setting)
-                .filter(it -> it.on() == on)
-                .sorted(AdminSetting.BY_AGE.reversed())
-                .skip(count)
-                .toList()
-                .forEach(it -> entries.remove(it.key()));
+        List<AdminSetting> dropped =
+                entries.values().stream()
+                        .map(Entry::setting)
+                        .filter(it -> it.on() == on)
+                        .sorted(AdminSetting.BY_AGE.reversed())
+                        .skip(count)
+                        .toList();
+        for (AdminSetting setting : dropped) {
+            entries.remove(setting.key());
+            history = on ? history : history.withForgotten(setting.version());
+        }
+    }
+
+    private void changed() {
+        revision++;
+        maintenanceKeys.clear();
+        entries.keySet().stream()
+                .filter(it -> it.kind() == Kind.MAINTENANCE)
+                .forEach(it -> maintenanceKeys.put(GroupTargets.id(it.target()), it));
+        List<AdminSetting> all = entries.values().stream().map(Entry::setting).toList();
+        digest = sum(all.stream().map(AdminSetting::row));
+        Stream<String> resources = all.stream().map(it -> shortened(it).resourcesWord());
+        detailsDigest = Optional.of(sum(Stream.concat(Stream.of(history.row()), resources)));
+    }
+
+    private static String sum(Stream<String> rows) {
+        return ConfigChecksums.sum(rows.collect(Collectors.joining(" ")));
+    }
+
+    /** The setting with as many resources as a heartbeat has room for. */
+    private AdminSetting shortened(AdminSetting setting) {
+        int share = AdminSetting.RESOURCES_MAX / entries.size();
+        return setting.withResources(setting.resources().stream().limit(share).toList());
+    }
+
+    /** The settings for a heartbeat, followed by the end of those that peers have kept too long. */
+    List<AdminSetting> advertised(Moment now, List<AdminSetting> outdated) {
+        return Stream.concat(
+                        all(now).stream().map(this::shortened),
+                        outdated.stream().map(it -> it.expired().withResources(List.of())))
+                .limit(AdminReport.ENTRIES_MAX)
+                .toList();
     }
 
     /** The settings that have expired, switched off. */

@@ -105,6 +105,14 @@ final class GroupChange {
         remain(true, "");
     }
 
+    /** Adopts a resource of the line that an operator has started, so that a stop includes it. */
+    void adopt(Resource resource) {
+        scripts.states().assumeActive(resource);
+        line.receive(resource, line.current().order(), false);
+        runState.complete(false);
+        remain(true, "");
+    }
+
     private void remain(boolean something, String because) {
         if (something) {
             outbox.add(new Action.GroupHeld(line.current()));

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Calls the status of every resource of a group, one after the other, after maintenance. */
@@ -22,6 +23,8 @@ final class GroupProbe {
     private final Map<Resource, ResourceStatus> results = new LinkedHashMap<>();
     private Optional<Predicate<Resource>> requested = Optional.empty();
     private final List<Resource> inconclusive = new ArrayList<>();
+    private List<Resource> configured = List.of();
+    private Consumer<Resource> adopt = _ -> {};
     private boolean begun;
     private boolean found;
 
@@ -29,8 +32,15 @@ final class GroupProbe {
         this.scripts = scripts;
     }
 
-    /** The result of a call that is still running is not used. */
-    void request(Predicate<Resource> included) {
+    /**
+     * The result of a call that is still running is not used.
+     *
+     * @param line the resources in haresources; a reload may have added some that the group lacks
+     * @param additional receives those of them that may be running, when the probe ends
+     */
+    void request(List<Resource> line, Predicate<Resource> included, Consumer<Resource> additional) {
+        configured = line;
+        adopt = additional;
         requested = Optional.of(included.and(it -> !is(it, ResourceIdentity.Kind.STATELESS)));
         begun = false;
     }
@@ -55,21 +65,35 @@ final class GroupProbe {
         found = false;
         results.clear();
         inconclusive.clear();
-        return call(line, 0, limit);
+        return call(withConfigured(line), 0, limit);
+    }
+
+    private Group withConfigured(Group line) {
+        List<Resource> all = new ArrayList<>(line.resources());
+        configured.stream().filter(it -> !GroupLine.names(line, it)).forEach(all::add);
+        return new Group(line.name(), line.order(), all);
     }
 
     /** Records the call that has ended; returns false if it was the last. */
-    boolean next(Group line, Duration limit) {
+    boolean next(Group current, Duration limit) {
+        Group line = withConfigured(current);
         int at = scripts.results().firstKey();
         ScriptResult result = scripts.results().get(at);
         Resource resource = line.resources().get(at);
-        results.put(resource, scripts.status(at));
+        boolean absent = scripts.status(at) == ResourceStatus.STOPPED || result.setupError();
+        if (GroupLine.names(current, resource) || !absent) {
+            results.put(resource, scripts.status(at));
+        }
         if (StatusText.running(result)) {
             found = true;
-        } else if (scripts.status(at) != ResourceStatus.STOPPED && !result.setupError()) {
+        } else if (!absent) {
             inconclusive.add(resource);
         }
-        return call(line, at + 1, limit);
+        if (call(line, at + 1, limit)) {
+            return true;
+        }
+        results.keySet().stream().filter(it -> !GroupLine.names(current, it)).forEach(adopt);
+        return false;
     }
 
     private boolean call(Group line, int from, Duration limit) {

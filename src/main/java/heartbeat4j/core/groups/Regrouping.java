@@ -44,6 +44,7 @@ final class Regrouping {
     /** Groups with active resources that this node has not been voted the owner of. */
     private final Set<GroupName> unconfirmed = new TreeSet<>();
 
+    private Map<GroupName, Resource> firstDisabled = new TreeMap<>();
     private Policy policy;
     private boolean unfinished;
     private boolean keeps;
@@ -78,6 +79,13 @@ final class Regrouping {
         regroup();
     }
 
+    void setFirstDisabled(Map<GroupName, Resource> ends) {
+        if (!ends.equals(firstDisabled)) {
+            firstDisabled = ends;
+            regroup();
+        }
+    }
+
     private void markSharedFirstResources() {
         Map<ResourceKey, Integer> uses = new LinkedHashMap<>();
         for (Group line : lines.values()) {
@@ -87,6 +95,11 @@ final class Regrouping {
                 (name, line) ->
                         runners.get(name)
                                 .setFirstShared(uses.get(line.resources().getFirst().key()) > 1));
+    }
+
+    /** The resources of the group's line in haresources, including those that are held back. */
+    List<Resource> configured(GroupName group) {
+        return lines.containsKey(group) ? lines.get(group).resources() : List.of();
     }
 
     /** Whether a resource of the group waits for the scripts of its old or new group. */
@@ -138,7 +151,13 @@ final class Regrouping {
 
     /** Why the group, or the rest of its line, is not started, as a sentence. */
     Optional<String> heldBack(GroupName group) {
-        return Optional.ofNullable(heldBack.get(group));
+        return Optional.ofNullable(heldBack.get(group))
+                .or(
+                        () ->
+                                Optional.ofNullable(firstDisabled.get(group))
+                                        .map(
+                                                "%s is disabled, so the line ends before it"
+                                                        ::formatted));
     }
 
     /** Counts the changes to haresources and to the nodes of a group. */
@@ -210,7 +229,7 @@ final class Regrouping {
         boolean stays = keepsOldNodes(runner, line);
         List<Resource> now = new ArrayList<>();
         Optional<String> why = Optional.empty();
-        for (Resource resource : line.resources()) {
+        for (Resource resource : enabled(line)) {
             boolean here = runner.change().holds() && GroupLine.names(runner.group(), resource);
             if (here && (runner.change().sure() || obstacle(line.name(), resource).isEmpty())) {
                 now.add(resource);
@@ -240,9 +259,16 @@ final class Regrouping {
                 inherit(line.name());
             }
         }
-        Group wanted = new Group(line.name(), order, now.isEmpty() ? line.resources() : now);
+        Group wanted = new Group(line.name(), order, now.isEmpty() ? enabled(line) : now);
         runner.setTruncated(why.isPresent());
         runner.redefine(wanted, policy.limits(), monitors.getOrDefault(line.name(), List.of()));
+    }
+
+    /** The resources to the left of the first disabled one. */
+    private List<Resource> enabled(Group line) {
+        Resource end = firstDisabled.get(line.name());
+        int at = end == null ? -1 : line.resources().indexOf(end);
+        return at > 0 ? line.resources().subList(0, at) : line.resources();
     }
 
     /**

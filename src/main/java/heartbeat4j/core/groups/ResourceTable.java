@@ -119,6 +119,11 @@ public final class ResourceTable {
         regrouping.setPolicy(changed);
     }
 
+    /** Runs each of these lines only up to that resource. Call before {@link #wantEach}. */
+    public void setFirstDisabled(Map<GroupName, Resource> ends) {
+        regrouping.setFirstDisabled(ends);
+    }
+
     // ---- reported to peers during a haresources mismatch ----
 
     /** Whether running resources have yet to be regrouped to match haresources. */
@@ -331,7 +336,14 @@ public final class ResourceTable {
     /** Calls the status of each resource, and takes the result as the state of the group. */
     public void probe(GroupName name) {
         // A service that runs for another group says nothing about this one.
-        find(name).ifPresent(runner -> runner.probe().request(it -> runner.mayRun() || !inUse(it)));
+        find(name)
+                .ifPresent(
+                        runner ->
+                                runner.probe()
+                                        .request(
+                                                regrouping.configured(name),
+                                                it -> runner.mayRun() || !inUse(it),
+                                                runner.change()::adopt));
     }
 
     private boolean inUse(Resource resource) {

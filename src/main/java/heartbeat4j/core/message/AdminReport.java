@@ -1,10 +1,12 @@
 package heartbeat4j.core.message;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.status.Status;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -13,14 +15,19 @@ import java.util.TreeMap;
  * none. Groups and maintenance targets are named by short checksums.
  *
  * @param digest of all settings that the sender knows
+ * @param detailsDigest of their resources and the history; absent from release 4.1.0, and while
+ *     there are no settings
  * @param settings all of them while a live peer reports another digest, otherwise none
+ * @param history sent with the settings
  * @param unprobedOwned maintenance targets of which the sender has not probed the groups it runs
  * @param unprobedOthers those of which only the other groups are left to probe
  * @param transitions groups whose state on the sender is not the wanted one
  */
 public record AdminReport(
         String digest,
+        Optional<String> detailsDigest,
         List<AdminSetting> settings,
+        SettingHistory history,
         List<String> unprobedOwned,
         List<String> unprobedOthers,
         SortedMap<String, Status.GroupState> transitions) {

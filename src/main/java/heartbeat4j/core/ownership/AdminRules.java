@@ -32,6 +32,7 @@ final class AdminRules {
         // Heartbeat 3 takes over any group that this node does not run, and waits for groups that
         // this node has agreed to run, so restrictions cannot apply.
         restrictions = electorate.translated() ? Restrictions.NONE : current;
+        admin.limitLines(restrictions);
         return !restrictions.equals(before);
     }
 

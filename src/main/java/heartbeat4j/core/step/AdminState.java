@@ -2,6 +2,7 @@ package heartbeat4j.core.step;
 
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.Durations;
+import heartbeat4j.core.SettingHistory;
 
 import java.time.Duration;
 import java.util.List;
@@ -10,11 +11,22 @@ import java.util.List;
  * The administrative state that a node keeps across reboots.
  *
  * @param unprobed checksums of the maintenance targets whose groups have yet to be probed here
+ * @param known checksums of the resources in haresources, while a group is disabled
  */
-public record AdminState(List<AdminSetting> settings, List<String> unprobed) {
+public record AdminState(
+        List<AdminSetting> settings,
+        List<String> unprobed,
+        SettingHistory history,
+        List<String> known) {
     public static final AdminState NONE = new AdminState(List.of(), List.of());
 
+    /** The state as release 4.1.0 stores it. */
+    public AdminState(List<AdminSetting> settings, List<String> unprobed) {
+        this(settings, unprobed, SettingHistory.NONE, List.of());
+    }
+
     public AdminState {
+        known = List.copyOf(known);
         settings = List.copyOf(settings);
         unprobed = List.copyOf(unprobed);
     }
@@ -26,7 +38,9 @@ public record AdminState(List<AdminSetting> settings, List<String> unprobed) {
                 settings.stream()
                         .map(it -> it.withLeft(it.left().map(left -> minus(left, passed))))
                         .toList(),
-                unprobed);
+                unprobed,
+                history,
+                known);
     }
 
     private static Duration minus(Duration left, Duration passed) {

@@ -1,6 +1,7 @@
 package heartbeat4j.host.state;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.step.AdminState;
 import heartbeat4j.host.DurableFile;
 
@@ -21,11 +22,16 @@ import java.util.function.Consumer;
  * <pre>
  * saved UNIX-SECONDS     the reference for the time left in each row
  * unprobed CHECKSUM      any number
+ * history ROW            see {@link SettingHistory#row}
+ * known CHECKSUM         any number
  * ROW                    any number; see {@link AdminSetting#row}
+ * follows WORD           after a row; see {@link AdminSetting#resourcesWord}
  * </pre>
  */
 public final class AdminStateFile {
     private record Saved(AdminState state, long at) {}
+
+    private static final String FOLLOWS = "follows ";
 
     private final Path file;
     private final Executor writer;
@@ -58,24 +64,43 @@ public final class AdminStateFile {
     private Saved parse(List<String> lines) {
         List<AdminSetting> settings = new ArrayList<>();
         List<String> unprobed = new ArrayList<>();
+        List<String> known = new ArrayList<>();
+        SettingHistory history = SettingHistory.NONE;
         long at = Long.MAX_VALUE;
+        boolean damaged = false;
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             String value = line.substring(line.indexOf(' ') + 1);
             Optional<AdminSetting> setting = AdminSetting.parse(line);
             if (setting.isPresent()) {
-                settings.add(setting.get());
+                Optional<List<String>> follows =
+                        i + 1 < lines.size() ? follows(lines.get(i + 1)) : Optional.empty();
+                settings.add(setting.get().withResources(follows.orElse(List.of())));
+            } else if (line.startsWith("history ") && SettingHistory.parse(value).isPresent()) {
+                history = SettingHistory.parse(value).orElseThrow();
+            } else if (line.matches("known [A-Za-z0-9_-]{1,20}")) {
+                known.add(value);
             } else if (line.matches("saved \\d{1,12}")) {
                 at = Long.parseLong(value);
             } else if (line.matches("unprobed [A-Za-z0-9_-]{1,20}")) {
                 unprobed.add(value);
-            } else {
+            } else if (follows(line).isEmpty()) {
+                damaged = true;
                 errors.accept(
                         "%s:%d: damaged line ignored; check the settings in ha status"
                                 .formatted(file, i + 1));
             }
         }
-        return new Saved(new AdminState(settings, unprobed), at);
+        // With the history, a setting whose line is lost would count as ended.
+        return new Saved(
+                new AdminState(settings, unprobed, damaged ? SettingHistory.NONE : history, known),
+                at);
+    }
+
+    private static Optional<List<String>> follows(String line) {
+        return line.startsWith(FOLLOWS)
+                ? AdminSetting.parseResources(line.substring(FOLLOWS.length()))
+                : Optional.empty();
     }
 
     /** The last stored state as of that time, even if it has not reached the disk yet. */
@@ -93,7 +118,16 @@ public final class AdminStateFile {
         Saved last = saved;
         StringBuilder text = new StringBuilder("saved " + last.at() + "\n");
         last.state().unprobed().forEach(id -> text.append("unprobed ").append(id).append('\n'));
-        last.state().settings().forEach(it -> text.append(it.row()).append('\n'));
+        if (!last.state().history().equals(SettingHistory.NONE)) {
+            text.append("history ").append(last.state().history().row()).append('\n');
+        }
+        last.state().known().forEach(sum -> text.append("known ").append(sum).append('\n'));
+        for (AdminSetting setting : last.state().settings()) {
+            text.append(setting.row()).append('\n');
+            if (!setting.resources().isEmpty()) {
+                text.append(FOLLOWS).append(setting.resourcesWord()).append('\n');
+            }
+        }
         try {
             DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
