@@ -69,7 +69,7 @@ final class Campaign {
                 .toList();
     }
 
-    static List<Simulation.Report> runAll(LongStream seeds, Function<Long, Simulation.Report> run) {
+    static <T> List<T> runAll(LongStream seeds, Function<Long, T> run) {
         return Parallel.map(CPUS, seeds.boxed(), run);
     }
 

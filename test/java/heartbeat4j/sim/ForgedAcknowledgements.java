@@ -60,7 +60,8 @@ final class ForgedAcknowledgements {
                         status.fence(),
                         status.files(),
                         status.reception(),
-                        status.admin()),
+                        status.admin(),
+                        status.members()),
                 message.extra());
     }
 

@@ -59,7 +59,8 @@ final class ForgedVotes {
                                 status.fence(),
                                 status.files(),
                                 status.reception(),
-                                status.admin()),
+                                status.admin(),
+                                status.members()),
                         message.extra())
                 : message;
     }

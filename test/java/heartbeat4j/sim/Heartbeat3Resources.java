@@ -293,6 +293,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
                     Event.OperatorCommand.Administer _,
                     Event.OperatorCommand.Clear _,
                     Event.OperatorCommand.ConfirmFence _,
+                    Event.OperatorCommand.AcceptMembers _,
                     Event.OperatorCommand.Fence _ -> {}
         }
     }

@@ -10,8 +10,10 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.engine.Engine;
+import heartbeat4j.engine.EngineConfig;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,6 +60,9 @@ final class Machine {
     private long frozenNanos;
     private final List<Runnable> afterThaw = new ArrayList<>();
     private List<Group> groups;
+    private Optional<ClusterFile> file = Optional.empty();
+    private Optional<ClusterFile> loadedFile = Optional.empty();
+    private MemberState members = MemberState.NONE;
     private final Map<GroupName, Group> marks = new TreeMap<>();
     final TreeSet<Long> openRequests = new TreeSet<>();
 
@@ -193,6 +198,7 @@ final class Machine {
             awaySince = HERE;
             startedAt = world.now();
             world.install(this);
+            loadedFile = file;
             scripts.killLeftovers();
             if (world.kind(index) == NodeProgram.Kind.C) {
                 tidy();
@@ -397,6 +403,55 @@ final class Machine {
         groups = List.copyOf(changed);
         world.setGroups(groups);
         input(engine -> engine.reload(moment(), world.setup(index)));
+    }
+
+    /** This machine's own ha.cf, if it does not use that of the whole simulated cluster. */
+    Optional<ClusterFile> file() {
+        return file;
+    }
+
+    /** The own ha.cf that the daemon has read last. */
+    Optional<ClusterFile> loadedFile() {
+        return loadedFile;
+    }
+
+    /** Edits the files; the daemon reads them at its next start or {@link #reloadFiles}. */
+    void edit(ClusterFile changed, List<Group> lines) {
+        file = Optional.of(changed);
+        groups = changed.adapt(lines);
+        world.setGroups(groups);
+    }
+
+    /** Disables the daemon for good. */
+    void removeFile() {
+        file = Optional.empty();
+    }
+
+    void reloadFiles() {
+        input(this::reloadFiles);
+    }
+
+    private void reloadFiles(Engine engine) {
+        EngineConfig setup = world.setup(index);
+        Optional<String> refusal = engine.prepareReload(setup.policy());
+        world.trace(name, refusal.map(why -> "reload refused: " + why).orElse("reloads"));
+        if (refusal.isEmpty()) {
+            if (!file.map(ClusterFile::nodes).equals(loadedFile.map(ClusterFile::nodes))) {
+                // The new generation adopts the running groups as a new daemon would.
+                world.verifier().attention().daemonStarted(this);
+            }
+            loadedFile = file;
+            engine.reload(moment(), setup);
+        }
+    }
+
+    /** The file members, which survives a power cut. */
+    MemberState members() {
+        return members;
+    }
+
+    void storeMembers(MemberState state) {
+        members = state;
     }
 
     void shutdown() {

@@ -44,7 +44,9 @@ final class MajoritySafety {
             return;
         }
         require(
-                !world.cast().witness(machine.index()),
+                machine.loadedFile()
+                        .map(it -> it.owners().contains(machine.name()))
+                        .orElse(!world.cast().witness(machine.index())),
                 "%s is a witness and starts %s",
                 machine.name(),
                 group);
@@ -56,8 +58,8 @@ final class MajoritySafety {
     private void requireNoOtherOwner(Machine taker, Machine other, GroupName group) {
         long since = world.now() - voteTimeout();
         boolean allowed =
-                world.fences().isEmpty()
-                        && (!world.cast().quorum()
+                Row.of(world) != Row.FENCING
+                        && (Row.of(world) == Row.PLAIN
                                 || attention.wasFrozen(taker, since)
                                 || attention.wasFrozen(other, since));
         require(
@@ -80,7 +82,7 @@ final class MajoritySafety {
         long reached = reached(machine, limit);
         // A frozen machine cannot know how old its votes are.
         require(
-                suffices(reached) || attention.wasFrozen(machine, world.now() - limit),
+                suffices(machine, reached) || attention.wasFrozen(machine, world.now() - limit),
                 "%s starts %s at %s s, and has heard only %d of %d within deadtime",
                 machine.name(),
                 group,
@@ -96,7 +98,7 @@ final class MajoritySafety {
         }
         long limit = (long) (voteTimeout() * STOPS_EARLIER / EXACT) + 2 * keepalive();
         long from = world.now() - limit;
-        boolean majority = suffices(reached(machine, limit));
+        boolean majority = suffices(machine, reached(machine, limit));
         if (majority || attention.wasAway(machine, from, world.now())) {
             return;
         }
@@ -113,12 +115,19 @@ final class MajoritySafety {
         }
     }
 
-    private boolean suffices(long reached) {
-        return !world.cast().quorum() || reached * 2 > world.machines().size();
+    private boolean suffices(Machine machine, long reached) {
+        return machine.loadedFile()
+                .map(it -> !it.members().quorum() || reached * 2 > it.nodes().size())
+                .orElse(!world.cast().quorum() || reached * 2 > world.machines().size());
     }
 
     private long reached(Machine machine, long limit) {
         return world.machines().stream()
+                .filter(
+                        m ->
+                                machine.loadedFile()
+                                        .map(it -> it.nodes().contains(m.name()))
+                                        .orElse(true))
                 .filter(m -> m == machine || silence.applyAsLong(machine, m) <= limit)
                 .count();
     }

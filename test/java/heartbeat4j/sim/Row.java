@@ -12,6 +12,9 @@ enum Row {
     PLAIN;
 
     static Row of(World world) {
+        if (world.row().isPresent()) {
+            return world.row().get();
+        }
         boolean quorum = world.cast().council() && world.cast().quorum();
         if (world.fences().isPresent()) {
             return FENCING;

@@ -65,6 +65,8 @@ enum Sabotage {
     VOTE_IS_FORGOTTEN_AT_RESTART,
     /** An owner's clock is so slow that it relies on votes that have gone to another node. */
     OWNER_IGNORES_LOST_MAJORITY,
+    /** A node forgets its former member list when its ha.cf changes. */
+    MEMBER_LIST_IS_FORGOTTEN,
     /** The watchdog of a self-fencing node is fed whenever its daemon sends something. */
     WATCHDOG_IS_FED_WITHOUT_VOTES,
     /** With more than two nodes, the fence device reports success long before the node is off. */

@@ -56,6 +56,7 @@ class SabotageTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {
                 "NONE",
+                "MEMBER_LIST_IS_FORGOTTEN",
                 "WATCHDOG_IS_FED_WITHOUT_VOTES",
                 "VOTE_IS_FORGOTTEN_AT_RESTART",
                 "HEALTH_IS_NOT_TOLD",

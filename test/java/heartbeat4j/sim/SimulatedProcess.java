@@ -22,6 +22,7 @@ import heartbeat4j.core.step.AdminState;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.core.step.StateChange;
 import heartbeat4j.engine.AddressEffects;
@@ -400,6 +401,19 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         if (machine.directories().writable()) {
             machine.watchdog().storeWait(wait);
         }
+    }
+
+    @Override
+    public void storeMembers(MemberState state, boolean promised) {
+        if (machine.directories().writable()
+                && world.sabotage() != Sabotage.MEMBER_LIST_IS_FORGOTTEN) {
+            machine.storeMembers(state);
+        }
+    }
+
+    @Override
+    public MemberState storedMembers() {
+        return machine.members();
     }
 
     @Override

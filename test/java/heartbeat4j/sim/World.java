@@ -85,6 +85,7 @@ final class World {
     private long packets;
     private Optional<Random> versions = Optional.empty();
     private final GroupMoves[] moves;
+    private Optional<Row> row = Optional.empty();
 
     World(
             Random random,
@@ -136,6 +137,7 @@ final class World {
                             timing.initdead(),
                             timing.retransmitDelay());
         }
+        Optional<ClusterFile> file = machines.get(index).file();
         List<LinkName> links = new ArrayList<>();
         for (int i = 0; i < faults.links(); i++) {
             links.add(linkName(i));
@@ -143,7 +145,7 @@ final class World {
         Policy policy =
                 new Policy(
                         names.get(index),
-                        names,
+                        file.map(ClusterFile::nodes).orElse(names),
                         links,
                         machines.get(index).groups(),
                         own,
@@ -151,8 +153,10 @@ final class World {
                         limits,
                         1,
                         pings.policy(own.deadtime()),
-                        quorum(index),
-                        fenceRules(),
+                        file.map(ClusterFile::quorumRules).orElseGet(() -> quorum(index)),
+                        file.filter(it -> !it.fenceDevice()).isPresent()
+                                ? FenceRules.NONE
+                                : fenceRules(),
                         sabotage == Sabotage.LEASE_IS_NOT_AWAITED && longLease().isPresent()
                                 ? new AddressLease.Fixed(1)
                                 : lease,
@@ -171,6 +175,15 @@ final class World {
                 required,
                 names.subList(names.size() - cast.witnesses(), names.size()),
                 machines.get(index).watchdog().configured());
+    }
+
+    /** Sets the guarantee to check where the machines have files of their own: the weakest. */
+    void setRow(Row weakest) {
+        row = Optional.of(weakest);
+    }
+
+    Optional<Row> row() {
+        return row;
     }
 
     /** Writes {@code self_fence watchdog} into every ha.cf, or removes it. */

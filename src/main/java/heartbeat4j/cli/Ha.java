@@ -1,5 +1,6 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.admin.AcceptMembersCommand;
 import heartbeat4j.cli.admin.ClearCommand;
 import heartbeat4j.cli.admin.DirectorCommand;
 import heartbeat4j.cli.admin.FenceCommand;
@@ -60,6 +61,7 @@ public final class Ha implements Runnable {
                     RestartCommand.class,
                     FenceCommand.class,
                     FenceConfirmCommand.class,
+                    AcceptMembersCommand.class,
                     VersionCommand.class);
 
     @Spec private CommandSpec spec;

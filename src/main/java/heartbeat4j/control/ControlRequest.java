@@ -34,6 +34,9 @@ public sealed interface ControlRequest {
     /** Read the configuration again. */
     record Reload() implements ControlRequest {}
 
+    /** Put the member list in ha.cf into force without the agreement of the other nodes. */
+    record AcceptMembers() implements ControlRequest {}
+
     /** The operator confirms that the node is off, although fencing has not succeeded. */
     record ConfirmFence(String node) implements ControlRequest {
         public ConfirmFence {
@@ -197,6 +200,7 @@ public sealed interface ControlRequest {
             case "snapshot" -> bare(bare, command, new Snapshot());
             case "stop" -> bare(bare, command, new Stop());
             case "reload" -> bare(bare, command, new Reload());
+            case "accept-members" -> bare(bare, command, new AcceptMembers());
             case "version" -> bare(bare, command, new Version());
             case "ping" -> bare(bare, command, new Ping());
             case "standby", "takeover" -> scoped(words);
@@ -363,6 +367,7 @@ public sealed interface ControlRequest {
             case Restart(int seconds) -> "restart " + seconds;
             case RestartCheck _ -> "restart-check";
             case Reload _ -> "reload";
+            case AcceptMembers _ -> "accept-members";
             case ConfirmFence(String node) -> "fence-confirm " + node;
             case Fence(String node, boolean dry) -> "fence " + node + (dry ? " dry-run" : " yes");
             case Parameter(String name) -> "parameter " + name;
@@ -396,6 +401,7 @@ public sealed interface ControlRequest {
                     RestartCheck _,
                     Reload _,
                     ConfirmFence _,
+                    AcceptMembers _,
                     Fence _,
                     Move _,
                     Clear _,

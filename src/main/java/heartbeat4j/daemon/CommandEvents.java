@@ -47,6 +47,7 @@ final class CommandEvents {
                                             : "ha director: weight %d for %s"
                                                     .formatted(it.weight(), it.server()))
                             .withDetail(expiry(it.seconds()).strip());
+            case ControlRequest.AcceptMembers _ -> command("ha accept-members");
             case ControlRequest.Restart _ -> command("ha restart");
             // Several commands send the others, such as stop and reload.
             default -> command(request.line());

@@ -12,6 +12,7 @@ import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.engine.Engine;
+import heartbeat4j.engine.EngineConfig;
 import heartbeat4j.link.LinkSet;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
@@ -93,8 +94,10 @@ final class ConfigReloader {
     private ControlAnswer activate(Engine engine, Configuration changed) {
         Configuration old = context.configuration();
         StartupSettings startup = StartupSettings.of(old);
+        EngineConfig setup = ConfigMapper.setup(changed, uuid, context.options().manageResources());
         Optional<String> refusal =
-                startup.refusal(changed, components.services().watchdog().isOpen());
+                startup.refusal(changed, components.services().watchdog().isOpen())
+                        .or(() -> engine.prepareReload(setup.policy()));
         if (refusal.isPresent()) {
             return keepOld(refusal.get());
         }
@@ -130,9 +133,7 @@ final class ConfigReloader {
         components.health().changed();
         components.director().changed();
         components.metrics().changed();
-        engine.reload(
-                context.now(),
-                ConfigMapper.setup(changed, uuid, context.options().manageResources()));
+        engine.reload(context.now(), setup);
         return ControlAnswer.Ok.of("configuration reloaded");
     }
 }

@@ -76,6 +76,8 @@ final class ControlDispatcher implements ControlHandler {
             case ControlRequest.RestartCheck _ -> checkRestart(reply);
             case ControlRequest.Snapshot _ -> reply.accept(snapshots.answer());
             case ControlRequest.Reload _ -> reloadHandler.handle(reply);
+            case ControlRequest.AcceptMembers _ ->
+                    operatorCommand(new Event.OperatorCommand.AcceptMembers(), reply);
             case ControlRequest.ConfirmFence(String node) ->
                     operatorCommand(
                             new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), reply);

@@ -21,6 +21,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.AdminState;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.core.step.StateChange;
 import heartbeat4j.daemon.resource.ResourceExecutor;
@@ -33,6 +34,7 @@ import heartbeat4j.host.Outcome;
 import heartbeat4j.host.process.HookRunner;
 import heartbeat4j.host.state.AdminStateFile;
 import heartbeat4j.host.state.GenerationFile;
+import heartbeat4j.host.state.MembersFile;
 import heartbeat4j.host.state.PeerGenerationsFile;
 import heartbeat4j.host.state.RestartStateFile;
 import heartbeat4j.host.state.TakeoverWaitFile;
@@ -73,6 +75,7 @@ final class RealEffects implements Effects {
     private final ResourceExecutor resources;
     private final PeerGenerationsFile peerGenerations;
     private final AdminStateFile adminState;
+    private final MembersFile members;
     private final Message.Text version = PeerVersion.advertise(Version.text());
     private long lastRequest;
     private long lastGeneration;
@@ -92,6 +95,7 @@ final class RealEffects implements Effects {
         Consumer<String> errors = why -> context.log(Notice.Level.ERROR, why);
         this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
         this.adminState = new AdminStateFile(state, writer, errors);
+        this.members = new MembersFile(state, writer, errors);
         this.clients = new ClientApiAdapter(context, components::status);
         this.resources =
                 new ResourceExecutor(
@@ -211,6 +215,20 @@ final class RealEffects implements Effects {
     @Override
     public Duration storedTakeoverWait() {
         return takeoverWaitFile().read();
+    }
+
+    @Override
+    public void storeMembers(MemberState state, boolean promised) {
+        if (promised) {
+            members.store(state);
+        } else {
+            members.storeLater(state);
+        }
+    }
+
+    @Override
+    public MemberState storedMembers() {
+        return members.get();
     }
 
     private TakeoverWaitFile takeoverWaitFile() {

@@ -52,7 +52,9 @@ final class RestartPrecheck {
 
     private static Optional<String> difference(Configuration now, Configuration next) {
         if (!now.policy().nodes().equals(next.policy().nodes())) {
-            return Optional.of("the node list in ha.cf differs from that of the running daemon");
+            return Optional.of(
+                    "the node list in ha.cf differs from that of the running"
+                            + " daemon; reload it first (heartbeat -r)");
         }
         if (now.quorum().selfFence() != next.quorum().selfFence()) {
             return Optional.of("self_fence has changed in ha.cf; reload it first (heartbeat -r)");

@@ -15,6 +15,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.AdminState;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.core.step.StateChange;
 import heartbeat4j.wire.Field;
@@ -97,6 +98,14 @@ public interface Effects {
     /** The wait that a former daemon has stored. */
     default Duration storedTakeoverWait() {
         return Duration.ZERO;
+    }
+
+    /** See {@link Action.StoreMembers}. */
+    default void storeMembers(MemberState state, boolean promised) {}
+
+    /** The state last stored by this daemon or a previous one. */
+    default MemberState storedMembers() {
+        return MemberState.NONE;
     }
 
     /** Keeps the state for the next daemon; a reboot discards it. */

@@ -21,6 +21,7 @@ import heartbeat4j.core.node.Node;
 import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.ownership.RestartRules;
 import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.BuiltInAddresses;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
@@ -72,6 +73,9 @@ public final class Engine implements EventLoop.Driven {
 
     private boolean watchdogChanged;
 
+    /** Stored by {@link #prepareReload}, for the reload that follows it. */
+    private Optional<Generation> preparedGeneration = Optional.empty();
+
     private Engine(EngineConfig setup, Effects effects, Node node) {
         this.setup = setup;
         this.effects = effects;
@@ -102,7 +106,11 @@ public final class Engine implements EventLoop.Driven {
                         leftRunning,
                         PreviousGeneration.stored(effects.storedTakeoverWait()));
         node.daemonStartedAt(now, effects.wallSeconds());
-        node.restore(now, effects.storedPeerGenerations(), effects.storedAdminState());
+        node.restore(
+                now,
+                effects.storedPeerGenerations(),
+                effects.storedAdminState(),
+                effects.storedMembers());
         effects.takeRestartState().filter(it -> !now.reached(it.until())).ifPresent(node::inherit);
         return new Engine(setup, effects, node);
     }
@@ -300,10 +308,40 @@ public final class Engine implements EventLoop.Driven {
         step(now, new Event.ClientQueried(node, client, asker));
     }
 
-    /** Applies a reloaded configuration, which must have the same nodes. */
+    /** Must precede a {@link #reload} with other nodes; returns the refusal, if any. */
+    public Optional<String> prepareReload(Policy changed) {
+        if (ended || changed.nodes().equals(setup.policy().nodes())) {
+            return Optional.empty();
+        }
+        Optional<String> obstacle = node.nodeChangeObstacle(changed);
+        if (obstacle.isPresent()) {
+            return obstacle;
+        }
+        preparedGeneration = effects.nextGeneration(node.generationFloor());
+        return preparedGeneration.isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        "the node list changed, and the next generation cannot "
+                                + "be stored; see the log");
+    }
+
+    /** Applies a reloaded configuration. With other nodes, a new generation adopts the groups. */
     public void reload(Moment now, EngineConfig changed) {
         setup = changed;
         codec.change(changed.keyring(), changed.sending());
+        if (preparedGeneration.isPresent()) {
+            Node previous =
+                    replaceNode(now, preparedGeneration.get(), node.state().equals(Peer.ACTIVE));
+            preparedGeneration = Optional.empty();
+            node.succeed(now, previous);
+            effects.announce(
+                    new Notice(
+                            Notice.Level.INFO,
+                            "Configuration reloaded.",
+                            "the node list has changed"));
+            startNode(now);
+            return;
+        }
         addresses.reconfigure(node, setup.policy(), setup.addresses());
         step(now, new Event.PolicyChanged(changed.policy()));
     }
@@ -440,6 +478,7 @@ public final class Engine implements EventLoop.Driven {
             case Action.EndSelfFence _ -> endSelfFence();
             case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
             case Action.StoreAdminState store -> effects.storeAdminState(store.state());
+            case Action.StoreMembers store -> effects.storeMembers(store.state(), store.promised());
             case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.length());
             case Action.Reboot(String why) -> effects.reboot(why);
             case Action.RunHandler(String type, Message message) ->
@@ -625,13 +664,28 @@ public final class Engine implements EventLoop.Driven {
             exit(why + ", and the next generation cannot be stored");
             return;
         }
+        replaceNode(now, generation.get(), joined);
+        startNode(now);
+    }
+
+    /** Returns the node of the previous generation. */
+    private Node replaceNode(Moment now, Generation generation, boolean joined) {
+        Node previous = node;
         List<Group> active = node.status(now).possiblyActive();
         sent = new RetransmitBuffer();
         watchdog = Optional.empty();
         PreviousGeneration former = node.remember(joined);
-        node = new Node(now, setup.policy(), setup.uuid(), generation.get(), active, former);
-        node.restore(now, effects.storedPeerGenerations(), effects.storedAdminState());
+        node = new Node(now, setup.policy(), setup.uuid(), generation, active, former);
+        node.restore(
+                now,
+                effects.storedPeerGenerations(),
+                effects.storedAdminState(),
+                effects.storedMembers());
         addresses.reconfigure(node, setup.policy(), setup.addresses());
+        return previous;
+    }
+
+    private void startNode(Moment now) {
         watchInterfaces(now, interfaces);
         addressesBuiltIn(now, builtIn);
         timePassed(now);

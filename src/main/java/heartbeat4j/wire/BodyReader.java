@@ -71,7 +71,8 @@ final class BodyReader {
                 FenceFields.read(map),
                 ConfigDigestFields.read(map),
                 ReceptionFields.read(map),
-                AdminFields.read(map));
+                AdminFields.read(map),
+                MemberFields.read(map));
     }
 
     private static OptionalInt lease(FieldMap map) {

@@ -128,6 +128,7 @@ final class BodyWriter {
         ConfigDigestFields.write(status.files(), fields);
         status.reception().ifPresent(reception -> ReceptionFields.write(reception, fields));
         status.admin().ifPresent(report -> AdminFields.write(report, fields));
+        status.members().ifPresent(report -> MemberFields.write(report, fields));
     }
 
     private void report(Body.ResourceReport report) {

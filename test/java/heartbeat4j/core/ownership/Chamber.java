@@ -61,7 +61,13 @@ final class Chamber {
         files = consistency.report(resources);
         LocalCondition condition =
                 LocalCondition.of(
-                        now, policy, pulse.health(), membership.peers(), resources, outbox);
+                        now,
+                        policy,
+                        pulse.health(),
+                        membership.peers(),
+                        resources,
+                        transmitter,
+                        outbox);
         electorate =
                 new Electorate(policy, membership.peers(), consistency, transmitter, condition);
         electorate.updateSelf(true);

@@ -164,6 +164,9 @@ public final class PlanCommand implements Callable<Integer> {
         if (refusal.isPresent()) {
             return noPlan("a reload would be refused: " + refusal.get(), INVALID);
         }
+        if (!changed.nodes().equals(input.startup().nodes())) {
+            return noPlan("the node list changed, which is not simulated", INVALID);
+        }
         needsRestart.addAll(input.startup().deferred(changed));
         Policy policy = changed.policy();
         return plan(

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The settings that a reload cannot change, and how a reload treats a change to them. */
+/**
+ * The settings that a running generation cannot change, and how a reload treats a change to them.
+ */
 public record StartupSettings(
         NodeName self,
         List<NodeName> nodes,
@@ -26,8 +28,8 @@ public record StartupSettings(
 
     /** Why a reload of that configuration is refused. */
     public Optional<String> refusal(Configuration changed, boolean watchdogOpen) {
-        if (!changed.self().equals(self) || !changed.nodes().equals(nodes)) {
-            return Optional.of("the node list changed; restart heartbeat to apply it");
+        if (!changed.self().equals(self)) {
+            return Optional.of("the name of this node changed; restart heartbeat to apply it");
         }
         boolean otherDevice = daemon.watchdog().isPresent() && watchdogDiffers(changed);
         return otherDevice && changed.quorum().selfFence() && watchdogOpen

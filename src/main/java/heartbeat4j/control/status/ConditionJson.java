@@ -1,12 +1,16 @@
 package heartbeat4j.control.status;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.status.MemberObstacle;
 import heartbeat4j.core.status.Status;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -25,6 +29,17 @@ final class ConditionJson {
         JsonObject unheard = new JsonObject();
         condition.diagnoses().forEach(unheard::addProperty);
         json.add("unheard", unheard);
+        JsonArray obstacles = new JsonArray();
+        condition.memberObstacles().forEach(it -> obstacles.add(write(it)));
+        json.add("member_obstacles", obstacles);
+        return json;
+    }
+
+    private static JsonObject write(MemberObstacle obstacle) {
+        JsonObject json = new JsonObject();
+        json.addProperty("kind", obstacle.kind().name().toLowerCase(Locale.ROOT));
+        json.addProperty("node", obstacle.node().text());
+        json.addProperty("text", obstacle.text());
         return json;
     }
 
@@ -48,6 +63,23 @@ final class ConditionJson {
                 json.get("words").getAsString(),
                 json.get("tiebreaker").getAsString(),
                 waits,
-                unheard);
+                unheard,
+                obstacles(json));
+    }
+
+    private static List<MemberObstacle> obstacles(JsonObject condition) {
+        List<MemberObstacle> obstacles = new ArrayList<>();
+        if (condition.has("member_obstacles")) {
+            for (JsonElement element : condition.getAsJsonArray("member_obstacles")) {
+                JsonObject json = element.getAsJsonObject();
+                String kind = json.get("kind").getAsString().toUpperCase(Locale.ROOT);
+                obstacles.add(
+                        new MemberObstacle(
+                                MemberObstacle.Kind.valueOf(kind),
+                                NodeName.of(json.get("node").getAsString()),
+                                json.get("text").getAsString()));
+            }
+        }
+        return obstacles;
     }
 }

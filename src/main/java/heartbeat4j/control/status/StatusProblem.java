@@ -101,6 +101,28 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "node %s ignores maintenance, standby and disabled groups",
                 "upgrade %s"),
+        MEMBERS_DIFFER(
+                SubjectType.NODE,
+                "no group starts, because %s has other cluster settings",
+                "give this node and %s the same node, witness, quorum "
+                        + "and fencing directives, then run ha reload"),
+        REMOVED_NODE_ALIVE(
+                SubjectType.NODE,
+                "no group starts, because the removed node %s is alive",
+                "stop and disable heartbeat on %s"),
+        NODE_UNACCOUNTED(
+                SubjectType.NODE,
+                "no group starts, because %s may run groups under other cluster settings",
+                "reconnect %s, or power it off and run ha fence-confirm %s"),
+        MEMBER_CHANGE_PENDING(
+                SubjectType.NODE,
+                "no group starts, because too few nodes have the new cluster settings of %s",
+                "start the missing nodes with the new ha.cf; if they are"
+                        + " gone for good, see ha accept-members --help"),
+        PEER_HOLDS_STARTS(
+                SubjectType.NODE,
+                "no group starts, because %s reports a difference in the cluster settings",
+                "run ha status on %s"),
         GROUP_FAILED(
                 SubjectType.GROUP,
                 "group %s has failed on this node",

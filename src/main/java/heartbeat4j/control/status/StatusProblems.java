@@ -8,6 +8,7 @@ import heartbeat4j.control.status.StatusDocument.Helper;
 import heartbeat4j.control.status.StatusDocument.Node;
 import heartbeat4j.control.status.StatusProblem.Code;
 import heartbeat4j.control.status.StatusProblem.Severity;
+import heartbeat4j.core.status.MemberObstacle;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -105,9 +106,12 @@ public record StatusProblems(List<StatusProblem> list) {
             document.nodes().forEach(this::node);
             document.quorum().filter(it -> !it.present()).ifPresent(this::noQuorum);
             document.fences().forEach(this::fence);
+            document.condition().memberObstacles().forEach(this::memberObstacle);
             // During a planned move a group is briefly without an owner, which is no problem.
             boolean ownerExpected =
-                    document.settled() || document.nodes().stream().anyMatch(Finder::lost);
+                    document.settled()
+                            || document.nodes().stream().anyMatch(Finder::lost)
+                            || !document.condition().memberObstacles().isEmpty();
             document.nodes().stream().filter(Finder::lost).forEach(this::pendingTakeover);
             document.admin().transitions().forEach(this::blockedOnPeer);
             document.groups().forEach(group -> group(group, ownerExpected));
@@ -154,6 +158,22 @@ public record StatusProblems(List<StatusProblem> list) {
         private void noQuorum(StatusDocument.Quorum quorum) {
             String text = "this node has no quorum: " + quorum.summary();
             add(Code.NO_QUORUM, CRITICAL, document.self(), text);
+        }
+
+        private void memberObstacle(MemberObstacle obstacle) {
+            Code code =
+                    switch (obstacle.kind()) {
+                        case MEMBERS_DIFFER -> Code.MEMBERS_DIFFER;
+                        case REMOVED_NODE_ALIVE -> Code.REMOVED_NODE_ALIVE;
+                        case NODE_UNACCOUNTED -> Code.NODE_UNACCOUNTED;
+                        case MEMBER_CHANGE_PENDING -> Code.MEMBER_CHANGE_PENDING;
+                        case PEER_HOLDS_STARTS -> Code.PEER_HOLDS_STARTS;
+                    };
+            add(
+                    code,
+                    WARNING,
+                    obstacle.node().text(),
+                    "no group can start or fail over: " + obstacle.text());
         }
 
         private void fence(PendingFence fence) {

@@ -14,10 +14,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checksums of the settings that must match on all nodes. Comments, line order, the spelling of an
@@ -60,6 +62,21 @@ public final class ConfigChecksums {
             sums.put("colocation", sum(policy.moves().name()));
         }
         return sums;
+    }
+
+    /**
+     * Whether a peer's checksums show this node's members in the same order; true if it has none.
+     */
+    public static boolean haveSameMembers(Policy policy, ConfigDigest files) {
+        SortedMap<String, String> own = of(policy);
+        return files.sums().isEmpty()
+                || Stream.of("nodes", "quorum")
+                        .allMatch(it -> Objects.equals(own.get(it), files.sums().get(it)));
+    }
+
+    /** Whether only one of the nodes is configured as a pair, whose lines have other checksums. */
+    static boolean differInSize(SortedMap<String, String> one, SortedMap<String, String> other) {
+        return one.containsKey("quorum") != other.containsKey("quorum");
     }
 
     /** Peers of earlier releases hash exactly this text. */

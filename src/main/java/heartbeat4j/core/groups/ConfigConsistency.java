@@ -342,6 +342,24 @@ public final class ConfigConsistency {
                 .toList();
     }
 
+    /**
+     * The live peers that run the line under another name, as one of a pair does for one of three.
+     */
+    public List<NodeName> runningUnderAnotherName(Group line) {
+        return others().stream()
+                .filter(
+                        peer ->
+                                lastDigest(peer)
+                                        .filter(
+                                                it ->
+                                                        ConfigChecksums.differInSize(
+                                                                sums, it.files().sums()))
+                                        .isPresent())
+                .filter(peer -> !alsoActiveOn(peer, line.resources()).isEmpty())
+                .map(Peer::name)
+                .toList();
+    }
+
     /** The resource is meant for one node, and a live peer reports that it may run it. */
     boolean activeOnPeer(Resource resource) {
         Predicate<Held> runs =
@@ -441,6 +459,10 @@ public final class ConfigConsistency {
         files.sums().keySet().stream()
                 .filter(kind -> differs(files.sums(), kind))
                 .forEach(kinds::add);
+        if (ConfigChecksums.differInSize(sums, files.sums())) {
+            // The lines cannot be compared until the node lists match.
+            kinds.removeAll(List.of(ConfigDigest.GROUPS, ConfigDigest.MOVES));
+        }
         if (kinds.contains(ConfigDigest.GROUPS)) {
             // The default mode is derived from haresources.
             kinds.remove(ConfigDigest.MOVES);

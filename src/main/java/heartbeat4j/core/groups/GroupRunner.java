@@ -69,8 +69,13 @@ public final class GroupRunner {
     private final GroupStops stops;
     private final GroupChange change;
     private final GroupProbe probe;
+    private final StatusRechecks rechecks;
     private final WithdrawnAddresses withdrawn;
     private boolean discovered;
+
+    /** The previous generation left it running, and no start has checked its resources since. */
+    private boolean unconfirmed;
+
     private ScriptLimits limits;
     private TargetState target = TargetState.UNDECIDED;
     private boolean lost;
@@ -88,8 +93,6 @@ public final class GroupRunner {
     /** Another line names its first resource too, so that one says nothing about the others. */
     private boolean firstShared;
 
-    private Moment recheckAt = Moment.LONG_AGO;
-
     GroupRunner(
             Group group,
             boolean leftRunning,
@@ -99,6 +102,7 @@ public final class GroupRunner {
             Consumer<Action.RunScript> calls,
             Predicate<Resource> builtIn) {
         this.leftRunning = leftRunning;
+        this.unconfirmed = leftRunning;
         this.line = new GroupLine(group);
         this.limits = limits;
         this.outbox = outbox;
@@ -109,6 +113,7 @@ public final class GroupRunner {
         this.withdrawn = new WithdrawnAddresses(line);
         this.probe = new GroupProbe(scripts);
         this.services = new ResourceMonitors(group.name(), outbox);
+        this.rechecks = new StatusRechecks(scripts, services);
         this.change = new GroupChange(leftRunning, line, runState, scripts, services, outbox);
         if (leftRunning) {
             group.resources().forEach(scripts.states()::assumeActive);
@@ -220,6 +225,14 @@ public final class GroupRunner {
             runState.retryNow();
         }
         target = next;
+    }
+
+    /** Checks once whether all of a group that the previous generation left here still runs. */
+    void confirmLeftRunning() {
+        boolean open = runState.is(GroupState.RUNNING) && !runState.complete() && !busy();
+        if (open && target == TargetState.UNDECIDED && unconfirmed) {
+            beginStarting("it was left running");
+        }
     }
 
     /** Starts nothing more until the next {@link #target}. */
@@ -423,19 +436,10 @@ public final class GroupRunner {
             services.due(now)
                     .ifPresent(it -> scripts.run(group(), Work.MONITOR, it.index(), it.timeout()));
         }
-        if (!busy() && now.reached(recheckAt)) {
-            toRecheck().ifPresent(at -> scripts.run(group(), Work.RECHECK, at, limits.status()));
+        if (!busy()) {
+            rechecks.due(now, group())
+                    .ifPresent(at -> scripts.run(group(), Work.RECHECK, at, limits.status()));
         }
-    }
-
-    private Optional<Integer> toRecheck() {
-        for (Resource resource : scripts.states().unknown()) {
-            int at = group().resources().indexOf(resource);
-            if (at >= 0 && !services.monitors(at)) {
-                return Optional.of(at);
-            }
-        }
-        return Optional.empty();
     }
 
     /** Restarts from that index on; resources to its left, such as the address, keep running. */
@@ -467,6 +471,7 @@ public final class GroupRunner {
         runState.complete(false);
         lost = false;
         established &= mayRun();
+        unconfirmed = false;
         addressesWithdrawn = false;
         withdrawn.clear();
         change.alignMonitors();
@@ -508,7 +513,7 @@ public final class GroupRunner {
         }
         switch (done) {
             case PROBE -> probed();
-            case RECHECK -> rechecked(now);
+            case RECHECK -> rechecks.finished(now, runState);
             case SURVEY -> probeStepEnded();
             case RESTORE -> restored();
             case CHECK -> checked();
@@ -533,15 +538,6 @@ public final class GroupRunner {
             scripts.states().assumeActive(first);
         }
         runState.probed(leftRunning, running || failed);
-    }
-
-    /** Triggers a start that was skipped while the status was unknown. */
-    private void rechecked(Moment now) {
-        recheckAt = now.plus(RECHECK);
-        switch (scripts.status(only().getKey())) {
-            case STOPPED, FAILED -> runState.complete(false);
-            case RUNNING, UNKNOWN -> {}
-        }
     }
 
     private Map.Entry<Integer, ScriptResult> only() {
@@ -665,10 +661,8 @@ public final class GroupRunner {
             return Moment.NEVER;
         }
         boolean wanted = runState.is(GroupState.RUNNING) && target == TargetState.WANTED;
-        Moment change = wanted ? line.wakeAt() : Moment.NEVER;
-        if (wanted && toRecheck().isPresent()) {
-            change = Moment.earlier(change, recheckAt);
-        }
+        Moment change =
+                wanted ? Moment.earlier(line.wakeAt(), rechecks.wakeAt(group())) : Moment.NEVER;
         // There is no retry while the target state is undecided.
         Moment again =
                 target == TargetState.WANTED || target == TargetState.UNWANTED

@@ -219,6 +219,18 @@ public final class ResourceTable {
         return !retries && shared.removesAddressOf(runner.group());
     }
 
+    /** Lets a group that was left running become {@link #proven}, by status calls alone. */
+    public void confirmLeftRunning(GroupName name) {
+        find(name)
+                .filter(regrouping.conflictsWithPeer().negate())
+                .ifPresent(GroupRunner::confirmLeftRunning);
+    }
+
+    /** The results of that table's monitors may still arrive, and must match no job of this one. */
+    public void continueJobsOf(ResourceTable previous) {
+        lastJob = previous.lastJob;
+    }
+
     /** Stops one group before {@link #wantEach} has decided on the others. */
     public void release(GroupName name) {
         find(name).ifPresent(runner -> runner.target(TargetState.UNWANTED));

@@ -29,6 +29,7 @@ public sealed interface Body {
      * @param files the sender's configuration checksums
      * @param reception which packets the sender accepts
      * @param admin the sender's administrative settings
+     * @param members the sender's member list, and the state of a change of it
      */
     record Status(
             String state,
@@ -41,7 +42,8 @@ public sealed interface Body {
             FencingState fence,
             ConfigDigest files,
             Optional<ReceptionReport> reception,
-            Optional<AdminReport> admin)
+            Optional<AdminReport> admin,
+            Optional<MemberReport> members)
             implements Body {
         /** A heartbeat without health, fencing or configuration data. */
         public Status(
@@ -61,6 +63,7 @@ public sealed interface Body {
                     HealthReport.HEALTHY,
                     FencingState.NONE,
                     ConfigDigest.NONE,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
         }
@@ -96,7 +99,8 @@ public sealed interface Body {
                     fence,
                     files,
                     reception,
-                    admin);
+                    admin,
+                    members);
         }
 
         /** A copy with this health report. */
@@ -112,7 +116,8 @@ public sealed interface Body {
                     fence,
                     files,
                     reception,
-                    admin);
+                    admin,
+                    members);
         }
 
         public Status withOwnership(OwnershipReport said) {
@@ -127,7 +132,8 @@ public sealed interface Body {
                     fence,
                     files,
                     reception,
-                    admin);
+                    admin,
+                    members);
         }
 
         public Status withFence(FencingState value) {
@@ -142,7 +148,8 @@ public sealed interface Body {
                     value,
                     files,
                     reception,
-                    admin);
+                    admin,
+                    members);
         }
 
         public Status withFiles(ConfigDigest value) {
@@ -157,7 +164,8 @@ public sealed interface Body {
                     fence,
                     value,
                     reception,
-                    admin);
+                    admin,
+                    members);
         }
 
         /** Adds the parts that are composed only for a heartbeat that is really sent. */
@@ -173,7 +181,24 @@ public sealed interface Body {
                     fence,
                     files,
                     Optional.of(accepted),
-                    report);
+                    report,
+                    members);
+        }
+
+        public Status withMembers(MemberReport list) {
+            return new Status(
+                    state,
+                    deadtimeMillis,
+                    protocol,
+                    claim,
+                    ownership,
+                    addresses,
+                    health,
+                    fence,
+                    files,
+                    reception,
+                    admin,
+                    Optional.of(list));
         }
 
         /** A copy that asks the peers to tolerate a silence of this length. */
@@ -190,7 +215,8 @@ public sealed interface Body {
                     fence,
                     files,
                     reception,
-                    admin);
+                    admin,
+                    members);
         }
 
         /** Whether both report the same state, ignoring acknowledgements. */

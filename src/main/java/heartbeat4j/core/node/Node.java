@@ -1,12 +1,10 @@
 package heartbeat4j.core.node;
 
 import static heartbeat4j.core.Invariants.check;
-import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.Formats;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
@@ -21,7 +19,6 @@ import heartbeat4j.core.groups.RoleNotifier;
 import heartbeat4j.core.groups.StopFailures;
 import heartbeat4j.core.membership.ClientPrograms;
 import heartbeat4j.core.membership.CommonSilence;
-import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PingMonitor;
@@ -34,14 +31,13 @@ import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.ownership.FenceLog;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.LocalCondition;
+import heartbeat4j.core.ownership.MemberChange;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.OwnershipState;
-import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.ownership.PhaseTracker;
 import heartbeat4j.core.ownership.ReportCompactor;
 import heartbeat4j.core.ownership.RestartRules;
@@ -59,6 +55,7 @@ import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.HostEvidence;
+import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.core.step.StateChange;
@@ -91,12 +88,14 @@ public final class Node implements ClusterView {
     private final OwnershipProtocol ownership;
     private final Ipfail ipfail;
     private final StallDetector stalls;
+    private final StallResponse stallResponse;
     private final CommonSilence silence;
     private final LocalCondition condition;
     private final Isolation isolation;
     private final ClientPrograms clients;
     private final PlannedRestart restart;
     private final HeartbeatBuilder heartbeats;
+    private final HeartbeatSender sender;
     private final ScriptMessages scripts;
     private final OperatorRequests commands;
     private final ReportCompactor compactor;
@@ -106,11 +105,8 @@ public final class Node implements ClusterView {
     private final SilentNodes silentNodes;
     private final RollbackDetector rollback;
     private Policy policy;
-    private Moment nextBeat;
-    private Moment lastBeatAt = Moment.LONG_AGO;
+
     private Moment wake;
-    private boolean announced;
-    private Optional<Body.Status> lastBeat = Optional.empty();
 
     /**
      * Begins a generation.
@@ -142,36 +138,50 @@ public final class Node implements ClusterView {
         this.consistency = new ConfigConsistency(policy, membership.peers(), generation);
         this.resources = new ResourceTable(policy, leftRunning, consistency, outbox);
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
-        this.condition =
-                LocalCondition.of(
-                        now, policy, stalls.health(), membership.peers(), resources, outbox);
+        this.condition = newCondition(now);
         condition.selfFence().inherit(leftRunning, former.takeoverWait());
         this.isolation = new Isolation(membership.peers(), condition.checks());
-        this.ownership = newOwnership(now);
+        PhaseTracker stage = new PhaseTracker(transmitter, resources, outbox);
+        var context =
+                new RuleContext(transmitter, outbox, resources, consistency, condition, stage);
+        this.ownership = newOwnership(now, context);
+        this.stallResponse = new StallResponse(stalls, ownership, outbox);
         this.compactor = new ReportCompactor(policy);
         this.ipfail = new Ipfail(policy, transmitter, outbox, pings, ownership);
         this.clients = new ClientPrograms(outbox);
         this.restart =
                 new PlannedRestart(policy, ownership, condition.selfFence(), transmitter, outbox);
         this.heartbeats = heartbeatBuilder();
-        this.scripts =
-                new ScriptMessages(
-                        policy.self(),
-                        transmitter,
-                        outbox,
-                        membership,
-                        roster,
-                        resources,
-                        ownership,
-                        ipfail);
-        this.commands =
-                new OperatorRequests(
-                        ownership, resources, consistency, condition.admin(), ipfail, outbox);
+        this.sender = newSender(now, context);
+        this.scripts = scriptMessages();
+        this.commands = new OperatorRequests(ownership, context, ipfail);
         this.predictor = new TakeoverPredictor(membership, outbox);
         this.roles = new RoleNotifier(policy, resources, condition.checks()::unhealthy, outbox);
-        this.nextBeat = now;
+
         this.wake = now;
         stalls.expect(now);
+    }
+
+    private LocalCondition newCondition(Moment now) {
+        return LocalCondition.of(
+                now, policy, stalls.health(), peers(), resources, transmitter, outbox);
+    }
+
+    private HeartbeatSender newSender(Moment now, RuleContext context) {
+        return new HeartbeatSender(
+                now, heartbeats, ownership, context, membership, rollback, compactor, stalls);
+    }
+
+    private ScriptMessages scriptMessages() {
+        return new ScriptMessages(
+                policy.self(),
+                transmitter,
+                outbox,
+                membership,
+                roster,
+                resources,
+                ownership,
+                ipfail);
     }
 
     private HeartbeatBuilder heartbeatBuilder() {
@@ -179,19 +189,21 @@ public final class Node implements ClusterView {
                 membership, ownership, condition, stopFailures, restart, consistency, resources);
     }
 
-    private OwnershipProtocol newOwnership(Moment now) {
+    private OwnershipProtocol newOwnership(Moment now, RuleContext context) {
         List<Peer> peers = membership.peers();
-        PhaseTracker stage = new PhaseTracker(transmitter, resources, outbox);
-        var context =
-                new RuleContext(transmitter, outbox, resources, consistency, condition, stage);
         return peers.size() == 1
                 ? new TwoNodes(policy, peers.getFirst(), context, now)
                 : new VotingOwnership(policy, peers, Optional.empty(), context, now);
     }
 
     /** Restores the persistent state; call before the first step. */
-    public void restore(Moment now, SortedMap<NodeName, Generation> peers, AdminState admin) {
-        ownership.fences().restore(peers);
+    public void restore(
+            Moment now,
+            SortedMap<NodeName, Generation> peers,
+            AdminState admin,
+            MemberState members) {
+        condition.members().restore(members);
+        ownership.fences().restore(condition.members().withUnaccounted(peers));
         condition.admin().restore(now, admin);
     }
 
@@ -210,7 +222,7 @@ public final class Node implements ClusterView {
         outbox.beginStep(now);
         StallDetector.Lateness lateness = stalls.observe(now, policy, ownership.silent());
         ownership.beginStep(now, stalls, event);
-        react(lateness);
+        stallResponse.react(lateness, policy);
         switch (event) {
             case Event.TimePassed _ -> timePassed(now);
             case Event.MessageArrived it -> arrived(now, it);
@@ -238,7 +250,7 @@ public final class Node implements ClusterView {
                     commands.run(now, policy, request, command);
             case Event.RestartRequested(RequestId request, int seconds) -> {
                 restart.begin(now, request, seconds);
-                nextBeat = now;
+                sender.hurry(now);
             }
             case Event.ScriptMessage(List<Message.Text> texts) ->
                     scripts.fromLocalScript(now, texts);
@@ -280,48 +292,43 @@ public final class Node implements ClusterView {
         ownership.setPingLimits(ipfail.mayFailBack(now), ipfail.mayGiveAway(now));
         // Before the ownership protocol, which may let a blocked group continue to run.
         stopFailures.settle();
-        // Ping nodes affect placement only in a pair, so a voter does not wait for them.
-        boolean peersKnown = membership.communicationUp();
-        ownership.settle(pings.allKnown(peersKnown) || (peersKnown && policy.majorityDecides()));
+        condition.members().settle(now, stalls.punctualSince(), localState());
+        ownership.settle(mayJoin());
         roles.settle(ownership.leaving() && !ownership.phase().rejoins());
         restart.settle(now);
         if (!outbox.ending()) {
             ipfail.settle(now);
         }
-        logHealth(now);
+        stallResponse.settleHealth(now, policy);
         if (!ownership.silent()) {
             silentNodes.settle(now, membership.peers(), policy.timing());
         }
         consistency.logMismatches(outbox);
         waits.settle(now, Waits.open(membership, ownership));
-        beat(now);
-    }
-
-    private void logHealth(Moment now) {
-        LocalHealth health = stalls.health();
-        health.settle(now, policy.timing());
-        health.pollChange(now, policy.timing())
-                .ifPresent(
-                        heartbeats ->
-                                outbox.announce(
-                                        health.score() == 0 ? INFO : WARN, heartbeats + "."));
-    }
-
-    private void react(StallDetector.Lateness lateness) {
-        switch (lateness) {
-            case PUNCTUAL -> {}
-            case STALLED ->
-                    outbox.announce(
-                            WARN,
-                            "This node was stalled (%s late): processing the backlog first."
-                                    .formatted(Formats.tenths(stalls.late())));
-            case PAST_DEADTIME -> {
-                if (!policy.peers().isEmpty()) {
-                    outbox.announce(ERROR, "No local heartbeat. Forcing restart.");
-                    ownership.assumeTakenOver("this node was stalled for longer than deadtime");
-                }
-            }
+        if (sender.settle(now, policy)) {
+            pings.ping(now);
+            condition.tiebreaker().ping(now);
         }
+    }
+
+    private MemberChange.LocalState localState() {
+        if (!ownership.active() || ownership.leaving()) {
+            return MemberChange.LocalState.IN_TRANSITION;
+        }
+        return resources.released(Holdings.ALL)
+                ? MemberChange.LocalState.IDLE
+                : MemberChange.LocalState.HOLDING_GROUPS;
+    }
+
+    /**
+     * Ping nodes affect placement only in a pair, so a voter does not wait for them. A node that
+     * changes its members starts nothing, and has to keep its groups meanwhile.
+     */
+    private boolean mayJoin() {
+        boolean peersKnown = membership.communicationUp();
+        return pings.allKnown(peersKnown)
+                || (peersKnown && policy.majorityDecides())
+                || condition.members().isChanging();
     }
 
     private void timePassed(Moment now) {
@@ -352,6 +359,7 @@ public final class Node implements ClusterView {
         if (ownership.silent()) {
             return;
         }
+        condition.members().received(now, asSent);
         switch (membership.arrived(now, asSent, link)) {
             case Membership.Arrival.Ignored _ ->
                     silentNodes.rejected(now, asSent, membership.peers());
@@ -464,53 +472,6 @@ public final class Node implements ClusterView {
         outbox.decide(INFO, "Configuration reloaded.", "an operator requested it");
     }
 
-    /** Sends a heartbeat when it is due, and early when its content has changed. */
-    private void beat(Moment now) {
-        // After a rejoin, peers would log this generation's heartbeat as a replay attack.
-        boolean replaced = ownership.phase() instanceof Phase.Left left && left.rejoins();
-        if (ownership.silent() || outbox.ending() || replaced) {
-            return;
-        }
-        if (!announced) {
-            announced = true;
-            send(now, heartbeats.heartbeat(now, policy, Peer.INIT));
-            outbox.announce(INFO, "Local status now set to: 'up'");
-        }
-        Body.Status beat =
-                heartbeats.heartbeat(now, policy, ownership.active() ? Peer.ACTIVE : Peer.UP);
-        boolean changed = lastBeat.filter(beat::sameState).isEmpty() || condition.admin().hasNews();
-        if (ownership.active() && changed) {
-            nextBeat = Moment.earlier(nextBeat, lastBeatAt.plus(ownership.batchDelay()));
-        }
-        if (now.reached(beatDue())) {
-            send(now, beat);
-            nextBeat = now.plus(policy.timing().keepalive());
-            pings.ping(now);
-            condition.tiebreaker().ping(now);
-        }
-    }
-
-    private Moment beatDue() {
-        return ownership.usesLegacyProtocol() || outbox.ending()
-                ? nextBeat
-                : Moment.earlier(nextBeat, ownership.extraBeatAt(lastBeatAt));
-    }
-
-    private void send(Moment now, Body.Status beat) {
-        lastBeat = Optional.of(beat);
-        lastBeatAt = now;
-        Body.Status shortened = consistency.identical() ? compactor.encode(beat) : beat;
-        List<OwnershipReport.Echo> used = ownership.fences().usedGenerations();
-        transmitter.beat(
-                now,
-                shortened.with(
-                        rollback.reception(membership.peers(), used),
-                        Optional.of(condition.admin().report(now))));
-        heartbeats.sent(policy);
-        consistency.sent(beat.files(), transmitter.lastSent());
-        stalls.beatSent(now);
-    }
-
     /** Whether heartbeats are suspended while this node releases groups that were taken over. */
     public boolean silent() {
         return ownership.silent();
@@ -535,13 +496,14 @@ public final class Node implements ClusterView {
         if (ownership.silent()) {
             return ownership.wakeAt();
         }
-        Moment next = Moment.earlier(beatDue(), membership.wakeAt(stalls));
+        Moment next = Moment.earlier(sender.dueAt(), membership.wakeAt(stalls));
         next = Moment.earlier(next, predictor.wakeAt(policy));
         next = Moment.earlier(next, pings.wakeAt(stalls));
         next = Moment.earlier(next, ipfail.wakeAt());
         next = Moment.earlier(next, restart.wakeAt());
         next = Moment.earlier(next, silence.wakeAt());
         next = Moment.earlier(next, condition.admin().wakeAt());
+        next = Moment.earlier(next, condition.members().wakeAt());
         next = Moment.earlier(next, stalls.health().wakeAt(policy.timing()));
         return Moment.earlier(next, ownership.wakeAt());
     }
@@ -554,6 +516,21 @@ public final class Node implements ClusterView {
     public PreviousGeneration remember(boolean joined) {
         return new PreviousGeneration(
                 joined, membership.remember(), condition.selfFence().storedWait());
+    }
+
+    /** Why this generation cannot pass its groups on to one with other nodes right now. */
+    public Optional<String> nodeChangeObstacle(Policy changed) {
+        return NodeListReload.obstacle(
+                policy, changed, ownership, resources, condition.selfFence());
+    }
+
+    /**
+     * Continues from the generation that a reload with other nodes replaces; call before the first
+     * step.
+     */
+    public void succeed(Moment now, Node previous) {
+        resources.continueJobsOf(previous.resources);
+        inherit(previous.restartRules().state(now, now));
     }
 
     /** Groups may be running, so the watchdog must stay armed if the daemon ends now. */

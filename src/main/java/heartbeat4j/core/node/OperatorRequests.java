@@ -9,8 +9,10 @@ import heartbeat4j.core.admin.Administration;
 import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.ownership.Ipfail;
+import heartbeat4j.core.ownership.MemberChange;
 import heartbeat4j.core.ownership.MoveReason;
 import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupFinder;
@@ -31,42 +33,61 @@ record OperatorRequests(
         ResourceTable resources,
         ConfigConsistency consistency,
         Administration admin,
+        MemberChange members,
         Ipfail ipfail,
         Outbox outbox) {
 
+    OperatorRequests(OwnershipProtocol ownership, RuleContext context, Ipfail ipfail) {
+        this(
+                ownership,
+                context.resources(),
+                context.consistency(),
+                context.condition().admin(),
+                context.condition().members(),
+                ipfail,
+                context.outbox());
+    }
+
     void run(Moment now, Policy policy, RequestId request, OperatorCommand operatorCommand) {
+        boolean moves =
+                operatorCommand instanceof OperatorCommand.Standby
+                        || operatorCommand instanceof OperatorCommand.Takeover
+                        || operatorCommand instanceof OperatorCommand.Move;
         Answer answer =
-                switch (operatorCommand) {
-                    case OperatorCommand.Standby(Holdings scope) ->
-                            moved(
-                                    ownership.begin(
-                                            scope,
-                                            MoveReason.OPERATOR,
-                                            "an operator requested it"));
-                    case OperatorCommand.Takeover(String scope) ->
-                            moved(ownership.askForTakeover(scope));
-                    case OperatorCommand.Move(
-                                    GroupName name,
-                                    NodeName to,
-                                    Duration left,
-                                    String reason) ->
-                            moved(
-                                    withGroup(
-                                            policy,
-                                            name,
-                                            it ->
-                                                    ownership.move(
-                                                            new OperatorCommand.Move(
-                                                                    it, to, left, reason))));
-                    case OperatorCommand.Clear(GroupName name) ->
-                            answer(withGroup(policy, name, resources::clear));
-                    case OperatorCommand.ConfirmFence(NodeName node) ->
-                            moved(ownership.fences().confirm(node));
-                    case OperatorCommand.Fence(NodeName node) ->
-                            moved(ownership.fences().requestByOperator(now, node));
-                    case OperatorCommand.Administer command -> administer(now, policy, command);
-                };
+                moves && members.holdsStarts()
+                        ? new Answer(
+                                false,
+                                "no group can start elsewhere while the cluster settings"
+                                        + " change; see ha status")
+                        : dispatch(now, policy, operatorCommand);
         outbox.add(new Action.Reply(request, answer.accepted(), answer.text()));
+    }
+
+    private Answer dispatch(Moment now, Policy policy, OperatorCommand operatorCommand) {
+        return switch (operatorCommand) {
+            case OperatorCommand.Standby(Holdings scope) ->
+                    moved(ownership.begin(scope, MoveReason.OPERATOR, "an operator requested it"));
+            case OperatorCommand.Takeover(String scope) -> moved(ownership.askForTakeover(scope));
+            case OperatorCommand.Move(GroupName name, NodeName to, Duration left, String reason) ->
+                    moved(
+                            withGroup(
+                                    policy,
+                                    name,
+                                    it ->
+                                            ownership.move(
+                                                    new OperatorCommand.Move(
+                                                            it, to, left, reason))));
+            case OperatorCommand.Clear(GroupName name) ->
+                    answer(withGroup(policy, name, resources::clear));
+            case OperatorCommand.ConfirmFence(NodeName node) ->
+                    members.awaitsRemovedNode(node)
+                            ? answer(members.confirmRemovedNode(node))
+                            : moved(ownership.fences().confirm(node));
+            case OperatorCommand.AcceptMembers _ -> answer(members.acceptByOperator());
+            case OperatorCommand.Fence(NodeName node) ->
+                    moved(ownership.fences().requestByOperator(now, node));
+            case OperatorCommand.Administer command -> administer(now, policy, command);
+        };
     }
 
     /** A name that matches nothing is passed on: a removed group may still be stopping. */

@@ -77,7 +77,8 @@ final class Snapshot {
                         health.describe(now, policy.timing()),
                         ownership.tiebreakers(),
                         waits,
-                        silentNodes.diagnosis()),
+                        silentNodes.diagnosis(),
+                        condition.members().obstacles()),
                 Stream.concat(
                                 condition.checks().views(now).stream(),
                                 resources.monitorViews(now).stream())

@@ -2,10 +2,12 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Outbox;
@@ -17,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The {@link Candidacy} of each bundle in haresources, and of removed ones until they stop. */
 final class Candidacies {
     private final Electorate electorate;
     private final ResourceTable resources;
+    private final ConfigConsistency consistency;
     private final Outbox outbox;
 
     /** Keyed by bundle name, which is the name that nodes exchange. */
@@ -30,10 +34,11 @@ final class Candidacies {
     private Bundles bundles;
     private long revision = -1;
 
-    Candidacies(Policy policy, Electorate electorate, ResourceTable resources, Outbox outbox) {
+    Candidacies(Policy policy, Electorate electorate, RuleContext context) {
         this.electorate = electorate;
-        this.resources = resources;
-        this.outbox = outbox;
+        this.resources = context.resources();
+        this.consistency = context.consistency();
+        this.outbox = context.outbox();
         this.bundles = new Bundles(policy, List.of());
     }
 
@@ -95,8 +100,16 @@ final class Candidacies {
         return bundles.contains(candidacy.name());
     }
 
+    /** The groups of the bundles that this node owns. */
+    List<GroupName> ownedGroups() {
+        return all().stream()
+                .filter(it -> it.stance() == Stance.OWNING)
+                .flatMap(it -> it.bundle().names().stream())
+                .toList();
+    }
+
     /** This node's stance and vote for each name, as its heartbeats report them. */
-    List<OwnershipReport.Entry> entries(Voter voter, Phase phase, boolean together) {
+    List<OwnershipReport.Entry> entries(Moment now, Voter voter, Phase phase, boolean together) {
         List<OwnershipReport.Entry> entries = new ArrayList<>();
         Map<GroupName, Candidacy> byPart = byPart();
         for (GroupName group : voter.named(byPart)) {
@@ -105,7 +118,7 @@ final class Candidacies {
                     new OwnershipReport.Entry(
                             group,
                             own.map(it -> it.reportedStance(phase, together)).orElse(Stance.IDLE),
-                            voter.vote(group),
+                            voter.reportedVote(now, group),
                             own.flatMap(Candidacy::handover));
             if (!entry.empty() && entries.size() < OwnershipReport.ENTRIES_MAX) {
                 entries.add(entry);
@@ -118,15 +131,29 @@ final class Candidacies {
         Map<GroupName, List<NodeName>> owners = new LinkedHashMap<>();
         for (Candidacy candidacy : byName.values()) {
             List<NodeName> nodes = electorate.owners(now, candidacy);
-            candidacy.bundle().names().forEach(group -> owners.put(group, nodes));
+            candidacy
+                    .bundle()
+                    .groups()
+                    .forEach(line -> owners.put(line.name(), owners(line, nodes)));
         }
         return owners;
     }
 
+    /** A peer with another member list may own the line under a name that this node cannot read. */
+    private List<NodeName> owners(Group line, List<NodeName> byName) {
+        return electorate.memberChange().holdsStarts()
+                ? Stream.concat(byName.stream(), consistency.runningUnderAnotherName(line).stream())
+                        .distinct()
+                        .toList()
+                : byName;
+    }
+
     /** Adds each group's owner, its target node and the reason to the status. */
     List<Status.GroupView> explained(Moment now, List<Status.GroupView> views) {
+        Map<GroupName, List<NodeName>> owners = ownersByGroup(now);
         Map<GroupName, UnaryOperator<Status.GroupView>> entries = new LinkedHashMap<>();
-        byName.forEach((name, each) -> entries.put(name, each.explanation().annotation(now)));
+        byName.forEach(
+                (name, each) -> entries.put(name, each.explanation().annotation(now, owners)));
         return views.stream()
                 .map(
                         it ->

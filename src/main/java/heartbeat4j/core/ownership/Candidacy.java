@@ -210,9 +210,12 @@ final class Candidacy {
 
     private Moment supportedUntil(boolean ownVote) {
         boolean has = stance == Stance.OWNING || stance == Stance.RELEASING;
-        return has && !electorate.majority().decides()
-                ? Moment.NEVER
-                : electorate.majority().supportedUntil(this::hasVoted, ownVote);
+        Majority majority = electorate.majority();
+        Moment elected =
+                has && !majority.decides()
+                        ? Moment.NEVER
+                        : majority.supportedUntil(this::hasVoted, ownVote);
+        return stance.occupies() ? majority.retainedUntil(elected, this::hasVoted) : elected;
     }
 
     // ---- evaluation ----
@@ -301,6 +304,8 @@ final class Candidacy {
     private void end(Moment now) {
         if (electorate.admin().evicts(this)) {
             release(now, nextOwner(now, false), OwnershipReason.STANDBY, "this node is in standby");
+        } else if (electorate.memberChange().evictsGroups()) {
+            giveUp(now, OwnershipReason.CONFIGURATION, "this node is becoming a witness");
         } else if (electorate.willing()) {
             giveUp(now, OwnershipReason.CONFIGURATION, "haresources has changed");
         } else {
@@ -447,22 +452,31 @@ final class Candidacy {
     private void settleFound(
             Moment now, boolean occupied, boolean majority, boolean ownVote, boolean ends) {
         Optional<DualOwnership.Loss> loss = electorate.dualOwnership().resourceLoss(this);
+        boolean backed = majority && electorate.memberChange().reliesOnBacking();
         if (ends) {
             end(now);
         } else if (!ranUnderAnotherName() && !electorate.mayOwn(electorate.self(), this)) {
             giveUp(now, OwnershipReason.CONFIGURATION, "this node is not an allowed owner");
-        } else if (regrouped ? !electorate.quorate(now) : electorate.majority().expired(now)) {
+        } else if (regrouped
+                ? !electorate.quorate(now) && !backed
+                : electorate.majority().expired(now)) {
             // Neither a new name nor a new daemon extends the votes that the group had.
             lose(now);
         } else if (loss.isPresent()) {
             giveUp(now, OwnershipReason.CONFLICT, loss.get().because());
         } else if (majority && !occupied && objection(now).isEmpty()) {
             own(now, Transition.ADOPT, "already running on this node" + log.voters());
+        } else if (backed && !takenByOther(now) && objection(now).isEmpty()) {
+            own(
+                    now,
+                    Transition.ADOPT_BACKED,
+                    "already running on this node while the cluster settings change");
         } else if (!majority && takenByOther(now)) {
             settleFoundTwice(now, ownVote);
         } else if (now.reached(since.plus(electorate.voteTimeout()))
                 && !electorate.selfFence().awaitsOwnVote(now, since, electorate, this)) {
-            if (electorate.majority().decides()) {
+            if (electorate.majority().decides()
+                    || (!majority && electorate.memberChange().isChanging())) {
                 lose(now);
             } else if (!occupied && electorate.votesForUnreachable(name())) {
                 giveUp(now, OwnershipReason.QUORUM, "a peer votes for an unreachable node");

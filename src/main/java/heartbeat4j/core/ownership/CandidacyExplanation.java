@@ -4,8 +4,11 @@ import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.Status;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -13,15 +16,10 @@ import java.util.function.UnaryOperator;
 record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preemption preemption) {
 
     /** Adds the explanation to the status of one of its groups. */
-    UnaryOperator<Status.GroupView> annotation(Moment now) {
+    UnaryOperator<Status.GroupView> annotation(Moment now, Map<GroupName, List<NodeName>> owners) {
         String text = text(now);
-        var standing =
-                Optional.of(
-                        new Status.Ownership(
-                                electorate.owners(now, candidacy),
-                                text,
-                                candidacy.stance() == Stance.UNFIT,
-                                preemption.held(now)));
+        boolean unfit = candidacy.stance() == Stance.UNFIT;
+        boolean held = preemption.held(now);
         Optional<Status.Wanted> wanted = wanted(now);
         return view ->
                 view.because(
@@ -31,7 +29,9 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
                                         text.contains(view.reason()) ? "" : view.reason(),
                                         text))
                         .placed(
-                                standing,
+                                Optional.of(
+                                        new Status.Ownership(
+                                                owners.get(view.name()), text, unfit, held)),
                                 wanted.filter(_ -> !electorate.admin().disabled(view.name())));
     }
 
@@ -61,6 +61,9 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
             case IDLE ->
                     Formats.clauses(
                             electorate.selfFence().unarmed().orElse(""),
+                            electorate.memberChange().holdsStarts()
+                                    ? "no group starts while the cluster settings change"
+                                    : "",
                             electorate.healthProblems(candidacy),
                             electorate.blockingVotes(now, candidacy),
                             preemption.dampingMessage(now));

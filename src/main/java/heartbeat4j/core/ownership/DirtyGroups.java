@@ -27,12 +27,22 @@ final class DirtyGroups {
             boolean willing,
             boolean quorate,
             boolean chooses,
+            boolean holdsStarts,
+            boolean evictsGroups,
             HealthPenalty own,
             List<PeerOwnershipState.Summary> members) {}
 
     private final TreeSet<GroupName> changed = new TreeSet<>();
     private GlobalInputs last =
-            new GlobalInputs(new Phase.Init(), false, false, false, HealthPenalty.NONE, List.of());
+            new GlobalInputs(
+                    new Phase.Init(),
+                    false,
+                    false,
+                    false,
+                    false,
+                    false,
+                    HealthPenalty.NONE,
+                    List.of());
     private boolean all = true;
     private Moment allAgain = Moment.LONG_AGO;
 

@@ -68,7 +68,7 @@ final class Electorate {
         this.policy = policy;
         this.transmitter = transmitter;
         this.term = new VoteLease(policy);
-        this.majority = new Majority(policy, members.values(), term);
+        this.majority = new Majority(policy, members.values(), term, condition.members());
         for (Peer peer : peers) {
             Duration wait = StartupWait.initial(peer, policy, selfFence());
             members.put(peer.name(), new PeerOwnershipState(peer, policy, wait));
@@ -158,6 +158,8 @@ final class Electorate {
                 isWilling,
                 quorate(now),
                 chooses,
+                memberChange().holdsStarts(),
+                memberChange().evictsGroups(),
                 own,
                 members.values().stream().map(member -> member.summary(now)).toList());
     }
@@ -398,6 +400,13 @@ final class Electorate {
         }
         return stance(now, node, candidacy) == Stance.UNFIT
                 ? Optional.of("recently failed to start it")
+                : excludes(node, candidacy);
+    }
+
+    /** Why the node may not take the bundle: a predicate, as in "bob is in standby". */
+    Optional<String> excludes(NodeName node, Candidacy candidacy) {
+        return memberChange().holdsStarts()
+                ? Optional.of("waits for a change of the cluster settings")
                 : admin.excludes(node, candidacy);
     }
 
@@ -471,6 +480,10 @@ final class Electorate {
         return condition.selfFence();
     }
 
+    MemberChange memberChange() {
+        return condition.members();
+    }
+
     FailbackSchedule failbackSchedule() {
         return condition.failbackSchedule();
     }
@@ -535,7 +548,7 @@ final class Electorate {
     /** Whether the node is a peer that is eligible for the group or is about to join. */
     boolean expected(Moment now, NodeName node, Candidacy candidacy) {
         return !node.equals(self())
-                && admin.excludes(node, candidacy).isEmpty()
+                && excludes(node, candidacy).isEmpty()
                 && (eligible(now, node, candidacy) || members.get(node).joins());
     }
 
@@ -583,10 +596,7 @@ final class Electorate {
         return onlyPeer()
                 .filter(PeerOwnershipState::ready)
                 .map(PeerOwnershipState::name)
-                .filter(
-                        node ->
-                                mayOwn(node, candidacy)
-                                        && admin.excludes(node, candidacy).isEmpty());
+                .filter(node -> mayOwn(node, candidacy) && excludes(node, candidacy).isEmpty());
     }
 
     /** Whether the target of the handover will take the group. */

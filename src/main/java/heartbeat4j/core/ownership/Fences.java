@@ -159,6 +159,7 @@ public final class Fences {
             member.setFenceable(fenceable);
             boolean needed = fenceable && needsFence(member);
             member.awaitFence(needed && member.peer().dead());
+            reportToMemberChange(now, member);
             boolean ours =
                     needed
                             && !electorate.admin().defersFencing()
@@ -169,6 +170,19 @@ public final class Fences {
             if (turn.isEmpty() && (fenceable || member.peer().fence().hasDevice())) {
                 store(member);
             }
+        }
+    }
+
+    /** A later change of the members need not wait for a node that is known to run nothing. */
+    private void reportToMemberChange(Moment now, PeerOwnershipState member) {
+        MemberChange change = electorate.memberChange();
+        if (settled(member)) {
+            change.memberStopped(
+                    member.name(), member.off() ? member.offUpTo() : member.generation());
+        } else if (member.gone(now)
+                && !electorate.reachableElsewhere(member)
+                && !electorate.selfFence().awaitsOperator(member)) {
+            change.memberReleased(member.name());
         }
     }
 
@@ -188,6 +202,9 @@ public final class Fences {
     }
 
     private boolean mayFence(Moment now, NodeName node) {
+        if (!electorate.memberChange().mayFence(node)) {
+            return false;
+        }
         if (node.equals(policy.self())) {
             return electorate.willing() && electorate.quorate(now) && policy.fence().isPresent();
         }
@@ -203,15 +220,22 @@ public final class Fences {
         }
     }
 
-    /** A node without a device, such as a witness, waits for the peers that have one. */
+    /**
+     * A witness is fenced only while it may still run groups from before it became one. A node
+     * without a device waits for the peers that have one.
+     */
     private boolean fenceable(PeerOwnershipState member) {
-        return !policy.quorum().witnesses().contains(member.name())
+        return (!policy.quorum().witnesses().contains(member.name()) || isUnaccounted(member))
                 && (policy.fence().isPresent()
                         || electorate.any(
                                 each ->
                                         each != member
                                                 && each.present()
                                                 && each.peer().fence().hasDevice()));
+    }
+
+    private boolean isUnaccounted(PeerOwnershipState member) {
+        return electorate.memberChange().isUnaccounted(member.name());
     }
 
     /**
@@ -276,7 +300,11 @@ public final class Fences {
         boolean inheritedIdle = member.believed() && !member.peer().heard();
         boolean open =
                 !electorate.majority().decides() && (!(holdsAll || inheritedIdle) || delays());
-        return lost && (open || member.asOnlyPeer().mayHold() || wantedElsewhere(member));
+        return lost
+                && (open
+                        || member.asOnlyPeer().mayHold()
+                        || isUnaccounted(member)
+                        || wantedElsewhere(member));
     }
 
     private boolean delays() {
@@ -408,7 +436,8 @@ public final class Fences {
                         .filter(
                                 it ->
                                         it.awaitsFence()
-                                                || electorate.selfFence().awaitsOperator(it));
+                                                || electorate.selfFence().awaitsOperator(it)
+                                                || (it.peer().dead() && isUnaccounted(it)));
         if (member.isEmpty()) {
             return FenceLog.notAwaited(node);
         }

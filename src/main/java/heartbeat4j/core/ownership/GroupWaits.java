@@ -33,6 +33,7 @@ final class GroupWaits {
                         electorate
                                 .relay()
                                 .unreachableHolder(now)
+                                .filter(_ -> !electorate.memberChange().holdsStarts())
                                 .filter(_ -> candidacies.stream().anyMatch(Candidacy::incomplete))
                                 .map(GroupWaits::otherFile)
                                 .stream())

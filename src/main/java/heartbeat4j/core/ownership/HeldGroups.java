@@ -3,13 +3,10 @@ package heartbeat4j.core.ownership;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.Quorum;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,14 +84,8 @@ final class HeldGroups {
      * This node counts even before it has joined: it elects no other for a group that runs here.
      */
     static Moment votedAt(Electorate electorate, Candidacy candidacy) {
-        List<Moment> votes = new ArrayList<>(List.of(Moment.NEVER));
-        for (PeerOwnershipState member : electorate.members()) {
-            if (member.hasVoted(candidacy.name(), electorate.self(), 0, 0)) {
-                votes.add(member.acknowledgedAt());
-            }
-        }
-        votes.sort(Collections.reverseOrder());
-        int needed = Quorum.majority(electorate.members().size() + 1);
-        return votes.size() < needed ? Moment.LONG_AGO : votes.get(needed - 1);
+        return electorate
+                .majority()
+                .supportedAt(member -> member.hasVoted(candidacy.name(), electorate.self(), 0, 0));
     }
 }

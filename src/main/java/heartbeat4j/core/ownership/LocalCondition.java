@@ -8,25 +8,31 @@ import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.TiebreakerMonitor;
+import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Outbox;
 
 import java.util.List;
 
-/** The local state that ownership decisions depend on: health, watchdog and admin settings. */
+/**
+ * The local state that ownership decisions depend on: health, watchdog, admin settings and any
+ * change of the members.
+ */
 public record LocalCondition(
         LocalHealth health,
         TiebreakerMonitor tiebreaker,
         Checks checks,
         FailbackSchedule failbackSchedule,
         SelfFence selfFence,
-        Administration admin) {
+        Administration admin,
+        MemberChange members) {
     public static LocalCondition of(
             Moment now,
             Policy policy,
             LocalHealth health,
             List<Peer> peers,
             ResourceTable resources,
+            Transmitter transmitter,
             Outbox outbox) {
         return new LocalCondition(
                 health,
@@ -34,7 +40,8 @@ public record LocalCondition(
                 new Checks(now, policy.health(), resources, outbox),
                 new FailbackSchedule(policy.health()),
                 new SelfFence(now, policy, resources, outbox),
-                new Administration(policy, peers, resources, outbox));
+                new Administration(policy, peers, resources, outbox),
+                new MemberChange(now, policy, transmitter, outbox));
     }
 
     public void setPolicy(Moment now, Policy changed) {
@@ -43,5 +50,6 @@ public record LocalCondition(
         failbackSchedule.setRules(changed.health());
         selfFence.setPolicy(changed);
         admin.setPolicy(now, changed);
+        members.setPolicy(changed);
     }
 }

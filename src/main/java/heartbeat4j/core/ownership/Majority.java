@@ -1,6 +1,7 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.policy.Quorum;
 import heartbeat4j.core.policy.VoteLease;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -19,10 +22,16 @@ import java.util.function.Predicate;
 final class Majority {
     private final Collection<PeerOwnershipState> members;
     private final VoteLease lease;
+    private final MemberChange change;
     private Policy policy;
     private Moment lastQuorumUntil = Moment.NEVER;
 
-    Majority(Policy policy, Collection<PeerOwnershipState> members, VoteLease lease) {
+    Majority(
+            Policy policy,
+            Collection<PeerOwnershipState> members,
+            VoteLease lease,
+            MemberChange change) {
+        this.change = change;
         this.policy = policy;
         this.members = members;
         this.lease = lease;
@@ -67,6 +76,28 @@ final class Majority {
         return last(votes);
     }
 
+    /**
+     * Until when a group that already runs here may continue. While the settings of the nodes
+     * differ, a peer's backing counts like its vote, and every list that may be in force must be
+     * satisfied.
+     *
+     * @param elected until when the ordinary votes suffice
+     */
+    Moment retainedUntil(Moment elected, Predicate<PeerOwnershipState> promised) {
+        if (!change.reliesOnBacking()) {
+            return elected;
+        }
+        Moment supported = supportedAt(promised).plus(policy.tiebreakHold());
+        return change.isChanging() ? supported : Moment.later(elected, supported);
+    }
+
+    /** See {@link MemberChange#supportedAt}. */
+    Moment supportedAt(Predicate<PeerOwnershipState> promised) {
+        Map<NodeName, Moment> votes = new TreeMap<>();
+        members.stream().filter(promised).forEach(it -> votes.put(it.name(), it.acknowledgedAt()));
+        return change.supportedAt(node -> votes.getOrDefault(node, Moment.LONG_AGO));
+    }
+
     /** Until when a majority has acknowledged this node's heartbeats recently enough. */
     Moment quorateUntil() {
         if (!decides()) {
@@ -92,7 +123,9 @@ final class Majority {
 
     /** Whether this daemon had quorum and lost it long enough ago that an owner would stop. */
     boolean expired(Moment now) {
-        return decides() && now.reached(lastQuorumUntil);
+        return decides()
+                && now.reached(retainedUntil(lastQuorumUntil, _ -> false))
+                && now.reached(lastQuorumUntil);
     }
 
     private Moment last(List<Moment> moments) {

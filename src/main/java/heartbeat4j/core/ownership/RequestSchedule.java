@@ -27,8 +27,7 @@ final class RequestSchedule {
     void observe(Moment now, boolean occupied) {
         // The wait for better nodes starts only once this node is willing to take over.
         boolean takes =
-                electorate.willing()
-                        && electorate.admin().excludes(electorate.self(), candidacy).isEmpty();
+                electorate.willing() && electorate.excludes(electorate.self(), candidacy).isEmpty();
         boolean held = candidacy.stance().occupies();
         boolean unowned = takes && !occupied && !held;
         unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;

@@ -34,6 +34,13 @@ enum Transition {
     ADOPT(List.of(FOUND), OWNING),
 
     /**
+     * Owns without an election, while the cluster settings differ between nodes: a majority of
+     * every member list that needs one has promised to allow no start. Neither does this node start
+     * anything, so the bundle only continues to run; see {@link MemberChange}.
+     */
+    ADOPT_BACKED(List.of(FOUND), OWNING),
+
+    /**
      * Owns without a majority, and only where none is required: the vote timeout has passed, and no
      * peer claims the bundle or votes for an unreachable node. The bundle already runs here, so
      * stopping it would cause an outage without ending an overlap.

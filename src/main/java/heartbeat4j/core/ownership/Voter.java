@@ -56,6 +56,29 @@ final class Voter {
         return changed;
     }
 
+    /**
+     * The vote as heartbeats report it. A vote stays with its node through a release and the next
+     * request, so it must not elect that node while another one may run the group.
+     */
+    Optional<NodeName> reportedVote(Moment now, GroupName group) {
+        return vote(group)
+                .filter(node -> !requests(now, node, group) || mayElect(now, node, group));
+    }
+
+    private boolean requests(Moment now, NodeName node, GroupName group) {
+        return electorate
+                .member(node)
+                .filter(it -> it.stance(now, group) == Stance.ASKING)
+                .isPresent();
+    }
+
+    private boolean mayElect(Moment now, NodeName node, GroupName group) {
+        return !electorate.memberChange().holdsStarts()
+                && mayChoose(now)
+                && !electorate.any(
+                        it -> !it.name().equals(node) && it.stance(now, group).occupies());
+    }
+
     /** The groups in haresources, plus any that a peer reports: its file may be newer. */
     Set<GroupName> named(Map<GroupName, Candidacy> own) {
         Set<GroupName> names = new LinkedHashSet<>(own.keySet());

@@ -95,7 +95,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         this.electorate = new Electorate(policy, peers, context.consistency(), transmitter, own);
         Optional<PeerOwnershipState> only = electorate.onlyPeer();
         translated.ifPresent(it -> only.orElseThrow().translate(it));
-        this.candidacies = new Candidacies(policy, electorate, resources, outbox);
+        this.candidacies = new Candidacies(policy, electorate, context);
         this.sides = new ResourceSets(electorate, candidacies.all(), resources, outbox);
         this.voter = new Voter(electorate, now);
         this.moves = new Moves(electorate, candidacies::of, transmitter, outbox);
@@ -449,7 +449,8 @@ public final class VotingOwnership implements OwnershipProtocol {
             }
         }
         evaluated.forEach(each -> each.scheduleEvaluation(now, ownVote(each)));
-        List<OwnershipReport.Entry> current = candidacies.entries(voter, phase(), policy.pair());
+        List<OwnershipReport.Entry> current =
+                candidacies.entries(now, voter, phase(), policy.pair());
         checks.setFailedStarts(candidacies.bundles().groupsOf(current, Stance.UNFIT::equals));
         if (!current.equals(entries)) {
             entries = List.copyOf(current);
@@ -485,7 +486,11 @@ public final class VotingOwnership implements OwnershipProtocol {
                                     .of(group)
                                     .filter(it -> it.stance() == Stance.OWNING)
                                     .isPresent());
-            boolean free = electorate.relay().unreachableHolder(now).isEmpty();
+            boolean held = electorate.memberChange().holdsStarts();
+            if (held) {
+                candidacies.ownedGroups().forEach(resources::confirmLeftRunning);
+            }
+            boolean free = !held && electorate.relay().unreachableHolder(now).isEmpty();
             Predicate<GroupName> ready = mayStart.and(sides.stoppedByPeer(now, policy.moves()));
             Predicate<GroupName> allowed = free ? ready : ready.and(resources::proven);
             resources.wantEach(
@@ -500,6 +505,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         return leaving()
                 || !candidacies.configured(candidacy)
                 || electorate.selfFence().unarmed().isPresent()
+                || electorate.memberChange().evictsGroups()
                 || electorate.admin().evicts(candidacy);
     }
 

@@ -15,6 +15,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.AdminState;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.MemberState;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class ModelHost {
     private void begin(Generation generation, List<Group> groups, PreviousGeneration former) {
         NodeUuid uuid = new NodeUuid(1, policy.nodes().indexOf(name()) + 1);
         node = new Node(cluster.now(), policy, uuid, generation, groups, former);
-        node.restore(cluster.now(), new TreeMap<>(), admin);
+        node.restore(cluster.now(), new TreeMap<>(), admin, MemberState.NONE);
         watchdogSeconds = 0;
         queue.addAll(checkResults);
     }
@@ -168,6 +169,7 @@ final class ModelHost {
                     Action.CancelFence _,
                     Action.StorePeerGenerations _,
                     Action.StoreTakeoverWait _,
+                    Action.StoreMembers _,
                     Action.RunHandler _,
                     Action.NotifyClients _,
                     Action.NotifyLink _,

@@ -232,20 +232,23 @@ public record Status(
      *     peers
      * @param diagnoses by node, the likely cause of missing heartbeats in either direction, if
      *     known
+     * @param memberObstacles why no group starts while the cluster settings differ between nodes
      */
     public record Condition(
             int health,
             String words,
             String tiebreaker,
             List<String> waits,
-            SortedMap<String, String> diagnoses) {
+            SortedMap<String, String> diagnoses,
+            List<MemberObstacle> memberObstacles) {
         /** The condition of a node with nothing to report. */
         public static final Condition HEALTHY =
-                new Condition(0, "", "", List.of(), new TreeMap<>());
+                new Condition(0, "", "", List.of(), new TreeMap<>(), List.of());
 
         public Condition {
             waits = List.copyOf(waits);
             diagnoses = new TreeMap<>(diagnoses);
+            memberObstacles = List.copyOf(memberObstacles);
         }
     }
 

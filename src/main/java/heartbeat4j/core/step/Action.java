@@ -89,6 +89,13 @@ public sealed interface Action {
     /** Store durably how long the next daemon must wait for a node that sends no heartbeat. */
     record StoreTakeoverWait(Duration length) implements Action {}
 
+    /**
+     * Store the member lists and what is known about each peer.
+     *
+     * @param promised the next heartbeat relies on it, so it must reach the disk first
+     */
+    record StoreMembers(MemberState state, boolean promised) implements Action {}
+
     /** Reboot this machine at once, without stopping anything. */
     record Reboot(String why) implements Action {}
 

@@ -213,5 +213,8 @@ public sealed interface Event {
 
         /** The operator confirms that the node is off, although fencing did not report success. */
         record ConfirmFence(NodeName node) implements OperatorCommand {}
+
+        /** Put the settings in ha.cf into force without the agreement of the other nodes. */
+        record AcceptMembers() implements OperatorCommand {}
     }
 }

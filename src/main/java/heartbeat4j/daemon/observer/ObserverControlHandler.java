@@ -49,6 +49,7 @@ final class ObserverControlHandler implements ControlHandler {
             case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
             case ControlRequest.Ping _ -> loop.post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
             case ControlRequest.ConfirmFence _,
+                    ControlRequest.AcceptMembers _,
                     ControlRequest.Fence _,
                     ControlRequest.Standby _,
                     ControlRequest.Takeover _,

@@ -1,0 +1,54 @@
+package heartbeat4j.core.node;
+
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.SelfFence;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.status.Status.GroupState;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether a reload may change the node list now. Such a reload begins a new generation,
+ * which adopts the running groups as after a planned restart.
+ */
+final class NodeListReload {
+    private static final List<GroupState> BUSY =
+            List.of(GroupState.UNKNOWN, GroupState.STARTING, GroupState.STOPPING);
+
+    private static final String BUSY_TEXT =
+            "the node list changed while group %s is being probed, started or stopped;"
+                    + " repeat the reload afterwards";
+
+    private NodeListReload() {}
+
+    static Optional<String> obstacle(
+            Policy before,
+            Policy after,
+            OwnershipProtocol ownership,
+            ResourceTable resources,
+            SelfFence selfFence) {
+        if (ownership.leaving()) {
+            return Optional.of(
+                    "the node list changed while this node is stopping its "
+                            + "groups; repeat the reload afterwards");
+        }
+        // Only the generation that has armed the watchdog knows when it may be disarmed.
+        if (selfFences(before) != selfFences(after)
+                || (selfFence.guardsGroups() && !selfFences(after))) {
+            return Optional.of(
+                    "the node list and self_fence changed together; change "
+                            + "and reload them one after the other");
+        }
+        return resources.views().stream()
+                .filter(it -> BUSY.contains(it.state()))
+                .findFirst()
+                .map(it -> BUSY_TEXT.formatted(it.name()));
+    }
+
+    private static boolean selfFences(Policy policy) {
+        return policy.quorum().selfFence() && MemberList.of(policy).mayOwn(policy.self());
+    }
+}

@@ -1,0 +1,98 @@
+package heartbeat4j.core.policy;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.core.NodeName;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The settings that decide whose votes a group needs. Their order in ha.cf does not matter.
+ *
+ * @param nodes all members, witnesses included
+ * @param quorum an owner needs a majority; false in a pair and with {@code quorum off}
+ */
+public record MemberList(SortedSet<NodeName> nodes, SortedSet<NodeName> witnesses, boolean quorum) {
+    public MemberList {
+        nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
+        witnesses = Collections.unmodifiableSortedSet(new TreeSet<>(witnesses));
+        check(!nodes.isEmpty() && nodes.containsAll(witnesses), "%s of %s", witnesses, nodes);
+    }
+
+    public static MemberList of(Policy policy) {
+        return new MemberList(
+                new TreeSet<>(policy.nodes()),
+                new TreeSet<>(policy.quorum().witnesses()),
+                policy.majorityDecides());
+    }
+
+    /** Reads the result of {@link #encoded}; empty if the text is malformed. */
+    public static Optional<MemberList> parse(String text) {
+        List<String> words = List.of(text.split(" ", -1));
+        if (words.size() < 3
+                || !words.get(0).matches("[01]")
+                || !words.get(1).matches("\\d{1,3}")) {
+            return Optional.empty();
+        }
+        int witnesses = Integer.parseInt(words.get(1));
+        List<String> names = words.subList(2, words.size());
+        if (witnesses > names.size() || !names.stream().allMatch(NodeName::isValid)) {
+            return Optional.empty();
+        }
+        List<NodeName> nodes = names.stream().map(NodeName::of).toList();
+        return Optional.of(
+                new MemberList(
+                        new TreeSet<>(nodes),
+                        new TreeSet<>(nodes.subList(0, witnesses)),
+                        words.get(0).equals("1")));
+    }
+
+    /**
+     * The form in heartbeats and on disk: 1 or 0 for quorum, the number of witnesses, the witnesses
+     * and the other nodes, as in "1 1 carol alice bob".
+     */
+    public String encoded() {
+        List<NodeName> ordered = new ArrayList<>(witnesses);
+        ordered.addAll(owners());
+        return (quorum ? "1 " : "0 ") + witnesses.size() + " " + names(ordered);
+    }
+
+    /** Whether the node is a member that may run groups. */
+    public boolean mayOwn(NodeName node) {
+        return nodes.contains(node) && !witnesses.contains(node);
+    }
+
+    /** The number of members that is more than half. */
+    public int majority() {
+        return Quorum.majority(nodes.size());
+    }
+
+    /** Whether these nodes include more than half of the members. */
+    public boolean isMajority(Collection<NodeName> some) {
+        return nodes.stream().filter(some::contains).count() >= majority();
+    }
+
+    /** The list as directives of ha.cf, as in "node alice bob, witness carol". */
+    @Override
+    public String toString() {
+        return "node "
+                + names(owners())
+                + (witnesses.isEmpty() ? "" : ", witness " + names(witnesses))
+                + (quorum || nodes.size() <= 2 ? "" : ", quorum off");
+    }
+
+    private List<NodeName> owners() {
+        return nodes.stream().filter(this::mayOwn).toList();
+    }
+
+    private static String names(Collection<NodeName> some) {
+        return some.stream().map(NodeName::text).collect(Collectors.joining(" "));
+    }
+}

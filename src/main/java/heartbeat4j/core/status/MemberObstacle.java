@@ -1,0 +1,25 @@
+package heartbeat4j.core.status;
+
+import heartbeat4j.core.NodeName;
+
+/**
+ * A reason why no group starts while the member list or the fencing settings differ between nodes.
+ *
+ * @param node the node that the operator has to attend to
+ * @param text a sentence without a full stop
+ */
+public record MemberObstacle(Kind kind, NodeName node, String text) {
+    /** Each kind has its own remedy. */
+    public enum Kind {
+        /** A live member has other settings. */
+        MEMBERS_DIFFER,
+        /** A node that this one no longer lists is alive, and may run or take groups. */
+        REMOVED_NODE_ALIVE,
+        /** A silent node may run groups under other settings. */
+        NODE_UNACCOUNTED,
+        /** Too few nodes have agreed to this node's new settings. */
+        MEMBER_CHANGE_PENDING,
+        /** A peer with the same settings reports one of the other obstacles. */
+        PEER_HOLDS_STARTS
+    }
+}

@@ -1,0 +1,61 @@
+package heartbeat4j.core.step;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Protection;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What a node keeps across reboots in order to change its member list safely.
+ *
+ * @param lists the member lists under which groups may be started with this node's consent: one,
+ *     several during a change, and none before the node has taken part in a cluster
+ * @param protections those that this node has had since its last completed change
+ */
+public record MemberState(
+        List<MemberList> lists,
+        SortedSet<Protection> protections,
+        SortedMap<NodeName, PeerRecord> peers) {
+    public static final MemberState NONE =
+            new MemberState(List.of(), new TreeSet<>(), new TreeMap<>());
+
+    /** Whether a peer may run groups, as far as this node knows. */
+    public enum Activity {
+        /** It may, under the same settings, so that votes and fencing protect them. */
+        ACTIVE,
+        /** It may, and it has other settings or is changing them. */
+        FOREIGN,
+        /** It has reported that it holds nothing, or was silent long enough to prove that. */
+        IDLE,
+        /** Its generation has shut down cleanly or is confirmed off. */
+        STOPPED;
+
+        public boolean mayRunGroups() {
+            return this == ACTIVE || this == FOREIGN;
+        }
+    }
+
+    /**
+     * The stored knowledge about one peer.
+     *
+     * @param guarded it has a fence device or self-fencing, so its silence proves nothing
+     */
+    public record PeerRecord(Activity activity, Generation generation, boolean guarded) {
+        public PeerRecord with(Activity changed) {
+            return new PeerRecord(changed, generation, guarded);
+        }
+    }
+
+    public MemberState {
+        lists = List.copyOf(lists);
+        protections = Collections.unmodifiableSortedSet(new TreeSet<>(protections));
+        peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+    }
+}

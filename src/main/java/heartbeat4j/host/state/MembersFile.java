@@ -1,0 +1,152 @@
+package heartbeat4j.host.state;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.step.MemberState;
+import heartbeat4j.core.step.MemberState.Activity;
+import heartbeat4j.core.step.MemberState.PeerRecord;
+import heartbeat4j.host.DurableFile;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the {@link MemberState} across reboots.
+ *
+ * <pre>
+ * list LIST                                 any number; see {@link MemberList#encoded}
+ * protection fence_device|self_fence        any number
+ * peer NODE ACTIVITY GENERATION GUARDED     any number; GUARDED is 0 or 1
+ * </pre>
+ */
+public final class MembersFile {
+    private final Path file;
+    private final Executor writer;
+    private final Consumer<String> errors;
+    private volatile MemberState state;
+
+    /**
+     * Reads the file. Damaged lines are reported and skipped.
+     *
+     * @param writer runs the writes for which no heartbeat has to wait
+     */
+    public MembersFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
+        this.file = stateDirectory.resolve("members");
+        this.writer = writer;
+        this.errors = errors;
+        this.state = parse(lines());
+    }
+
+    private List<String> lines() {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+        } catch (NoSuchFileException _) {
+            return List.of();
+        } catch (IOException e) {
+            errors.accept(
+                    "cannot read %s: %s; check that all nodes have the same ha.cf"
+                            .formatted(file, e.getMessage()));
+            return List.of();
+        }
+    }
+
+    private MemberState parse(List<String> lines) {
+        List<MemberList> lists = new ArrayList<>();
+        SortedSet<Protection> protections = new TreeSet<>();
+        SortedMap<NodeName, PeerRecord> peers = new TreeMap<>();
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
+            String value = line.substring(line.indexOf(' ') + 1);
+            Optional<MemberList> list = MemberList.parse(value);
+            Optional<Protection> protection = named(Protection.values(), value);
+            Optional<PeerRecord> peer = peer(value.split(" ", -1));
+            if (line.startsWith("list ") && list.isPresent()) {
+                lists.add(list.get());
+            } else if (line.startsWith("protection ") && protection.isPresent()) {
+                protections.add(protection.get());
+            } else if (line.startsWith("peer ") && peer.isPresent()) {
+                peers.put(NodeName.of(value.substring(0, value.indexOf(' '))), peer.get());
+            } else {
+                errors.accept(
+                        "%s:%d: damaged line ignored; check that all nodes have the same ha.cf"
+                                .formatted(file, i + 1));
+            }
+        }
+        return new MemberState(lists.stream().distinct().toList(), protections, peers);
+    }
+
+    private static Optional<PeerRecord> peer(String[] words) {
+        if (words.length != 4
+                || !NodeName.isValid(words[0])
+                || !words[2].matches("\\d{1,18}")
+                || !words[3].matches("[01]")) {
+            return Optional.empty();
+        }
+        Generation generation = new Generation(Long.parseLong(words[2]));
+        return named(Activity.values(), words[1])
+                .map(it -> new PeerRecord(it, generation, words[3].equals("1")));
+    }
+
+    private static <E extends Enum<E>> Optional<E> named(E[] constants, String word) {
+        return Stream.of(constants).filter(it -> word(it).equals(word)).findFirst();
+    }
+
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The last stored state, even if it has not reached the disk yet. */
+    public MemberState get() {
+        return state;
+    }
+
+    /** Writes in the background, so that a slow disk delays no heartbeat. */
+    public void storeLater(MemberState changed) {
+        state = changed;
+        writer.execute(this::write);
+    }
+
+    /** The state is on the disk when this returns, unless an error was reported. */
+    public void store(MemberState changed) {
+        state = changed;
+        write();
+    }
+
+    private synchronized void write() {
+        MemberState last = state;
+        StringBuilder text = new StringBuilder();
+        last.lists().forEach(list -> text.append("list " + list.encoded() + "\n"));
+        last.protections().forEach(it -> text.append("protection " + word(it) + "\n"));
+        last.peers()
+                .forEach(
+                        (node, peer) ->
+                                text.append(
+                                        "peer %s %s %s %s\n"
+                                                .formatted(
+                                                        node,
+                                                        word(peer.activity()),
+                                                        peer.generation(),
+                                                        peer.guarded() ? "1" : "0")));
+        try {
+            DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            errors.accept(DurableFile.explain(file, e));
+        }
+    }
+}

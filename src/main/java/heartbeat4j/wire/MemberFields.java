@@ -1,0 +1,113 @@
+package heartbeat4j.wire;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.MemberReport;
+import heartbeat4j.core.message.MemberReport.Stage;
+import heartbeat4j.core.message.OwnershipReport.Echo;
+import heartbeat4j.core.policy.MemberList;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The heartbeat fields that carry a {@link MemberReport}.
+ *
+ * <pre>
+ * h4j_members  see {@link MemberList#encoded}
+ * h4j_change   STAGE [KIND NODE GENERATION SEQUENCE] ...    absent while all nodes agree
+ * </pre>
+ *
+ * KIND is u for an unaccounted node, e for an echo and s for a stopped node. The numbers are
+ * hexadecimal, and 0 where the kind has none.
+ */
+final class MemberFields {
+    private static final String MEMBERS = "h4j_members";
+    private static final String CHANGE = "h4j_change";
+    private static final int COLUMNS = 4;
+
+    private MemberFields() {}
+
+    static void write(MemberReport report, List<Field> fields) {
+        fields.add(Field.text(MEMBERS, report.members().encoded()));
+        StringJoiner text = new StringJoiner(" ").add(word(report.stage()));
+        report.unaccounted().forEach(node -> text.add(row("u", node, Generation.UNKNOWN, 0)));
+        report.echoes().forEach(it -> text.add(row("e", it.node(), it.generation(), it.beat())));
+        report.stopped().forEach((node, generation) -> text.add(row("s", node, generation, 0)));
+        if (!text.toString().equals(word(Stage.SETTLED))) {
+            fields.add(Field.text(CHANGE, text.toString()));
+        }
+    }
+
+    private static String word(Stage stage) {
+        return stage.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String row(String kind, NodeName node, Generation generation, long sequence) {
+        return String.join(
+                " ",
+                kind,
+                node.text(),
+                Long.toHexString(generation.number()),
+                Long.toHexString(sequence));
+    }
+
+    static Optional<MemberReport> read(FieldMap map) {
+        Optional<String> members = map.text(MEMBERS);
+        if (members.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<String> change = map.text(CHANGE);
+        Optional<MemberReport> report =
+                MemberList.parse(members.get())
+                        .flatMap(
+                                list ->
+                                        change.isEmpty()
+                                                ? Optional.of(MemberReport.settled(list))
+                                                : parse(
+                                                        list,
+                                                        List.of(change.get().split(" ", -1))));
+        if (report.isEmpty()) {
+            map.fail(MEMBERS + " or " + CHANGE + " is malformed");
+        }
+        return report;
+    }
+
+    private static Optional<MemberReport> parse(MemberList list, List<String> words) {
+        if (words.size() % COLUMNS != 1) {
+            return Optional.empty();
+        }
+        SortedSet<NodeName> unaccounted = new TreeSet<>();
+        List<Echo> echoes = new ArrayList<>();
+        SortedMap<NodeName, Generation> stopped = new TreeMap<>();
+        for (int i = 1; i < words.size(); i += COLUMNS) {
+            OptionalLong number = Numbers.parse(words.get(i + 2), 16);
+            OptionalLong sequence = Numbers.parse(words.get(i + 3), 16);
+            if (!NodeName.isValid(words.get(i + 1)) || number.isEmpty() || sequence.isEmpty()) {
+                return Optional.empty();
+            }
+            NodeName node = NodeName.of(words.get(i + 1));
+            Generation generation = new Generation(number.getAsLong());
+            switch (words.get(i)) {
+                case "u" -> unaccounted.add(node);
+                case "e" -> echoes.add(new Echo(node, generation, sequence.getAsLong()));
+                case "s" -> stopped.put(node, generation);
+                default -> {
+                    return Optional.empty();
+                }
+            }
+        }
+        return List.of(Stage.values()).stream()
+                .filter(stage -> word(stage).equals(words.getFirst()))
+                .findFirst()
+                .map(stage -> new MemberReport(list, stage, unaccounted, echoes, stopped));
+    }
+}

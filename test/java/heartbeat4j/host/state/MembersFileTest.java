@@ -1,0 +1,67 @@
+package heartbeat4j.host.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.step.MemberState;
+import heartbeat4j.core.step.MemberState.Activity;
+import heartbeat4j.core.step.MemberState.PeerRecord;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+class MembersFileTest {
+    private static final String TEXT =
+            "list 0 0 alice bob\nlist 1 1 carol alice "
+                    + "bob\nprotection fence_device\npeer bob foreign 17 1\n";
+    private static final MemberState STATE =
+            new MemberState(
+                    List.of(
+                            MemberList.parse("0 0 alice bob").orElseThrow(),
+                            MemberList.parse("1 1 carol alice bob").orElseThrow()),
+                    Protection.of(true, false),
+                    new TreeMap<>(
+                            Map.of(
+                                    NodeName.of("bob"),
+                                    new PeerRecord(Activity.FOREIGN, new Generation(17), true))));
+
+    @TempDir Path directory;
+    private final List<String> errors = new ArrayList<>();
+
+    private MembersFile open() {
+        return new MembersFile(directory, _ -> {}, errors::add);
+    }
+
+    @Test
+    void stateDirectoryOfAnEarlierReleaseHasNoMemberList() {
+        assertEquals(MemberState.NONE, open().get());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void promisedStateIsWrittenWithoutTheBackgroundWriter() throws IOException {
+        open().store(STATE);
+
+        assertEquals(TEXT, Files.readString(directory.resolve("members")));
+        assertEquals(STATE, open().get());
+    }
+
+    @Test
+    void damagedLinesAreReportedAndTheOthersRead() throws IOException {
+        Files.writeString(directory.resolve("members"), TEXT + "list 1 9 dave\npeer dave\n\n");
+
+        assertEquals(STATE, open().get());
+        assertEquals(3, errors.size());
+    }
+}

@@ -1,0 +1,119 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.auth.Method;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.StopFailure;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.status.MemberObstacle;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Five simulated hosts, each with an ha.cf of its own, and what an operator sees of them. */
+final class EditedCluster {
+    static final Timing TIMING =
+            new Timing(
+                    Duration.ofSeconds(1),
+                    Duration.ofMillis(2500),
+                    Duration.ofSeconds(5),
+                    Duration.ofSeconds(15),
+                    Duration.ofMillis(250));
+
+    private final World world;
+    private final List<Group> lines;
+
+    /** No daemon runs yet. */
+    EditedCluster(
+            Random random,
+            Faults faults,
+            ClusterFile first,
+            List<Group> lines,
+            Sabotage sabotage,
+            Consumer<String> transcript) {
+        this.lines = lines;
+        this.world =
+                new World(
+                        random,
+                        faults,
+                        TIMING,
+                        ClusterSetup.ours(Failback.OFF, 5, 0),
+                        first.adapt(lines),
+                        sabotage,
+                        Method.CRC,
+                        transcript);
+        world.installFences(
+                new SimulatedFences.Quality(
+                        2 * Time.SECOND, 0, 0, Duration.ZERO, StopFailure.BLOCK),
+                random);
+        world.setRow(first.row());
+        machines(first).forEach(it -> it.edit(first, lines));
+    }
+
+    World world() {
+        return world;
+    }
+
+    Machine machine(String name) {
+        return world.machine(NodeName.of(name));
+    }
+
+    List<Machine> machines(ClusterFile file) {
+        return file.nodes().stream().map(world::machine).toList();
+    }
+
+    /** From now on, the weaker of the two guarantees is checked. */
+    void edit(Machine machine, ClusterFile file) {
+        world.trace(machine.name(), "EDITS " + file);
+        Row row = Row.of(world);
+        world.setRow(file.row().compareTo(row) > 0 ? file.row() : row);
+        machine.edit(file, lines);
+    }
+
+    void run(long seconds) {
+        world.agenda().runUntil(world.now() + seconds * Time.SECOND);
+    }
+
+    /** Returns whether the condition has come true within that time. */
+    boolean await(long seconds, BooleanSupplier condition) {
+        for (long i = 0; i < seconds && !condition.getAsBoolean(); i++) {
+            run(1);
+        }
+        return condition.getAsBoolean();
+    }
+
+    static List<MemberObstacle> obstacles(Machine machine) {
+        return machine.status().map(it -> it.condition().memberObstacles()).orElse(List.of());
+    }
+
+    /** The hosts on which any resource of the line really runs. */
+    List<Machine> hosts(Group line) {
+        return world.machines().stream().filter(it -> it.scripts().runsAny(line.name())).toList();
+    }
+
+    /** Empty if all members have loaded the file, see no obstacle, and run each line once. */
+    Optional<String> missing(ClusterFile file) {
+        for (Machine machine : machines(file)) {
+            if (!machine.daemonRuns()
+                    || !machine.loadedFile().equals(Optional.of(file))
+                    || !obstacles(machine).isEmpty()) {
+                return Optional.of(machine.name() + " has not settled: " + obstacles(machine));
+            }
+        }
+        for (Group line : lines) {
+            List<Machine> hosts = hosts(line);
+            if (hosts.size() != 1
+                    || !hosts.getFirst().scripts().runsAll(line.name())
+                    || !file.owners().contains(hosts.getFirst().name())) {
+                return Optional.of(
+                        line.name() + " runs on " + hosts.stream().map(Machine::name).toList());
+            }
+        }
+        return Optional.empty();
+    }
+}

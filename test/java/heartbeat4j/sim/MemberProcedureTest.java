@@ -1,0 +1,208 @@
+package heartbeat4j.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.status.MemberObstacle;
+import heartbeat4j.core.status.MemberObstacle.Kind;
+import heartbeat4j.core.step.Event.OperatorCommand;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/** Plays the manual's procedures for changing the members, and mistakes in them. */
+@Tag("slow")
+class MemberProcedureTest {
+    private static final Group DISK = World.group("alice", "disk", "web");
+    private static final Group MAIL = World.group("bob", "mail");
+
+    private final List<Operation> operations = new ArrayList<>();
+    private EditedCluster cluster;
+
+    /** Reads words such as "alice bob witness:carol fence self_fence quorum_off". */
+    private static ClusterFile parse(String text) {
+        List<String> words = List.of(text.split(" "));
+        List<String> names =
+                words.stream()
+                        .filter(it -> !List.of("fence", "self_fence", "quorum_off").contains(it))
+                        .toList();
+        return new ClusterFile(
+                names.stream().map(MemberProcedureTest::name).toList(),
+                names.stream()
+                        .filter(it -> it.startsWith("witness:"))
+                        .map(MemberProcedureTest::name)
+                        .toList(),
+                !words.contains("quorum_off"),
+                words.contains("fence"),
+                words.contains("self_fence"));
+    }
+
+    private static NodeName name(String word) {
+        return NodeName.of(word.substring(word.indexOf(':') + 1));
+    }
+
+    private void start(String text, Group... lines) {
+        ClusterFile file = parse(text);
+        cluster =
+                new EditedCluster(
+                        new Random(1),
+                        Faults.NONE,
+                        file,
+                        List.of(lines),
+                        Sabotage.NONE,
+                        Boolean.getBoolean("sim.transcript") ? System.out::println : World.UNREAD);
+        cluster.machines(file).forEach(Machine::start);
+        cluster.run(30);
+        assertEquals(Optional.empty(), cluster.missing(file));
+        operations.clear();
+        cluster.world().verifier().observe(operations::add);
+    }
+
+    /** Each node gets the file and loads it, 40 s after the previous one. */
+    private void load(String text, String... nodes) {
+        for (String node : nodes) {
+            Machine machine = cluster.machine(node);
+            cluster.edit(machine, parse(text));
+            machine.reloadFiles();
+            machine.start();
+            cluster.run(40);
+        }
+    }
+
+    private List<Kind> obstacles(String node) {
+        return EditedCluster.obstacles(cluster.machine(node)).stream()
+                .map(MemberObstacle::kind)
+                .toList();
+    }
+
+    private List<String> hosts(Group line) {
+        return cluster.hosts(line).stream().map(it -> it.name().text()).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "alice bob, alice bob witness:carol, carol alice bob",
+        "alice bob fence, alice bob witness:carol fence, bob alice carol",
+        "alice bob fence, alice bob carol fence, carol bob alice",
+        "alice bob carol fence, alice bob carol dave fence, dave alice carol bob",
+        "alice bob carol self_fence, alice bob carol witness:dave self_fence, dave bob alice carol",
+        "alice bob carol fence, alice bob witness:carol fence, alice carol bob",
+        "alice bob carol fence, alice bob carol fence quorum_off, carol alice bob",
+        "alice bob carol fence, alice bob carol self_fence, alice bob carol"
+    })
+    void changeStopsNoGroupAndKeepsFailover(String before, String after, String order) {
+        start(before, DISK, MAIL);
+
+        load(after, order.split(" "));
+
+        assertEquals(Optional.empty(), cluster.missing(parse(after)));
+        assertEquals(List.of(), operations);
+        cluster.machine("alice").powerCut();
+        cluster.run(60);
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "alice bob carol, alice bob, carol, alice bob",
+        "alice bob carol fence, alice bob fence, carol, bob alice",
+        "alice bob witness:carol fence, alice bob fence, carol, alice bob",
+        "alice bob carol dave self_fence, alice bob carol self_fence, dave, bob carol alice"
+    })
+    void deadNodeIsRemovedWithoutStoppingAGroup(
+            String before, String after, String dead, String order) {
+        start(before, DISK, MAIL);
+        cluster.machine(dead).powerCut();
+        cluster.run(60);
+
+        load(after, order.split(" "));
+
+        assertEquals(Optional.empty(), cluster.missing(parse(after)));
+        assertEquals(List.of(), operations);
+    }
+
+    @Test
+    void replacementInOneStepStartsNothingWhileTheListsDiffer() {
+        start("alice bob carol fence", MAIL);
+        cluster.edit(cluster.machine("bob"), parse("alice bob dave fence"));
+        cluster.machine("bob").shutdown();
+        cluster.run(10);
+
+        load("alice bob dave fence", "bob", "dave");
+
+        assertEquals(List.of("carol"), hosts(MAIL));
+        assertEquals(List.of(Kind.MEMBERS_DIFFER), obstacles("alice"));
+        load("alice bob dave fence", "alice");
+        assertEquals(List.of(Kind.REMOVED_NODE_ALIVE), obstacles("alice"));
+        assertEquals(List.of("carol"), hosts(MAIL));
+        cluster.machine("carol").shutdown();
+        cluster.run(20);
+        assertEquals(Optional.empty(), cluster.missing(parse("alice bob dave fence")));
+    }
+
+    @Test
+    void ownerThatOthersListAsAWitnessIsFenced() {
+        Group onCarol = World.group("carol", "disk");
+        start("alice bob carol fence", onCarol);
+        load("alice bob witness:carol fence", "alice", "bob");
+
+        cluster.machine("carol").crashDaemon();
+        cluster.run(40);
+
+        assertEquals(
+                new Operation.Fencing(NodeName.of("alice"), NodeName.of("carol")),
+                operations.getFirst());
+        assertEquals(List.of("alice"), hosts(onCarol));
+    }
+
+    @Test
+    void nodeThatDroppedItsFenceDeviceWaitsForAConfirmation() {
+        start("alice bob fence", DISK);
+        load("alice bob", "bob");
+        cluster.machine("alice").crashDaemon();
+        cluster.run(120);
+        assertEquals(List.of("alice"), hosts(DISK));
+        assertEquals(List.of(Kind.NODE_UNACCOUNTED), obstacles("bob"));
+
+        cluster.machine("alice").powerCut();
+        cluster.machine("bob").order(new OperatorCommand.ConfirmFence(NodeName.of("alice")));
+        cluster.run(20);
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void mistypedListIsSimplyChangedBack() {
+        start("alice bob carol fence", DISK);
+        load("alice dave erin fence", "alice");
+
+        load("alice bob carol fence", "alice");
+
+        assertEquals(Optional.empty(), cluster.missing(parse("alice bob carol fence")));
+        assertEquals(List.of(), operations);
+    }
+
+    @Test
+    void lastNodeOfThreeRunsNothingUntilAnOperatorAcceptsItsList() {
+        start("alice bob carol fence", DISK);
+        cluster.machine("bob").powerCut();
+        cluster.machine("carol").powerCut();
+        cluster.run(30);
+        load("alice fence", "alice");
+        assertTrue(hosts(DISK).isEmpty() && !obstacles("alice").isEmpty());
+
+        cluster.machine("alice").order(new OperatorCommand.AcceptMembers());
+        cluster.run(20);
+
+        assertEquals(Optional.empty(), cluster.missing(parse("alice fence")));
+    }
+}

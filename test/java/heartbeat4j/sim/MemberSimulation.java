@@ -1,0 +1,306 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.status.MemberObstacle;
+import heartbeat4j.core.step.Event.OperatorCommand;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Runs one seed in which an operator changes members, witnesses, quorum and fencing, mixed with
+ * faults. Each machine gets and loads each file at a random time, or never. The operator keeps only
+ * to the manual's assumptions. After healing, following {@code ha status} must restore the service.
+ */
+final class MemberSimulation {
+    private static final List<NodeName> NAMES =
+            ClusterSetup.all(5).stream().map(NodeName::of).toList();
+    private static final List<Group> LINES =
+            List.of(World.group("alice", "disk", "web"), World.group("bob", "mail"));
+
+    /** The rows in which a start during a difference can be told from a permitted one. */
+    private static final List<Row> ROWS = List.of(Row.FENCING, Row.FENCING, Row.WATCHDOG);
+
+    private final Random random;
+    private final Row row;
+    private final EditedCluster cluster;
+    private final World world;
+    private final Chaos chaos;
+    private final List<ClusterFile> files = new ArrayList<>();
+
+    /** The machines that are not started: those without a file, and see {@link #mayRun}. */
+    private final List<Machine> off = new ArrayList<>();
+
+    /** The machines that have been members while the cluster was settled. */
+    private final List<NodeName> established = new ArrayList<>();
+
+    private MemberSimulation(long seed, Sabotage sabotage, Consumer<String> transcript) {
+        random = new Random(seed * 0x9E3779B97F4A7C15L + 41);
+        row = ROWS.get(Math.floorMod(seed, ROWS.size()));
+        files.add(Stream.generate(this::drawFile).filter(this::keepsRow).findFirst().orElseThrow());
+        Faults faults =
+                withoutSuspends(Faults.drawn(random, EditedCluster.TIMING.deadtime().toNanos()));
+        transcript.accept("seed %d: %s %s%n  %s".formatted(seed, row, target(), faults));
+        cluster = new EditedCluster(random, faults, target(), LINES, sabotage, transcript);
+        world = cluster.world();
+        world.tellTheTruth();
+        chaos = new Chaos(world, new Random(random.nextLong()));
+    }
+
+    /** Returns the failure with its replay command, if the seed fails. */
+    static Optional<String> run(long seed, Sabotage sabotage, Consumer<String> transcript) {
+        try {
+            new MemberSimulation(seed, sabotage, transcript).run();
+            return Optional.empty();
+        } catch (RuntimeException e) {
+            Stream.of(e.getStackTrace()).forEach(it -> transcript.accept("    at " + it));
+            return Optional.of(
+                    "seed %d: %s; replay: mvn test -Dtest=MemberSimulationTest -Dsim.seed=%d"
+                            .formatted(seed, e, seed));
+        }
+    }
+
+    /** A suspended host keeps no promise of its watchdog; the other runs cover suspends. */
+    private static Faults withoutSuspends(Faults f) {
+        return new Faults(
+                f.links(),
+                f.loss(),
+                f.duplicates(),
+                f.flips(),
+                f.replays(),
+                f.delayMean(),
+                f.cutMean(),
+                f.cutLength(),
+                f.oneWay(),
+                f.crashMean(),
+                f.daemonCrashMean(),
+                f.pauseMean(),
+                f.pauseLength(),
+                0,
+                f.operatorMean(),
+                f.downLength(),
+                f.scriptLength(),
+                f.scriptFails(),
+                f.scriptHangs(),
+                0,
+                f.driftPartsPerMillion());
+    }
+
+    private void run() {
+        established.addAll(target().nodes());
+        cluster.machines(target()).forEach(Machine::start);
+        cluster.run(20);
+        updateOff();
+        chaos.begin();
+        for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
+            beginChange();
+            for (int i = 5 + random.nextInt(60); i > 0; i--) {
+                cluster.run(1);
+                act(chaos.any());
+            }
+        }
+        heal();
+        for (int round = 0; round < 40 && cluster.missing(target()).isPresent(); round++) {
+            followStatus(round);
+            cluster.await(20, () -> cluster.missing(target()).isEmpty());
+        }
+        cluster.missing(target())
+                .ifPresent(
+                        why -> {
+                            throw new Violation("not alive after healing: " + why);
+                        });
+    }
+
+    // ---- files ----
+
+    private ClusterFile target() {
+        return files.getLast();
+    }
+
+    private ClusterFile drawFile() {
+        List<NodeName> nodes = NAMES.subList(0, 2 + random.nextInt(3));
+        return new ClusterFile(
+                nodes,
+                random.nextInt(3) == 0 ? List.of(nodes.getLast()) : List.of(),
+                random.nextInt(5) > 0,
+                row == Row.FENCING,
+                row == Row.WATCHDOG);
+    }
+
+    private boolean keepsRow(ClusterFile file) {
+        return file.isValid() && file.row().compareTo(row) <= 0;
+    }
+
+    private ClusterFile mutate(ClusterFile file) {
+        NodeName node = NAMES.get(random.nextInt(NAMES.size()));
+        List<NodeName> toggled =
+                NAMES.stream().filter(it -> file.nodes().contains(it) != it.equals(node)).toList();
+        return switch (random.nextInt(9)) {
+            case 0 -> files.get(random.nextInt(files.size()));
+            case 1 -> file.withWitnessToggled(node);
+            case 2 -> file.withNodes(toggled).withWitnessToggled(node);
+            case 3 ->
+                    new ClusterFile(
+                            file.nodes(),
+                            file.witnesses(),
+                            !file.quorum(),
+                            file.fenceDevice(),
+                            file.selfFence());
+            case 4 ->
+                    new ClusterFile(
+                            file.nodes(),
+                            file.witnesses(),
+                            file.quorum(),
+                            random.nextBoolean(),
+                            random.nextBoolean());
+            default -> file.withNodes(toggled);
+        };
+    }
+
+    private void beginChange() {
+        if (cluster.missing(target()).isEmpty()) {
+            established.addAll(target().nodes());
+        }
+        ClusterFile next =
+                Stream.generate(
+                                () ->
+                                        random.nextBoolean()
+                                                ? mutate(target())
+                                                : mutate(mutate(target())))
+                        .filter(
+                                it ->
+                                        keepsRow(it)
+                                                && !it.equals(target())
+                                                && hasEnoughOldMembers(it))
+                        .findFirst()
+                        .orElseThrow();
+        files.add(next);
+        updateOff();
+    }
+
+    /** The manual's assumption: new nodes alone form no majority. */
+    private boolean hasEnoughOldMembers(ClusterFile file) {
+        List<NodeName> added =
+                file.nodes().stream().filter(it -> !established.contains(it)).toList();
+        return added.size() < file.nodes().size()
+                && !(file.members().quorum() && file.members().isMajority(added));
+    }
+
+    /**
+     * The manual's assumptions for a list without quorum: a removed node is stopped first and stays
+     * stopped, and a new node starts after the existing ones have completed the change.
+     */
+    private boolean mayRun(Machine machine) {
+        if (machine.file().isEmpty()) {
+            return false;
+        }
+        boolean needsNoMajority =
+                !machine.file().get().members().quorum()
+                        || machine.loadedFile().filter(it -> !it.members().quorum()).isPresent();
+        if (!target().nodes().contains(machine.name())) {
+            return !needsNoMajority;
+        }
+        if (off.contains(machine) && !machine.file().get().equals(target())) {
+            return false;
+        }
+        return !needsNoMajority
+                || !machine.members().lists().isEmpty()
+                || machine.daemonRuns()
+                || world.others(machine).stream().anyMatch(this::hasCompleted);
+    }
+
+    private boolean hasCompleted(Machine machine) {
+        return established.contains(machine.name())
+                && machine.members().lists().equals(List.of(target().members()));
+    }
+
+    private void updateOff() {
+        List<Machine> now = world.machines().stream().filter(it -> !mayRun(it)).toList();
+        now.stream().filter(it -> !off.contains(it)).forEach(Machine::powerCut);
+        off.clear();
+        off.addAll(now);
+        chaos.keepOff(off);
+    }
+
+    // ---- the operator ----
+
+    private void act(Machine machine) {
+        if (target().nodes().contains(machine.name())
+                && !machine.file().equals(Optional.of(target()))
+                && random.nextInt(3) == 0) {
+            cluster.edit(machine, target());
+        }
+        updateOff();
+        if (!machine.file().equals(machine.loadedFile()) || !machine.daemonRuns()) {
+            switch (random.nextInt(8)) {
+                case 0, 1, 2 -> machine.reloadFiles();
+                case 3 -> machine.shutdown();
+                case 4 -> {
+                    machine.crashDaemon();
+                    chaos.start(machine);
+                }
+                case 5 -> chaos.start(machine);
+                default -> {}
+            }
+        }
+    }
+
+    private void heal() {
+        chaos.end();
+        world.trace("world", "HEALED");
+        world.network().heal();
+        for (Machine machine : world.machines()) {
+            machine.scripts().heal();
+            machine.resume();
+        }
+        cluster.machines(target()).forEach(it -> cluster.edit(it, target()));
+    }
+
+    private void followStatus(int round) {
+        updateOff();
+        for (Machine machine : cluster.machines(target())) {
+            chaos.start(machine);
+            if (!machine.loadedFile().equals(machine.file()) && round % 3 < 2) {
+                machine.reloadFiles();
+            } else if (!machine.loadedFile().equals(machine.file())) {
+                machine.shutdown();
+            } else if (round >= 3) {
+                EditedCluster.obstacles(machine).forEach(it -> remove(machine, it));
+            }
+        }
+    }
+
+    private void remove(Machine by, MemberObstacle obstacle) {
+        Machine node = world.machine(obstacle.node());
+        switch (obstacle.kind()) {
+            case REMOVED_NODE_ALIVE -> retire(node);
+            case NODE_UNACCOUNTED -> {
+                if (!target().nodes().contains(node.name()) || !node.daemonRuns()) {
+                    retire(node);
+                    by.order(new OperatorCommand.ConfirmFence(node.name()));
+                }
+            }
+            case MEMBER_CHANGE_PENDING -> {
+                world.machines().stream()
+                        .filter(it -> !target().nodes().contains(it.name()))
+                        .forEach(this::retire);
+                by.order(new OperatorCommand.AcceptMembers());
+            }
+            case MEMBERS_DIFFER, PEER_HOLDS_STARTS -> {}
+        }
+    }
+
+    private void retire(Machine machine) {
+        world.trace(machine.name(), "IS POWERED OFF by the operator");
+        machine.powerCut();
+        if (!target().nodes().contains(machine.name())) {
+            machine.removeFile();
+        }
+        updateOff();
+    }
+}
