@@ -35,7 +35,9 @@ class PlannedRestartIT {
                 ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
             watch.awaitOwners("primary");
             eachNodeIsRestartedAndNothingMoves(cluster, watch);
+            aFullStateDirectoryPreventsARestart(cluster, watch);
             aKilledDaemonThatIsStartedWithinItsLeaseMovesNothing(cluster, watch);
+            theNextDaemonKnowsThatItsPeerHasShutDown(cluster);
         }
     }
 
@@ -51,6 +53,39 @@ class PlannedRestartIT {
         // The lease that was extended for the restart is back to normal.
         String shown = address(cluster.primary);
         assertTrue(shown.matches("(?s).*valid_lft ([1-9]|10)sec.*"), shown);
+    }
+
+    private static void aFullStateDirectoryPreventsARestart(Cluster cluster, ArpWatch watch) {
+        LabHost host = cluster.primary;
+        String state = "/var/lib/heartbeat";
+        String before = pid(host);
+        host.run("mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", state).mustSucceed();
+        host.run("fallocate", "-l", "4096", state + "/filler");
+
+        Shell.Output restart = host.command("ha", "restart");
+        Shell.Output stop = host.command("ha", "restart", "--stop");
+        Shell.Output check = host.command("ha", "check");
+        host.run("umount", "-l", state).mustSucceed();
+
+        assertEquals(List.of(1, 1), List.of(restart.exit(), stop.exit()));
+        for (Shell.Output output : List.of(restart, stop, check)) {
+            assertTrue(output.text().contains("df -h " + state), output.text());
+        }
+        assertEquals(before, pid(host));
+        assertNothingMoved(cluster, watch);
+    }
+
+    private static void theNextDaemonKnowsThatItsPeerHasShutDown(Cluster cluster) {
+        LabHost host = cluster.primary;
+        cluster.secondary.command("heartbeat", "-k").mustSucceed();
+        cluster.awaitOwner("s", host);
+        host.command("ha", "restart", "--within", "90").mustSucceed();
+
+        cluster.lab.await("the new daemon has settled", () -> host.rscStatus().equals("all"));
+        assertTrue(
+                host.log("ha-log").contains("Not waiting for node secondary"),
+                cluster.lab::diagnostics);
+        assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
     }
 
     private static String address(LabHost host) {

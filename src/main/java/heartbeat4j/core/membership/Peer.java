@@ -133,6 +133,10 @@ public final class Peer {
         startupWait = Optional.of(wait);
     }
 
+    public boolean startupWaitLimited() {
+        return startupWait.isPresent();
+    }
+
     Duration startupWait(Duration initdead) {
         return heard ? initdead : Durations.shorter(initdead, startupWait.orElse(initdead));
     }

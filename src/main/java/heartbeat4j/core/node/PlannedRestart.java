@@ -12,6 +12,7 @@ import heartbeat4j.core.message.AddressReport;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.PeerAcknowledgements;
+import heartbeat4j.core.ownership.RestartRules;
 import heartbeat4j.core.ownership.SelfFence;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Policy;
@@ -37,9 +38,6 @@ import java.util.OptionalInt;
 final class PlannedRestart {
     /** The restart is refused unless this node is settled and acknowledged within this time. */
     static final Duration TIMEOUT = Duration.ofSeconds(15);
-
-    /** The heartbeats that announce the restart when no peer is alive to acknowledge it. */
-    private static final int UNACKED_BEATS = 3;
 
     private static final String LEFT = "its resources stay running";
 
@@ -145,7 +143,7 @@ final class PlannedRestart {
 
     /** A silent peer may still receive this node's heartbeats, so a few are sent anyway. */
     private Optional<Moment> announcedAlone(Moment now, Announced restart) {
-        Duration beats = policy.timing().keepalives(UNACKED_BEATS);
+        Duration beats = policy.timing().keepalives(RestartRules.UNACKED_BEATS);
         return now.reached(restart.began().plus(beats))
                 ? Optional.of(restart.began())
                 : Optional.empty();

@@ -24,6 +24,9 @@ import java.util.Optional;
  * it. Its first heartbeat shows a newer generation, which voids what was inherited.
  */
 public final class RestartRules {
+    /** The heartbeats that announce the restart when no peer is alive to acknowledge it. */
+    public static final int UNACKED_BEATS = 3;
+
     private final Policy policy;
     private final Electorate electorate;
     private final Candidacies candidacies;
@@ -131,8 +134,11 @@ public final class RestartRules {
 
     /** The state for the next daemon, which is due by {@code until}. */
     public RestartState state(Moment now, Moment until) {
+        // Without a live peer, "until" counts from the first announcement, but a peer that boots
+        // now waits from the last one.
+        boolean alone = !electorate.any(PeerOwnershipState::present);
         return new RestartState(
-                until,
+                alone ? until.plus(policy.timing().keepalives(UNACKED_BEATS)) : until,
                 electorate.majority().decides(),
                 electorate.members().stream()
                         .flatMap(it -> reason(now, it).map(why -> absent(it, why)).stream())
@@ -182,11 +188,19 @@ public final class RestartRules {
     }
 
     private void inherit(PeerOwnershipState member, AbsentPeer absent, boolean sameRules) {
+        boolean idle = absent.reason() == Reason.IDLE && sameRules;
+        boolean ended = absent.reason() == Reason.SHUT_DOWN || absent.reason() == Reason.OFF;
+        if (!ended && !idle && !(sameRules && policy.quorum().selfFence())) {
+            // Nothing has stopped it: it may run groups behind a partition that has just healed.
+            member.assume(member.peer().deadtime(), false);
+            member.peer().limitStartupWait(member.peer().deadtime());
+            return;
+        }
         member.peer().inherit(absent);
         if (absent.upTo().compareTo(member.generation()) > 0) {
             member.restore(absent.upTo());
         }
-        member.assume(absent.voteTimeout(), absent.reason() == Reason.IDLE && sameRules);
+        member.assume(absent.voteTimeout(), idle);
         String because =
                 switch (absent.reason()) {
                     case SHUT_DOWN -> {

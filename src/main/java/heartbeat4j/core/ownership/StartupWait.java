@@ -34,6 +34,7 @@ final class StartupWait {
             if (policy.majorityDecides()
                     && !peer.heard()
                     && !peer.dead()
+                    && !peer.startupWaitLimited()
                     && electorate.any(other -> joined(other) && other.misses(peer.name()))) {
                 Duration wait = minimum(peer, policy, electorate.selfFence());
                 member.assume(wait, false);

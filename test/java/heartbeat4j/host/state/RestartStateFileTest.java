@@ -1,0 +1,74 @@
+package heartbeat4j.host.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.RestartState;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The state of a planned restart reaches the next daemon of the same boot, and no other. */
+class RestartStateFileTest {
+    private static final long BOOT = 7;
+    private static final Generation WRITER = new Generation(41);
+    private static final RestartState STATE =
+            new RestartState(
+                    new Moment(900),
+                    true,
+                    List.of(
+                            new RestartState.AbsentPeer(
+                                    NodeName.of("bob"),
+                                    RestartState.Reason.OFF,
+                                    new Generation(3),
+                                    17,
+                                    new Moment(500),
+                                    Duration.ofSeconds(8),
+                                    new Generation(4))));
+
+    @TempDir private Path directory;
+
+    @BeforeEach
+    void write() {
+        new RestartStateFile(directory, BOOT).write(WRITER, STATE);
+    }
+
+    private Optional<RestartState> take(long boot, Generation predecessor) {
+        return new RestartStateFile(directory, boot).take(predecessor::equals);
+    }
+
+    @Test
+    void stateIsReadOnlyOnce() {
+        assertEquals(Optional.of(STATE), take(BOOT, WRITER));
+        assertEquals(Optional.empty(), take(BOOT, WRITER));
+    }
+
+    @Test
+    void stateOfAnotherBootIsIgnored() {
+        assertEquals(Optional.empty(), take(BOOT + 1, WRITER));
+    }
+
+    @Test
+    void stateIsIgnoredIfAnotherDaemonHasRunSince() {
+        assertEquals(Optional.empty(), take(BOOT, new Generation(42)));
+    }
+
+    @Test
+    void damagedFileIsIgnored() throws IOException {
+        Files.writeString(
+                directory.resolve("restart_state"), "carol OFF 1\n", StandardOpenOption.APPEND);
+
+        assertEquals(Optional.empty(), take(BOOT, WRITER));
+    }
+}
