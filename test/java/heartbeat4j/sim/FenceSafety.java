@@ -23,6 +23,7 @@ final class FenceSafety {
     private final ToLongBiFunction<Machine, Machine> silence;
     private final Map<Integer, Long> begun = new TreeMap<>();
     private final Map<Integer, Long> ended = new TreeMap<>();
+    private long attempts;
 
     /**
      * Creates the check for one simulated cluster.
@@ -42,6 +43,12 @@ final class FenceSafety {
             requireTurn(by, victim);
         }
         begun.put(by.index(), world.now());
+        attempts++;
+    }
+
+    /** How many attempts have begun so far. */
+    long attempts() {
+        return attempts;
     }
 
     void ends(Machine by) {

@@ -31,7 +31,7 @@ import java.util.List;
  *
  * <p>The check does not apply where the table does not: to a group whose status script lies, to a
  * service that lines of different nodes name, and with self-fencing to a host that was paused or
- * suspended within the takeover wait.
+ * suspended within the takeover wait, or whose watchdog and daemon have both failed.
  */
 final class GuaranteeCheck {
     /** One resource that is active on two hosts. */
@@ -127,7 +127,13 @@ final class GuaranteeCheck {
         return !world.lies(place.group())
                 && !place.runsPerNode(world.groups())
                 && !(Row.of(world) == Row.WATCHDOG
-                        && (watchdogPaused(owner) || watchdogPaused(taker)));
+                        && (watchdogPaused(owner) || watchdogPaused(taker) || unguarded(owner)));
+    }
+
+    /** The watchdog has stopped, and the daemon that stands in for it was hung or dead since. */
+    private boolean unguarded(Machine owner) {
+        return owner.watchdog().stoppedAt().stream()
+                .anyMatch(since -> attention.wasAway(owner, since, world.now()));
     }
 
     private boolean watchdogPaused(Machine machine) {

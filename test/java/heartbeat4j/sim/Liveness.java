@@ -38,7 +38,9 @@ final class Liveness {
         Optional<String> different =
                 world.cast().council() || world.groupwise()
                         ? differentOwner(present)
-                        : disagreementOfPair();
+                        : present.size() == 1
+                                ? unsettled(present.getFirst())
+                                : disagreementOfPair();
         return different.or(() -> openRequest(present));
     }
 
@@ -68,6 +70,12 @@ final class Liveness {
     }
 
     // ---- a pair ----
+
+    private static Optional<String> unsettled(Machine survivor) {
+        return survivor.view().filter(NodeProgram.View::settled).isPresent()
+                ? Optional.empty()
+                : Optional.of(survivor.name() + " has not settled alone");
+    }
 
     private Optional<String> disagreementOfPair() {
         Optional<NodeProgram.View> alice = world.machines().get(0).view();

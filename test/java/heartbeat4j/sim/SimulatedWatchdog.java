@@ -7,6 +7,7 @@ import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The watchdog device of one machine, as Linux implements it: opening it, writing to it and closing
@@ -27,6 +28,7 @@ final class SimulatedWatchdog {
     private boolean keptArmed;
     private long expiresAt;
     private long suspendedAt;
+    private OptionalLong stoppedAt = OptionalLong.empty();
     private Duration storedWait = Duration.ZERO;
 
     SimulatedWatchdog(World world, Machine machine) {
@@ -85,6 +87,20 @@ final class SimulatedWatchdog {
         }
     }
 
+    /** Every call fails from now on; the timer either expires or stops. */
+    void failWhileArmed(boolean stillResets) {
+        broken = true;
+        if (!stillResets) {
+            stop();
+            stoppedAt = OptionalLong.of(world.now());
+        }
+    }
+
+    /** When {@link #failWhileArmed} stopped the timer; empty after a power cut or a new feed. */
+    OptionalLong stoppedAt() {
+        return stoppedAt;
+    }
+
     /** The device ignores requests for another timeout; zero lets it follow them. */
     void fixTimeout(int timeoutSeconds) {
         fixedSeconds = timeoutSeconds;
@@ -137,6 +153,7 @@ final class SimulatedWatchdog {
     void stop() {
         open = false;
         running = false;
+        stoppedAt = OptionalLong.empty();
     }
 
     /** Called before the machine counts as suspended. */
@@ -154,6 +171,7 @@ final class SimulatedWatchdog {
 
     private void restartTimer() {
         running = true;
+        stoppedAt = OptionalLong.empty();
         expireIn(seconds * Time.SECOND);
     }
 

@@ -56,6 +56,8 @@ final class Simulation {
     private final Optional<Topology> topology;
     private final Optional<HostChaos> hostChaos;
     private final Optional<AdminChaos> adminChaos;
+    private final FenceCommandChaos fenceCommands;
+    private final WatchdogChaos watchdogs;
     private final Timing timing;
     private final Consumer<String> transcript;
     private final Optional<AbsentNodes> leftOut;
@@ -97,6 +99,8 @@ final class Simulation {
         this.pingChaos = new PingChaos(world, seed);
         this.leaseChaos = new LeaseChaos(world, seed);
         this.restartChaos = new RestartChaos(world, seed, chaos::start);
+        this.fenceCommands = new FenceCommandChaos(world, seed);
+        this.watchdogs = new WatchdogChaos(world, seed);
         installFencing();
         this.tiebreakChaos = new TiebreakChaos(world, seed);
         this.healthChaos = new HealthChaos(world, seed);
@@ -237,6 +241,10 @@ final class Simulation {
         healthChaos.begin();
         serviceChaos.begin();
         hostChaos.ifPresent(HostChaos::begin);
+        if (topology.isPresent()) {
+            fenceCommands.begin();
+            watchdogs.begin();
+        }
         adminChaos.ifPresent(AdminChaos::begin);
         if (world.cast().council() || world.tiebreaker().configured()) {
             audit();
@@ -270,6 +278,7 @@ final class Simulation {
 
     private void requireServiceUnderOneWayCut() {
         bystander.awaitFailedStartsForgotten();
+        new RestartWithAbsentNode(world, seed, chaos).check(this::awaitLiveness);
         adminChaos.ifPresent(it -> it.settingsWork(this::awaitLiveness, livenessBound()));
         if (!world.cast().council() || !world.cast().quorum()) {
             // Without quorum, a fenced node that boots behind the cut would fence its peers in
@@ -296,6 +305,8 @@ final class Simulation {
         pingChaos.heal();
         leaseChaos.heal();
         restartChaos.heal();
+        fenceCommands.heal();
+        watchdogs.heal();
         tiebreakChaos.heal();
         healthChaos.heal();
         serviceChaos.heal();

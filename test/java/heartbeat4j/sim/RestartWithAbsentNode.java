@@ -1,0 +1,146 @@
+package heartbeat4j.sim;
+
+import static heartbeat4j.sim.Verifier.require;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event.OperatorCommand;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Checks a planned restart while one node has shut down, was fenced or is dead. Whether it is
+ * carried out or refused, no group may stop and no node may be fenced. Runs after healing.
+ */
+final class RestartWithAbsentNode {
+    /** One run in this many has the check. */
+    private static final int ONE_IN = 3;
+
+    private static final int RESTART_SECONDS = 30;
+
+    private final World world;
+    private final Chaos chaos;
+    private final Random random;
+
+    /** Set on removal if neither a shutdown, a fence device nor a watchdog proves the node idle. */
+    private boolean onlySilent;
+
+    RestartWithAbsentNode(World world, long seed, Chaos chaos) {
+        this.world = world;
+        this.chaos = chaos;
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L + 74);
+    }
+
+    /**
+     * Removes a node, restarts another one, and brings the first one back.
+     *
+     * @param awaitLiveness waits until these machines run everything
+     */
+    void check(Consumer<List<Machine>> awaitLiveness) {
+        Machine absent = any(world.machines());
+        List<Machine> present = world.others(absent);
+        if (random.nextInt(ONE_IN) != 0) {
+            return;
+        }
+        chaos.keepOff(List.of(absent));
+        remove(absent, any(present));
+        awaitLiveness.accept(present);
+        restart(any(present));
+        world.trace(absent.name(), "COMES BACK");
+        chaos.keepOff(List.of());
+        chaos.start(absent);
+        awaitLiveness.accept(world.machines());
+    }
+
+    private void remove(Machine absent, Machine operator) {
+        int way = random.nextInt(3);
+        if (way == 0) {
+            world.trace(absent.name(), "OPERATOR shuts it down");
+            absent.shutdown();
+        } else if (way == 1 && world.fences().isPresent()) {
+            world.trace(operator.name(), "OPERATOR fences " + absent.name());
+            operator.order(new OperatorCommand.Fence(absent.name()));
+            pass(world.fences().orElseThrow().longest());
+            // A witness has no device and is never fenced.
+            absent.powerCut();
+        } else {
+            world.trace(absent.name(), "POWER CUT");
+            onlySilent = Row.of(world) == Row.PLAIN || Row.of(world) == Row.QUORUM;
+            absent.powerCut();
+        }
+    }
+
+    private void restart(Machine machine) {
+        Map<String, Long> starts = starts();
+        long attempts = world.verifier().fence().attempts();
+        long life = machine.life();
+        long voteTimeout = MajoritySafety.voteTimeout(world.timing());
+        machine.whenLeft(until -> startInTime(machine, until));
+
+        world.trace(machine.name(), "OPERATOR restarts it while a node is absent");
+        machine.restart(RESTART_SECONDS);
+        pass(RESTART_SECONDS * Time.SECOND + world.timing().initdead().toNanos() + 2 * voteTimeout);
+
+        require(
+                starts().equals(starts),
+                "the restart of %s touched groups: %s, before %s",
+                machine.name(),
+                starts(),
+                starts);
+        require(
+                world.verifier().fence().attempts() == attempts,
+                "the restart of %s led to fencing",
+                machine.name());
+        boolean pair = world.machines().size() == 2;
+        require(
+                machine.life() != life || !pair || world.timing().initdead().toSeconds() < 3,
+                "the restart of %s was refused, although its only peer runs nothing",
+                machine.name());
+    }
+
+    private void startInTime(Machine machine, Moment until) {
+        long promised = Math.max(0, machine.worldTime(until) - world.now());
+        world.agenda().in((long) (promised * 0.5 * random.nextDouble()), () -> start(machine));
+    }
+
+    /** A node that still waited for the absent one would not monitor its groups. */
+    private void start(Machine machine) {
+        machine.start();
+        require(
+                onlySilent
+                        || machine.status().orElseThrow().nodes().stream()
+                                .filter(it -> it.kind() == Status.Kind.NORMAL)
+                                .anyMatch(it -> it.state().equals(Peer.DEAD)),
+                "the next daemon of %s waits for the absent node",
+                machine.name());
+    }
+
+    /** Where each group runs, and when one of its resources was last started there. */
+    private Map<String, Long> starts() {
+        Map<String, Long> starts = new TreeMap<>();
+        for (Group group : world.groups()) {
+            for (Machine machine : world.machines()) {
+                if (machine.scripts().runsAll(group.name())) {
+                    starts.put(
+                            group.name() + " on " + machine.name(),
+                            world.verifier().startedAt(machine, group.name()));
+                }
+            }
+        }
+        return starts;
+    }
+
+    private void pass(long nanos) {
+        world.agenda().runUntil(world.now() + nanos);
+    }
+
+    private Machine any(List<Machine> machines) {
+        return machines.get(random.nextInt(machines.size()));
+    }
+}
