@@ -115,7 +115,7 @@ class TidyTest {
             fencing             core.* config.model control.* host.* log runtime
             health              core.* config.model control.* engine host.* log runtime vip
             daemon.config       core.* diagnostics auth config.* director.* engine host.* link log \
-                                wire
+                                control wire
             daemon.resource     core.* config.* control.* director.* engine host.* log runtime vip \
                                 diagnostics daemon.config
             daemon              core.* config.* control.* engine fencing health host.* link log \

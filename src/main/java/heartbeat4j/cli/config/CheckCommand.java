@@ -13,10 +13,10 @@ import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.daemon.StartRequirements;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.daemon.config.DirectorFiles.Verdict;
+import heartbeat4j.daemon.config.WriteProbe;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
 
@@ -106,7 +106,7 @@ public final class CheckCommand implements Callable<Integer> {
             return files;
         }
         List<Problem> problems = new ArrayList<>(accepted.problems());
-        StartRequirements.unwritable(RuntimePaths.of(System.getenv()), accepted.configuration())
+        WriteProbe.unwritable(RuntimePaths.of(System.getenv()), accepted.configuration())
                 .map(why -> "heartbeat would not start: " + why)
                 .ifPresent(
                         text -> problems.add(new Problem("this host", 0, Severity.WARNING, text)));
