@@ -31,7 +31,9 @@ final class ConditionJson {
         json.add("unheard", unheard);
         JsonArray obstacles = new JsonArray();
         condition.memberObstacles().forEach(it -> obstacles.add(write(it)));
-        json.add("member_obstacles", obstacles);
+        if (!obstacles.isEmpty()) {
+            json.add("member_obstacles", obstacles);
+        }
         return json;
     }
 

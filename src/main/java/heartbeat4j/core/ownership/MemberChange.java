@@ -223,7 +223,12 @@ public final class MemberChange {
         List<MemberObstacle> obstacles = obstacles();
         for (MemberObstacle obstacle : obstacles) {
             if (!logged.contains(obstacle)) {
-                outbox.decide(WARN, "No group is started", obstacle.text());
+                String remedy =
+                        obstacle.kind() == MemberObstacle.Kind.NODE_UNACCOUNTED
+                                ? "; if it is off, run \"ha fence-confirm %s\""
+                                        .formatted(obstacle.node())
+                                : "";
+                outbox.decide(WARN, "No group is started", obstacle.text() + remedy);
             }
         }
         if (obstacles.isEmpty() && !logged.isEmpty()) {
