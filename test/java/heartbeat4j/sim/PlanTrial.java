@@ -5,6 +5,7 @@ import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.groups.GroupRunner;
 import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.plan.Change;
@@ -21,6 +22,7 @@ import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event.OperatorCommand;
@@ -36,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -316,13 +319,45 @@ final class PlanTrial {
                 : Optional.of("planned %s, but the nodes did %s".formatted(planned, actual));
     }
 
-    /** A group runs completely, unless maintenance postpones its new line. */
+    /** A group runs completely, unless maintenance postpones its new line or a part is disabled. */
     private List<NodeName> runningOn(ClusterSnapshot before, GroupName group) {
         boolean partly =
                 !before.policy().groups().contains(world.group(group))
                         && statuses().anyMatch(it -> it.admin().unmanaged().contains(group));
+        List<NodeName> shortened = runningUpToDisabled(before, group);
+        if (!shortened.isEmpty()
+                && statuses().noneMatch(it -> it.admin().disabled().contains(group))) {
+            return shortened;
+        }
         return world.machines().stream()
                 .filter(it -> partly ? it.scripts().runsAny(group) : it.scripts().runsAll(group))
+                .map(Machine::name)
+                .toList();
+    }
+
+    /** The nodes that run exactly the resources to the left of one that was disabled before. */
+    private List<NodeName> runningUpToDisabled(ClusterSnapshot before, GroupName group) {
+        List<String> disabled =
+                before.settings().stream()
+                        .filter(it -> it.on() && it.key().kind() == AdminSetting.Kind.DISABLED)
+                        .flatMap(it -> it.resources().stream())
+                        .toList();
+        List<Resource> line = world.group(group).resources();
+        long enabled =
+                line.stream()
+                        .map(it -> ConfigChecksums.sum(ResourceIdentity.of(it).name()))
+                        .takeWhile(it -> !disabled.contains(it))
+                        .count();
+        return world.machines().stream()
+                .filter(
+                        it ->
+                                enabled > 0
+                                        && enabled < line.size()
+                                        && IntStream.range(0, line.size())
+                                                .allMatch(
+                                                        i ->
+                                                                it.scripts().runs(group, i)
+                                                                        == (i < enabled)))
                 .map(Machine::name)
                 .toList();
     }

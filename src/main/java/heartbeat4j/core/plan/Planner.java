@@ -1,5 +1,6 @@
 package heartbeat4j.core.plan;
 
+import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.ownership.ClusterSnapshot;
@@ -151,6 +152,11 @@ public final class Planner {
                                 case MOVES, STARTS -> whyThere(wanted.get(name), to.orElseThrow());
                                 case STAYS, DISABLED, REMOVED -> "";
                             };
+            if (to.isPresent() && !unmanaged.contains(name) && hasDisabledResource(status, name)) {
+                reason +=
+                        (reason.isEmpty() ? "" : "; ")
+                                + "it runs only up to its first disabled resource";
+            }
             outcomes.put(name, new Outcome(name, effect, from, to, reason, Optional.empty()));
         }
         for (Group group : snapshot.policy().groups()) {
@@ -166,6 +172,15 @@ public final class Planner {
                             Optional.empty()));
         }
         return List.copyOf(outcomes.values());
+    }
+
+    private static boolean hasDisabledResource(Optional<Status> status, GroupName group) {
+        return status.stream()
+                .flatMap(it -> it.admin().settings().stream())
+                .anyMatch(
+                        it ->
+                                it.kind() == AdminSetting.Kind.DISABLED
+                                        && it.target().equals(group.text()));
     }
 
     private static Effect effect(Optional<NodeName> from, Optional<NodeName> to, boolean disabled) {
