@@ -200,11 +200,12 @@ final class ActivityHistory {
 
     /**
      * Whether every running resource of the line is being stopped, is an orphan, or had a script
-     * running since that time.
+     * running since that time. One that an operator has started counts once it is probed.
      */
     boolean releases(Machine machine, Group line, long since) {
         return places(line)
                 .filter(machine.scripts()::runs)
+                .filter(place -> !world.verifier().admin().unknownToDaemon(machine, place))
                 .allMatch(
                         place ->
                                 stops(machine, place)

@@ -10,11 +10,13 @@ import heartbeat4j.core.status.AdminStatus;
 import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Switches maintenance, standby and disabled groups on and off amid all other faults. When the
@@ -24,30 +26,44 @@ final class AdminChaos {
     /** Seeds from here on have the clusters of {@link Topology}, plus these commands. */
     static final long SEEDS_FROM = 1_000_000_000_000_000_000L;
 
+    /** Each yields two settings, which together exceed what a node stores of ended ones. */
+    private static final int SPARE_LINES = 17;
+
     private final World world;
     private final Random random;
-    private final Consumer<Machine> start;
+    private final Chaos chaos;
+    private final long seed;
+
+    /** In half of the runs, this operator alone begins and ends maintenance. */
+    private Optional<ManualMoves> manualMoves = Optional.empty();
+
     private boolean healed;
 
-    AdminChaos(World world, long seed, Consumer<Machine> start) {
+    AdminChaos(World world, long seed, Chaos chaos) {
         this.world = world;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 41);
-        this.start = start;
+        this.chaos = chaos;
+        this.seed = seed;
     }
 
-    void begin() {
+    void begin(HostChaos reloads) {
+        if (new Random(seed * 0x9E3779B97F4A7C15L + 42).nextBoolean() && !world.bySides()) {
+            manualMoves = Optional.of(new ManualMoves(world, seed, reloads));
+            manualMoves.get().begin();
+        }
         long mean = (1 + random.nextInt(4)) * deadtime() / 2;
         world.agenda().nowAndThen(random, mean, () -> !healed, this::randomCommand);
     }
 
     private void randomCommand() {
         Machine machine = any(world.machines());
-        List<AdminStatus.Setting> active = settings(machine);
+        List<AdminStatus.Setting> active =
+                settings(machine).stream().filter(it -> isFree(it.kind())).toList();
         if (random.nextInt(3) < active.size()) {
             end(machine, any(active));
             return;
         }
-        Kind kind = any(List.of(Kind.values()));
+        Kind kind = any(Stream.of(Kind.values()).filter(this::isFree).toList());
         String group = any(world.groups()).name().text();
         String target =
                 switch (kind) {
@@ -57,6 +73,10 @@ final class AdminChaos {
                 };
         Duration time = Duration.ofNanos(deadtime() * (1 + random.nextInt(6)));
         command(machine, kind, target, true, Optional.of(time).filter(_ -> random.nextBoolean()));
+    }
+
+    private boolean isFree(Kind kind) {
+        return kind != Kind.MAINTENANCE || manualMoves.isEmpty();
     }
 
     private static List<AdminStatus.Setting> settings(Machine machine) {
@@ -79,6 +99,7 @@ final class AdminChaos {
     /** The operator ends what any node shows, until no disk has a setting left. */
     void heal(long bound) {
         healed = true;
+        manualMoves.ifPresent(ManualMoves::heal);
         await(
                 bound,
                 "the settings do not end",
@@ -100,8 +121,51 @@ final class AdminChaos {
             case STANDBY -> standbyWorks(bound);
             case DISABLED -> disableWorks(bound);
         }
+        if (new Random(seed * 0x9E3779B97F4A7C15L + 43).nextInt(8) == 0) {
+            offStaysOff(bound);
+        }
         heal(bound);
         awaitLiveness.run();
+    }
+
+    /** The setting is ended while a node is down, and so are more settings than a node stores. */
+    private void offStaysOff(long bound) {
+        Machine absent = any(world.machines());
+        List<Machine> present = world.others(absent);
+        List<Group> file = world.groups();
+        List<Group> longer = new ArrayList<>(file);
+        String node = file.getFirst().preferred().text();
+        IntStream.range(0, SPARE_LINES).forEach(i -> longer.add(World.group(node, "spare" + i)));
+        chaos.keepOff(List.of(absent));
+        world.trace(absent.name(), "POWER CUT");
+        absent.powerCut();
+        Machine machine = any(present);
+        present.forEach(it -> it.reload(longer));
+        await(
+                bound,
+                "the setting does not end while %s is down".formatted(absent.name()),
+                () -> {
+                    settings(machine).forEach(it -> end(machine, it));
+                    return present.stream().allMatch(it -> it.admin().on().isEmpty());
+                });
+        for (Group spare : longer.subList(file.size(), longer.size())) {
+            command(machine, Kind.DISABLED, spare.name().text(), false, Optional.empty());
+            command(machine, Kind.MAINTENANCE, spare.name().text(), false, Optional.empty());
+        }
+        pass(2);
+        present.forEach(it -> it.reload(file));
+        chaos.keepOff(List.of());
+        rebootAll();
+        await(
+                bound,
+                "%s keeps a setting that was ended".formatted(absent.name()),
+                () -> {
+                    for (Machine other : present) {
+                        List<AdminSetting.SettingKey> on = other.admin().on();
+                        require(on.isEmpty(), "%s brings back %s", absent.name(), on);
+                    }
+                    return absent.admin().on().isEmpty();
+                });
     }
 
     /** The operator stops a group by hand, and may start it on another node, or a part of it. */
@@ -179,7 +243,7 @@ final class AdminChaos {
     private void rebootAll() {
         world.trace("world", "POWER CUT");
         world.machines().forEach(Machine::powerCut);
-        world.machines().forEach(start);
+        world.machines().forEach(chaos::start);
     }
 
     private void set(Kind kind, String target, long bound) {

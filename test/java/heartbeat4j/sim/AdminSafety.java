@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Checks that a node starts nothing against an administrative setting that it has stored. A start
@@ -23,7 +25,9 @@ import java.util.TreeMap;
 final class AdminSafety {
     private final World world;
     private final Map<String, Long> lastLaunch = new TreeMap<>();
+    private final Set<String> startedByHand = new TreeSet<>();
     private long launches;
+    private Runnable beforeLaunch = () -> {};
 
     AdminSafety(World world) {
         this.world = world;
@@ -34,8 +38,27 @@ final class AdminSafety {
         return launches;
     }
 
+    /** Lets a simulated operator act before any script is launched. */
+    void beforeLaunch(Runnable operator) {
+        beforeLaunch = operator;
+    }
+
+    void startedByHand(Machine machine, ResourceSlot place) {
+        startedByHand.add(machine.name() + " " + place.id());
+    }
+
+    /** Whether an operator has started the resource, and maintenance has not ended there since. */
+    boolean unknownToDaemon(Machine machine, ResourceSlot place) {
+        return startedByHand.contains(machine.name() + " " + place.id())
+                && !machine.admin().read().unprobed().isEmpty();
+    }
+
     void launched(Machine machine, GroupName group, ResourceSlot place, Verb verb) {
+        beforeLaunch.run();
         launches++;
+        if (verb != Verb.STATUS) {
+            startedByHand.remove(machine.name() + " " + place.id());
+        }
         String key = Acquisitions.key(machine, group);
         if (verb == Verb.STATUS) {
             lastLaunch.put(key, world.now());

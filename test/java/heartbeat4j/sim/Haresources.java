@@ -94,6 +94,50 @@ final class Haresources {
         return lines.isEmpty() ? file : lines;
     }
 
+    /**
+     * The file after a merge, a split, a rename, or a move of a resource to another line. No
+     * resource is removed, and a line that shares a resource is only renamed.
+     *
+     * @param resource the edit applies to this resource, or to its line
+     */
+    List<Group> regrouped(List<Group> file, Resource resource) {
+        Group from =
+                file.stream()
+                        .filter(it -> it.resources().contains(resource))
+                        .findFirst()
+                        .orElse(file.getFirst());
+        List<Group> lines = new ArrayList<>(file);
+        lines.remove(from);
+        List<Group> targets = lines.stream().filter(it -> !shares(it, file)).toList();
+        List<Resource> rest = new ArrayList<>(from.resources());
+        int choice = random.nextInt(6);
+        if (choice == 0 || shares(from, file) || !rest.remove(resource)) {
+            rest.addFirst(Resource.parse("203.0.113." + ++added));
+        } else if (choice < 3 || targets.isEmpty()) {
+            lines.add(line(owners.get(random.nextInt(owners.size())), List.of(resource)));
+        } else {
+            Group to = targets.get(random.nextInt(targets.size()));
+            List<Resource> joined = new ArrayList<>(to.resources());
+            joined.add(resource);
+            if (choice == 3) {
+                joined.addAll(rest);
+                rest.clear();
+            }
+            lines.set(lines.indexOf(to), line(to.preferred(), joined));
+        }
+        if (!rest.isEmpty()) {
+            lines.add(line(from.preferred(), rest));
+        }
+        return lines;
+    }
+
+    private static boolean shares(Group line, List<Group> file) {
+        return file.stream()
+                .filter(it -> !it.equals(line))
+                .flatMap(it -> it.resources().stream())
+                .anyMatch(it -> line.resources().stream().anyMatch(it::same));
+    }
+
     private static Group line(NodeName node, List<Resource> resources) {
         return new Group(new GroupName(resources.getFirst().text()), node, resources);
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 
 /**
  * Injects reloads, slow and failing scripts, VM pauses, lasting one-way cuts, dropped fragments and
@@ -79,11 +80,15 @@ final class HostChaos {
         }
     }
 
-    /** The operator copies an edit to one node at a time, and then makes the next edit. */
     private void reloadOne() {
+        reloadOne(editor::edited);
+    }
+
+    /** The operator copies an edit to one node at a time, and then makes the next edit. */
+    void reloadOne(UnaryOperator<List<Group>> edit) {
         List<Group> file = world.groups();
         if (outdated.isEmpty()) {
-            file = editor.edited(file);
+            file = edit.apply(file);
             services.monitorNewLines(file);
             outdated.addAll(world.machines());
             Collections.shuffle(outdated, random);

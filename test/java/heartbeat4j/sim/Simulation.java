@@ -113,7 +113,7 @@ final class Simulation {
         this.leftOut = council ? AbsentNodes.drawn(world, chance) : Optional.empty();
         this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
         this.adminChaos =
-                Optional.of(new AdminChaos(world, seed, chaos::start))
+                Optional.of(new AdminChaos(world, seed, chaos))
                         .filter(_ -> seed >= AdminChaos.SEEDS_FROM);
         if (topology.isPresent()) {
             world.tellTheTruth();
@@ -245,7 +245,7 @@ final class Simulation {
             fenceCommands.begin();
             watchdogs.begin();
         }
-        adminChaos.ifPresent(AdminChaos::begin);
+        adminChaos.ifPresent(it -> it.begin(hostChaos.orElseThrow()));
         if (world.cast().council() || world.tiebreaker().configured()) {
             audit();
         }

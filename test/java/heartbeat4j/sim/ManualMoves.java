@@ -1,0 +1,224 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.AdminSetting.Kind;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.AdminStatus;
+import heartbeat4j.core.step.Event;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * An operator who, amid all other faults, puts a group or the cluster into maintenance, moves
+ * services and disks by hand, and regroups the lines of haresources. {@link GuaranteeCheck} fails
+ * the run if the cluster then starts a second copy.
+ *
+ * <p>The operator follows the manual: a resource is moved only while every node has it in
+ * maintenance, and a manual copy is stopped again where it would be neither probed nor fenced.
+ */
+final class ManualMoves {
+    /** A resource that the operator has started, until its host has probed it. */
+    private record Copy(Machine host, ResourceSlot place) {}
+
+    private final World world;
+    private final Random random;
+    private final HostChaos reloads;
+    private final Haresources editor;
+    private final List<Copy> copies = new ArrayList<>();
+
+    /** Set by the first command to end the current maintenance, cleared when all have probed. */
+    private boolean ending;
+
+    private boolean healed;
+
+    ManualMoves(World world, long seed, HostChaos reloads) {
+        this.world = world;
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L + 144);
+        this.reloads = reloads;
+        this.editor = new Haresources(random, world.cast());
+    }
+
+    void begin() {
+        long mean = world.timing().deadtime().toNanos() / (1 + random.nextInt(4));
+        world.agenda().nowAndThen(random, mean, () -> !healed, this::act);
+        world.verifier().admin().beforeLaunch(this::stopUnprotectedCopies);
+    }
+
+    /** The caller ends the maintenance. */
+    void heal() {
+        healed = true;
+        ending = true;
+    }
+
+    private void act() {
+        stopUnprotectedCopies();
+        if (world.machines().stream().allMatch(ManualMoves::probed)) {
+            ending = false;
+            String group = any(world.groups()).name().text();
+            command(any(world.machines()), random.nextInt(4) == 0 ? "" : group, true);
+            return;
+        }
+        int choice = random.nextInt(10);
+        if (choice < (copies.isEmpty() ? 2 : 6)) {
+            regroup();
+        } else if (choice < 9 && !ending) {
+            move();
+        } else {
+            end();
+        }
+    }
+
+    /** Most edits concern a resource that was moved. Some nodes reload at once, the rest later. */
+    private void regroup() {
+        Resource resource =
+                copies.isEmpty() || random.nextInt(4) == 0
+                        ? any(any(world.groups()).resources())
+                        : any(copies).place().resource();
+        for (int i = random.nextInt(world.machines().size()); i >= 0; i--) {
+            reloads.reloadOne(file -> editor.regrouped(file, resource));
+        }
+    }
+
+    private void end() {
+        ending = true;
+        Machine machine = any(world.machines());
+        List<AdminStatus.Setting> settings =
+                admin(machine).stream()
+                        .flatMap(it -> it.settings().stream())
+                        .filter(it -> it.kind() == Kind.MAINTENANCE)
+                        .toList();
+        if (!settings.isEmpty()) {
+            String target = any(settings).target();
+            command(machine, target.equals(AdminSetting.CLUSTER) ? "" : target, false);
+        }
+    }
+
+    private void command(Machine machine, String target, boolean on) {
+        world.trace(machine.name(), "OPERATOR MAINTENANCE %s %s".formatted(target, on));
+        machine.order(
+                new Event.OperatorCommand.Administer(
+                        Kind.MAINTENANCE,
+                        target,
+                        on,
+                        Optional.empty(),
+                        "root",
+                        world.wallSeconds()));
+    }
+
+    /** Stops a resource wherever it runs, and starts it on any host that may run its line. */
+    private void move() {
+        List<Predicate<ResourceSlot>> rules =
+                world.machines().stream().map(this::leftAlone).toList();
+        List<ResourceSlot> movable =
+                world.groups().stream()
+                        .flatMap(ManualMoves::places)
+                        .filter(
+                                it ->
+                                        !it.address()
+                                                && rules.stream().allMatch(rule -> rule.test(it)))
+                        .toList();
+        if (movable.isEmpty()) {
+            return;
+        }
+        ResourceSlot place = any(movable);
+        Machine host = any(world.order(place.line()));
+        if (!host.attentive()) {
+            return;
+        }
+        world.trace(host.name(), "OPERATOR moves %s here".formatted(place.resource()));
+        world.machines().forEach(it -> stop(it, place));
+        host.scripts().startByHand(place);
+        world.verifier().admin().startedByHand(host, place);
+        copies.add(new Copy(host, place));
+    }
+
+    /** The resources that the node shows in maintenance; a stopped daemon must have stored it. */
+    private Predicate<ResourceSlot> leftAlone(Machine machine) {
+        if (machine.suspended()
+                || machine.admin().on().stream().noneMatch(it -> it.kind() == Kind.MAINTENANCE)) {
+            return _ -> false;
+        }
+        if (!machine.daemonRuns()) {
+            return _ -> true;
+        }
+        List<GroupName> unmanaged =
+                admin(machine)
+                        .filter(it -> !it.probing())
+                        .map(AdminStatus::unmanaged)
+                        .orElse(List.of());
+        return place -> {
+            List<GroupName> names =
+                    lines(machine, place.resource()).stream().map(Group::name).toList();
+            boolean starting =
+                    machine.scripts().active().contains(place) && !machine.scripts().runs(place);
+            return !starting && !names.isEmpty() && unmanaged.containsAll(names);
+        };
+    }
+
+    private static Stream<ResourceSlot> places(Group line) {
+        return IntStream.range(0, line.resources().size()).mapToObj(i -> new ResourceSlot(line, i));
+    }
+
+    private void stopUnprotectedCopies() {
+        for (Copy copy : List.copyOf(copies)) {
+            Machine host = copy.host();
+            if (probed(host)) {
+                copies.remove(copy);
+            } else if (lines(host, copy.place().resource()).isEmpty()
+                    || (ending && escapes(host))) {
+                copies.remove(copy);
+                world.trace(host.name(), "OPERATOR stops " + copy.place().resource());
+                stop(host, copy.place());
+            }
+        }
+    }
+
+    /** Whether maintenance may end although this host is neither probed nor fenced. */
+    private boolean escapes(Machine host) {
+        boolean fences = Row.of(world) == Row.FENCING;
+        return world.others(host).stream()
+                .flatMap(it -> it.program().stream())
+                .flatMap(
+                        it ->
+                                it instanceof EngineProgram ours
+                                        ? ours.engine().peers().stream()
+                                        : Stream.empty())
+                .filter(it -> it.name().equals(host.name()))
+                .anyMatch(it -> it.shuttingDown() || (!fences && !it.alive()));
+    }
+
+    /** To the daemon, this is the same as a crash of the service. */
+    private void stop(Machine machine, ResourceSlot place) {
+        world.allLines().stream()
+                .flatMap(line -> places(world.group(line.name())))
+                .filter(it -> it.id().equals(place.id()))
+                .forEach(it -> machine.scripts().die(it.group(), it.index(), false));
+        machine.scripts().takeAway(place);
+    }
+
+    private static boolean probed(Machine machine) {
+        return machine.admin().read().unprobed().isEmpty();
+    }
+
+    private static List<Group> lines(Machine machine, Resource resource) {
+        return machine.groups().stream()
+                .filter(line -> line.resources().stream().anyMatch(resource::same))
+                .toList();
+    }
+
+    private static Optional<AdminStatus> admin(Machine machine) {
+        return machine.status().map(it -> it.admin());
+    }
+
+    private <T> T any(List<T> choice) {
+        return choice.get(random.nextInt(choice.size()));
+    }
+}
