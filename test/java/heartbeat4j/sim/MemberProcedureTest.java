@@ -131,6 +131,17 @@ class MemberProcedureTest {
     }
 
     @Test
+    void witnessThatHasJustDiedIsRemovedWithoutAConfirmation() {
+        start("alice bob witness:carol fence", DISK);
+        cluster.machine("carol").powerCut();
+
+        load("alice bob fence", "bob", "alice");
+
+        assertEquals(Optional.empty(), cluster.missing(parse("alice bob fence")));
+        assertEquals(List.of(), operations);
+    }
+
+    @Test
     void replacementInOneStepStartsNothingWhileTheListsDiffer() {
         start("alice bob carol fence", MAIL);
         cluster.edit(cluster.machine("bob"), parse("alice bob dave fence"));

@@ -144,7 +144,7 @@ final class MemberLedger {
                 .skip(REMOVED_MAX)
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(peers::remove);
+                .forEach(node -> peers.remove(node));
         modified(Unstored.PROMISE);
         compare();
     }

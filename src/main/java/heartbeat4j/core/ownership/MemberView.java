@@ -105,7 +105,8 @@ final class MemberView {
 
     /** A heartbeat that may be delayed or replayed can only make the record more cautious. */
     private void recordActivity(MemberHeartbeat beat) {
-        Activity seen = Activity.ACTIVE;
+        boolean idleWitness = !ledger.configured().mayOwn(beat.sender()) && !beat.mayHoldGroups();
+        Activity seen = idleWitness ? Activity.IDLE : Activity.ACTIVE;
         if (beat.stage().isChanging() || differs(beat)) {
             seen = beat.mayHoldGroups() ? Activity.FOREIGN : Activity.IDLE;
         }
