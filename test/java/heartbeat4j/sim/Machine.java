@@ -450,6 +450,16 @@ final class Machine {
         return members;
     }
 
+    /** Whether it has completed a change to a cluster of one, where no peer can take over. */
+    boolean isOnlyMember() {
+        return loadedFile
+                .filter(
+                        it ->
+                                it.nodes().size() == 1
+                                        && members.lists().equals(List.of(it.members())))
+                .isPresent();
+    }
+
     void storeMembers(MemberState state) {
         members = state;
     }

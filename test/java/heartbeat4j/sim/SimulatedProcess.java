@@ -197,7 +197,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         while ((judges || hides) && !gone && machine.moment().reached(program.wakeAt())) {
             program.timePassed(program.wakeAt());
         }
-        mustBeginAnew |= awayTooLong();
+        mustBeginAnew |= awayTooLong() && !machine.isOnlyMember();
         while (!backlog.isEmpty() && !gone) {
             backlog.poll().run();
         }

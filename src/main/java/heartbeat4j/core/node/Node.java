@@ -222,7 +222,8 @@ public final class Node implements ClusterView {
         outbox.beginStep(now);
         StallDetector.Lateness lateness = stalls.observe(now, policy, ownership.silent());
         ownership.beginStep(now, stalls, event);
-        stallResponse.react(lateness, policy);
+        stallResponse.react(
+                lateness, policy.nodes().size() > 1 || condition.members().isChanging());
         switch (event) {
             case Event.TimePassed _ -> timePassed(now);
             case Event.MessageArrived it -> arrived(now, it);

@@ -14,7 +14,12 @@ import heartbeat4j.core.step.Outbox;
 
 /** Responds to this node's own stalls: it reports them, and rejoins after a long one. */
 record StallResponse(StallDetector stalls, OwnershipProtocol ownership, Outbox outbox) {
-    void react(StallDetector.Lateness lateness, Policy policy) {
+    /**
+     * Called first in every step.
+     *
+     * @param hasPeers another node, also one that is being removed, may have taken over
+     */
+    void react(StallDetector.Lateness lateness, boolean hasPeers) {
         switch (lateness) {
             case PUNCTUAL -> {}
             case STALLED ->
@@ -23,7 +28,7 @@ record StallResponse(StallDetector stalls, OwnershipProtocol ownership, Outbox o
                             "This node was stalled (%s late): processing the backlog first."
                                     .formatted(Formats.tenths(stalls.late())));
             case PAST_DEADTIME -> {
-                if (!policy.peers().isEmpty()) {
+                if (hasPeers) {
                     outbox.announce(ERROR, "No local heartbeat. Forcing restart.");
                     ownership.assumeTakenOver("this node was stalled for longer than deadtime");
                 }
