@@ -28,13 +28,6 @@ final class Forger {
         this.sending = sending;
     }
 
-    /** Signs the body again; returns the input if it no longer parses as a packet. */
-    byte[] signedAgain(byte[] packet) {
-        return Envelope.open(packet) instanceof Envelope.Opened opened
-                ? Envelope.seal(opened.body(), keyring.sign(opened.body()))
-                : packet;
-    }
-
     /** Records the sender's latest generation and sequence number. */
     void overhear(int from, byte[] packet) {
         read(packet)

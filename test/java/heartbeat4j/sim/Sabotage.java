@@ -13,7 +13,7 @@ enum Sabotage {
     DEADTIME_IS_HALVED,
     /** A stop is reported as done while the resource still runs. */
     STOPS_ARE_REPORTED_EARLY,
-    /** Corrupted packets are accepted as genuine. */
+    /** Altered packets are accepted as genuine. */
     SIGNATURE_IS_NOT_CHECKED,
     /** Replayed packets get new sequence numbers, as if those were not signed. */
     REPLAYS_ARE_RENUMBERED,

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
@@ -29,27 +28,6 @@ import java.util.stream.LongStream;
 class SabotageTest {
     private static final int SEEDS_MAX = 600;
 
-    /** The first seed to try for sabotages that few seeds expose; the default is 1. */
-    private static final Map<Sabotage, Long> FIRST =
-            Map.ofEntries(
-                    Map.entry(Sabotage.LEASE_IS_NOT_AWAITED, 92L),
-                    Map.entry(Sabotage.RESTART_KEEPS_WITHOUT_ASKING, 93L),
-                    Map.entry(Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED, 408L),
-                    Map.entry(Sabotage.SIGNATURE_IS_NOT_CHECKED, 1285L),
-                    Map.entry(Sabotage.REPLAYS_ARE_RENUMBERED, 380L),
-                    Map.entry(Sabotage.FENCING_IS_CONFIRMED_EARLY, 59L),
-                    Map.entry(Sabotage.VOTE_IS_GIVEN_TWICE, 12L),
-                    Map.entry(Sabotage.VOTE_IS_FREED_EARLY, 99L),
-                    Map.entry(Sabotage.STOPS_ARE_REPORTED_EARLY, 12L),
-                    Map.entry(Sabotage.FENCE_WITHOUT_DELAY, 12L),
-                    Map.entry(Sabotage.LATENESS_IS_NOT_NOTICED, 27L),
-                    Map.entry(Sabotage.POINTS_ARE_IGNORED, 6L),
-                    Map.entry(Sabotage.STOP_FAILURE_IS_IGNORED, 5L),
-                    Map.entry(Sabotage.LEASE_IS_REFRESHED_IN_A_STALL, 16L),
-                    Map.entry(Sabotage.ISOLATED_OWNER_STAYS, 7L),
-                    Map.entry(Sabotage.OWNER_IGNORES_LOST_MAJORITY, 5L),
-                    Map.entry(Sabotage.START_BEFORE_FENCED, 4L));
-
     @ParameterizedTest
     @EnumSource(
             value = Sabotage.class,
@@ -57,6 +35,12 @@ class SabotageTest {
             names = {
                 "NONE",
                 "MEMBER_LIST_IS_FORGOTTEN",
+                "LEASE_IS_NOT_AWAITED",
+                "RESTART_KEEPS_WITHOUT_ASKING",
+                "RESTART_FORGETS_WHAT_IT_PROMISED",
+                "REPLAYS_ARE_RENUMBERED",
+                "FENCING_IS_CONFIRMED_EARLY",
+                "VOTE_IS_FREED_EARLY",
                 "WATCHDOG_IS_FED_WITHOUT_VOTES",
                 "VOTE_IS_FORGOTTEN_AT_RESTART",
                 "HEALTH_IS_NOT_TOLD",
@@ -79,16 +63,21 @@ class SabotageTest {
     }
 
     private static LongStream seeds(Sabotage sabotage) {
-        long first = FIRST.getOrDefault(sabotage, 1L);
-        LongStream numbers = LongStream.range(first, first + SEEDS_MAX);
+        LongStream numbers = LongStream.rangeClosed(1, SEEDS_MAX);
         return sabotage.breaksTheCouncil()
                 ? numbers.map(n -> ClusterSetup.COUNCIL_FROM + n)
                 : numbers;
     }
 
-    /** These need a sequence of events that a few hundred random seeds do not produce. */
+    /** These need a sequence of events that few random seeds produce. */
     @ParameterizedTest
     @CsvSource({
+        "LEASE_IS_NOT_AWAITED, lease-longer-than-deadtime",
+        "RESTART_KEEPS_WITHOUT_ASKING, planned-restart-too-long",
+        "RESTART_FORGETS_WHAT_IT_PROMISED, crash-after-planned-restart",
+        "REPLAYS_ARE_RENUMBERED, replayed-shutdown",
+        "FENCING_IS_CONFIRMED_EARLY, fence-delay-after-a-restart",
+        "VOTE_IS_FREED_EARLY, self-fence-hung-stop",
         "VOTE_IS_FORGOTTEN_AT_RESTART, voter-between-two-starts-again",
         "HEALTH_IS_NOT_TOLD, fence-delay-after-a-stall"
     })

@@ -1,5 +1,8 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -171,8 +174,10 @@ final class SimulatedNetwork {
         byte[] damaged = packet.clone();
         int bit = random.nextInt(damaged.length * 8);
         damaged[bit / 8] ^= (byte) (1 << (bit % 8));
+        // A random bit matters in too few seeds, so the sabotage makes a change that always does.
         return world.sabotage() == Sabotage.SIGNATURE_IS_NOT_CHECKED
-                ? forger.signedAgain(damaged)
+                ? forger.changed(
+                        packet, it -> new Message(it.header(), new Body.ShutdownDone(), it.extra()))
                 : damaged;
     }
 
