@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -20,6 +21,9 @@ import java.util.stream.Collectors;
  * @param quorum an owner needs a majority; false in a pair and with {@code quorum off}
  */
 public record MemberList(SortedSet<NodeName> nodes, SortedSet<NodeName> witnesses, boolean quorum) {
+    private static final Pattern FLAG = Pattern.compile("[01]");
+    private static final Pattern COUNT = Pattern.compile("\\d{1,3}");
+
     public MemberList {
         nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
         witnesses = Collections.unmodifiableSortedSet(new TreeSet<>(witnesses));
@@ -37,8 +41,8 @@ public record MemberList(SortedSet<NodeName> nodes, SortedSet<NodeName> witnesse
     public static Optional<MemberList> parse(String text) {
         List<String> words = List.of(text.split(" ", -1));
         if (words.size() < 3
-                || !words.get(0).matches("[01]")
-                || !words.get(1).matches("\\d{1,3}")) {
+                || !FLAG.matcher(words.get(0)).matches()
+                || !COUNT.matcher(words.get(1)).matches()) {
             return Optional.empty();
         }
         int witnesses = Integer.parseInt(words.get(1));
