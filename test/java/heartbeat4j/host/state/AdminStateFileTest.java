@@ -66,6 +66,9 @@ class AdminStateFileTest {
                         "known cccccc",
                         ROW,
                         "follows aaaaaa,bbbbbb"),
+                Files.readAllLines(directory.resolve("admin_details")));
+        assertEquals(
+                List.of("saved 1000", "standby bob on 1800000000 alice root 1800000000 60000"),
                 Files.readAllLines(directory.resolve("admin_state")));
         assertEquals(List.of(), errors);
     }

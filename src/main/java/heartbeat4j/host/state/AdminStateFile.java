@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Keeps maintenance, standby and disabled groups across reboots.
@@ -27,6 +28,10 @@ import java.util.function.Consumer;
  * ROW                    any number; see {@link AdminSetting#row}
  * follows WORD           after a row; see {@link AdminSetting#resourcesWord}
  * </pre>
+ *
+ * Release 4.1.0 reports history, known and follows lines as damaged. The file admin_state therefore
+ * omits them, and admin_details has all lines. The latter is used only while both agree, because an
+ * earlier release updates admin_state alone.
  */
 public final class AdminStateFile {
     private record Saved(AdminState state, long at) {}
@@ -34,6 +39,7 @@ public final class AdminStateFile {
     private static final String FOLLOWS = "follows ";
 
     private final Path file;
+    private final Path details;
     private final Executor writer;
     private final Consumer<String> errors;
     private volatile Saved saved;
@@ -45,18 +51,27 @@ public final class AdminStateFile {
      */
     public AdminStateFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
         this.file = stateDirectory.resolve("admin_state");
+        this.details = stateDirectory.resolve("admin_details");
         this.writer = writer;
         this.errors = errors;
-        this.saved = parse(lines());
+        List<String> basic = lines(file);
+        List<String> detailed = lines(details);
+        this.saved = parse(withoutDetails(detailed).equals(basic) ? detailed : basic);
     }
 
-    private List<String> lines() {
+    private static List<String> withoutDetails(List<String> lines) {
+        return lines.stream()
+                .filter(it -> Stream.of("history ", "known ", FOLLOWS).noneMatch(it::startsWith))
+                .toList();
+    }
+
+    private List<String> lines(Path source) {
         try {
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+            return new String(Files.readAllBytes(source), StandardCharsets.UTF_8).lines().toList();
         } catch (NoSuchFileException _) {
             return List.of();
         } catch (IOException e) {
-            errors.accept("cannot read %s: %s; check ha status".formatted(file, e.getMessage()));
+            errors.accept("cannot read %s: %s; check ha status".formatted(source, e.getMessage()));
             return List.of();
         }
     }
@@ -128,8 +143,10 @@ public final class AdminStateFile {
                 text.append(FOLLOWS).append(setting.resourcesWord()).append('\n');
             }
         }
+        String basic = String.join("\n", withoutDetails(text.toString().lines().toList())) + "\n";
         try {
-            DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+            DurableFile.replace(details, text.toString().getBytes(StandardCharsets.UTF_8));
+            DurableFile.replace(file, basic.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             errors.accept(DurableFile.explain(file, e));
         }
