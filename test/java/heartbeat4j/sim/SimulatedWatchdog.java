@@ -21,6 +21,7 @@ final class SimulatedWatchdog {
     private boolean configured;
     private Timing timing;
     private boolean broken;
+    private boolean failedBefore;
     private int fixedSeconds;
     private int seconds;
     private boolean open;
@@ -82,6 +83,7 @@ final class SimulatedWatchdog {
     /** A broken or missing device fails every call and resets nothing. */
     void setBroken(boolean isBroken) {
         broken = isBroken;
+        failedBefore |= isBroken;
         if (broken) {
             stop();
         }
@@ -90,6 +92,7 @@ final class SimulatedWatchdog {
     /** Every call fails from now on; the timer either expires or stops. */
     void failWhileArmed(boolean stillResets) {
         broken = true;
+        failedBefore = true;
         if (!stillResets) {
             stop();
             stoppedAt = OptionalLong.of(world.now());
@@ -104,6 +107,11 @@ final class SimulatedWatchdog {
     /** The device ignores requests for another timeout; zero lets it follow them. */
     void fixTimeout(int timeoutSeconds) {
         fixedSeconds = timeoutSeconds;
+    }
+
+    /** Whether the device has failed at any time of the run. */
+    boolean hasFailedBefore() {
+        return failedBefore;
     }
 
     boolean running() {

@@ -7,6 +7,7 @@ import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -350,9 +351,22 @@ final class Simulation {
     private void awaitMajority(AbsentNodes few) {
         chaos.keepOff(few.withoutPower());
         few.leave();
+        confirmUnguardedNodes(few.present());
         awaitLiveness(few.present());
         chaos.keepOff(List.of());
         few.comeBack(chaos::start);
+    }
+
+    /** The manual's remedy for an owner that has fallen silent without an armed watchdog. */
+    private void confirmUnguardedNodes(List<Machine> present) {
+        for (Machine absent : world.machines()) {
+            if (!present.contains(absent) && absent.watchdog().hasFailedBefore()) {
+                absent.powerCut();
+                world.agenda().runUntil(world.now() + 4 * timing.deadtime().toNanos());
+                present.forEach(
+                        it -> it.order(new Event.OperatorCommand.ConfirmFence(absent.name())));
+            }
+        }
     }
 
     private void awaitLiveness() {
