@@ -192,7 +192,7 @@ final class ManualMoves {
                                         ? ours.engine().peers().stream()
                                         : Stream.empty())
                 .filter(it -> it.name().equals(host.name()))
-                .anyMatch(it -> it.shuttingDown() || (!fences && !it.alive()));
+                .anyMatch(it -> it.departed() || (!fences && !it.alive()));
     }
 
     /** To the daemon, this is the same as a crash of the service. */
