@@ -561,7 +561,7 @@ thaw() {
 on_daemon() { # on_daemon HOST FUNCTION ARG...: runs one of the functions below on the host
     local code
     code=$(declare -f find_daemon print_daemon visit_family is_helper join_group \
-        pause_family resume_family kill_family)
+        pause_family stop_process resume_family kill_family)
     inside "$1" bash -c "$code"'; find_daemon && "$@"' _ "${@:2}"
 }
 
@@ -603,7 +603,19 @@ is_helper() { [ "/proc/$1/exe" -ef "/proc/$daemon/exe" ]; }
 
 join_group() { echo "$2" >"$1/cgroup.procs"; }
 
-pause_family() { visit_family is_helper kill -STOP; }
+pause_family() { visit_family is_helper stop_process; }
+
+# A fork that is in progress completes despite the signal, so wait until no thread is runnable or in
+# the kernel. Only then are all children listed in /proc.
+stop_process() {
+    local polls
+    kill -STOP "$1" || return 1
+    for ((polls = 0; polls < 1000; polls++)); do
+        grep -qs '^State:.[RD]' "/proc/$1"/task/*/status || return 0
+        sleep 0.01
+    done
+    return 1
+}
 
 # All descendants: a child may have executed another program just before it was stopped.
 # The kill command of bash succeeds if any of the processes exists.
