@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * A set of machines that stay powered off or partitioned after everything else has healed. They are
- * a minority, so the others must run every group and they none. With quorum off they may be more,
- * but are always powered off: behind a partition they would run every group too.
+ * a minority, so the others must run every group and they none. In a pair or with quorum off they
+ * may be more, but are always powered off: behind a partition they would run every group too.
  */
 final class AbsentNodes {
     private final World world;
@@ -27,7 +27,7 @@ final class AbsentNodes {
     static Optional<AbsentNodes> drawn(World world, Random random) {
         List<Machine> machines = new ArrayList<>(world.machines());
         Collections.shuffle(machines, random);
-        boolean quorum = world.cast().quorum();
+        boolean quorum = world.cast().council() && world.cast().quorum();
         int most = quorum ? (machines.size() - 1) / 2 : machines.size() - 1;
         List<Machine> few = machines.subList(0, 1 + random.nextInt(most));
         boolean dead = random.nextBoolean() || !quorum;

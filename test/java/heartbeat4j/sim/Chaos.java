@@ -42,7 +42,12 @@ final class Chaos {
     void begin() {
         world.whenExited(machine -> startLater(machine, world.faults().downLength()));
         world.whenFenced(this::startAgain);
-        long latest = world.timing().initdead().toNanos() * 2;
+        // With a long initdead, a later start would miss most of the faults.
+        long latest =
+                2
+                        * Math.min(
+                                world.timing().initdead().toNanos(),
+                                3 * world.timing().deadtime().toNanos());
         for (Machine machine : world.machines()) {
             long delay = chaos.nextBoolean() ? 0 : chaos.nextLong(latest);
             world.agenda().in(delay, () -> start(machine));

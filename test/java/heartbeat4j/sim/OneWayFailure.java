@@ -1,6 +1,5 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.policy.WatchdogTiming;
 import heartbeat4j.core.resource.Group;
 
 import java.util.List;
@@ -51,16 +50,8 @@ final class OneWayFailure {
         }
     }
 
-    /** Three vote timeouts, plus a configured address lease, plus the time that fencing takes. */
     private static long bound(World world) {
-        long fencing =
-                switch (Row.of(world)) {
-                    case FENCING -> world.fences().orElseThrow().longest();
-                    case WATCHDOG -> WatchdogTiming.of(world.timing()).takeoverWait().toNanos();
-                    case QUORUM, PLAIN -> 0;
-                };
-        return 3 * MajoritySafety.voteTimeout(world.timing())
-                + world.longLease().orElse(0) * Time.SECOND
-                + fencing;
+        return RecoveryCheck.boundWithoutFencing(world)
+                + world.fences().map(SimulatedFences::longest).orElse(0L);
     }
 }

@@ -2,7 +2,11 @@ package heartbeat4j.sim;
 
 import heartbeat4j.core.Moment;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -14,6 +18,12 @@ final class RestartChaos {
     /** One run in this many has planned restarts. */
     private static final int ONE_IN = 4;
 
+    /** A daemon announces its restart for this long at most before it exits or gives up. */
+    private static final long ANNOUNCES_FOR = 15 * Time.SECOND;
+
+    private record Request(long at, long length) {}
+
+    private final Map<Integer, List<Request>> requests = new TreeMap<>();
     private final World world;
     private final Random random;
     private final Consumer<Machine> starter;
@@ -43,6 +53,15 @@ final class RestartChaos {
         return restarts;
     }
 
+    /** The longest silence that the machine may have announced in a heartbeat sent at that time. */
+    long announced(Machine machine, long time) {
+        return requests.getOrDefault(machine.index(), List.of()).stream()
+                .filter(it -> time < it.at() + ANNOUNCES_FOR + it.length())
+                .mapToLong(Request::length)
+                .max()
+                .orElse(0);
+    }
+
     void begin() {
         if (restarts) {
             plan();
@@ -60,6 +79,8 @@ final class RestartChaos {
             long deadtime = world.timing().deadtime().toSeconds();
             int seconds = (int) (1 + random.nextInt(10) + random.nextInt(4) * deadtime);
             world.trace(machine.name(), "OPERATOR restarts it within " + seconds + " s");
+            requests.computeIfAbsent(machine.index(), _ -> new ArrayList<>())
+                    .add(new Request(world.now(), seconds * Time.SECOND));
             machine.restart(seconds);
             plan();
         }

@@ -19,6 +19,8 @@ enum Sabotage {
     REPLAYS_ARE_RENUMBERED,
     /** The fence device reports success long before the node is off. */
     FENCING_IS_CONFIRMED_EARLY,
+    /** The result of fencing arrives 100 s late, which exceeds only the liveness bound. */
+    FENCING_IS_CONFIRMED_LATE,
     /** The fence delay is skipped, so neither node of a pair lets the other go first. */
     FENCE_WITHOUT_DELAY,
     /** Nodes do not advertise poor reception, and so declare peers dead later than expected. */

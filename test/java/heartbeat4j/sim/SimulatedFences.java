@@ -1,5 +1,6 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.core.ownership.Fence;
 import heartbeat4j.core.policy.FenceDevice;
 import heartbeat4j.core.policy.FenceRules;
 import heartbeat4j.core.policy.StopFailure;
@@ -9,6 +10,8 @@ import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -39,6 +42,13 @@ final class SimulatedFences {
     private final World world;
     private final Random random;
     private final TreeMap<String, Consumer<FenceResult>> underWay = new TreeMap<>();
+
+    /** For each machine, how many of its attempts have failed since its daemon started. */
+    private final Map<Integer, Integer> failures = new TreeMap<>();
+
+    /** For each machine, when the pause after its last failed attempt ends. */
+    private final Map<Integer, Long> retryAt = new TreeMap<>();
+
     private Quality quality;
     private int failNext;
     private int hangNext;
@@ -66,6 +76,17 @@ final class SimulatedFences {
     /** The delay, and one successful attempt. */
     long longest() {
         return delay() + (long) (quality.length() * 1.2);
+    }
+
+    /** Whether one of these machines runs an attempt, or pauses after one that has failed. */
+    boolean inProgress(List<Machine> machines) {
+        return machines.stream()
+                .map(Machine::index)
+                .anyMatch(
+                        by ->
+                                world.now() < retryAt.getOrDefault(by, 0L)
+                                        || underWay.keySet().stream()
+                                                .anyMatch(key -> asker(key) == by));
     }
 
     void heal() {
@@ -108,7 +129,20 @@ final class SimulatedFences {
     }
 
     private void inform(String key, long delay, Verdict verdict, String reason) {
-        world.agenda().in(delay, () -> end(key, new FenceResult(verdict, reason)));
+        world.agenda()
+                .in(
+                        delay,
+                        () -> {
+                            if (verdict != Verdict.OK && underWay.containsKey(key)) {
+                                failed(asker(key));
+                            }
+                            end(key, new FenceResult(verdict, reason));
+                        });
+    }
+
+    private void failed(int by) {
+        int earlier = failures.merge(by, 1, Integer::sum) - 1;
+        retryAt.put(by, world.now() + Fence.pauseAfter(earlier).toNanos());
     }
 
     private void end(String key, FenceResult result) {
@@ -118,7 +152,11 @@ final class SimulatedFences {
         }
         if (whenDone != null) {
             world.verifier().fence().ends(world.machines().get(asker(key)));
-            whenDone.accept(result);
+            if (world.sabotage() == Sabotage.FENCING_IS_CONFIRMED_LATE) {
+                world.agenda().in(100 * Time.SECOND, () -> whenDone.accept(result));
+            } else {
+                whenDone.accept(result);
+            }
         }
     }
 
@@ -152,6 +190,8 @@ final class SimulatedFences {
     /** Ends the attempts of a machine that has lost its power or its daemon. */
     void askerGone(Machine by) {
         underWay.keySet().removeIf(key -> asker(key) == by.index());
+        failures.remove(by.index());
+        retryAt.remove(by.index());
         world.verifier().fence().ends(by);
     }
 }

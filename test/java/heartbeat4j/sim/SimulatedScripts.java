@@ -8,6 +8,7 @@ import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.step.Action;
 
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +44,9 @@ final class SimulatedScripts {
     private final TreeMap<GroupName, RunningOperation> busy = new TreeMap<>();
 
     private final Map<String, InjectedFailure> misfortunes = new TreeMap<>();
-    private final TreeSet<ResourceSlot> died = new TreeSet<>();
+    private final Map<ResourceSlot, Long> died = new TreeMap<>();
+    private final Map<ResourceSlot, Integer> deaths = new TreeMap<>();
+    private final Map<Verb, Long> failedAt = new EnumMap<>(Verb.class);
     private final TreeSet<ResourceSlot> dying = new TreeSet<>();
     private final Map<String, Long> delays = new TreeMap<>();
 
@@ -178,7 +181,8 @@ final class SimulatedScripts {
         }
         if (runs(place)) {
             world.trace(machine.name(), "%s DIES".formatted(place.resource()));
-            died.add(place);
+            died.put(place, world.now());
+            deaths.merge(place, 1, Integer::sum);
             flip(place, false);
         }
     }
@@ -190,7 +194,34 @@ final class SimulatedScripts {
 
     /** Whether the service has crashed, which the daemon may not know yet. */
     boolean died(ResourceSlot place) {
-        return died.contains(place);
+        return died.containsKey(place);
+    }
+
+    /** Whether a service of the group has crashed since that time and is still down. */
+    boolean diedSince(GroupName group, long time) {
+        return places(group).stream().anyMatch(it -> died.getOrDefault(it, Long.MIN_VALUE) >= time);
+    }
+
+    /** How often the services of the group have crashed on this machine. */
+    int deaths(GroupName group) {
+        return places(group).stream().mapToInt(it -> deaths.getOrDefault(it, 0)).sum();
+    }
+
+    /** Whether a script with this verb has failed or timed out since that time. */
+    boolean failedSince(Verb verb, long time) {
+        return failedAt.getOrDefault(verb, Long.MIN_VALUE) >= time;
+    }
+
+    /**
+     * Whether a script runs that the group may have to wait for: any but the monitor of another.
+     */
+    boolean changing(GroupName group) {
+        return busy.entrySet().stream()
+                .anyMatch(
+                        it ->
+                                it.getValue().verb() != Verb.STATUS
+                                        || it.getKey().equals(group)
+                                        || !runsAll(it.getKey()));
     }
 
     /** A start script of it is under way. */
@@ -324,7 +355,9 @@ final class SimulatedScripts {
         world.trace(
                 machine.name(),
                 job.verb().word() + " " + job.resource() + " " + !fails + " " + text);
-        if (job.verb() != Verb.STATUS && !fails) {
+        if (fails) {
+            failedAt.put(job.verb(), world.now());
+        } else if (job.verb() != Verb.STATUS) {
             world.verifier()
                     .performed(new Operation.Script(machine.name(), job.verb(), job.resource()));
         }

@@ -42,6 +42,8 @@ final class Simulation {
         Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(2)
     };
 
+    private static final long INITDEAD_MILLIS_MAX = 120_000;
+
     private final long seed;
     private final World world;
     private final Chaos chaos;
@@ -62,6 +64,7 @@ final class Simulation {
     private final Timing timing;
     private final Consumer<String> transcript;
     private final Optional<AbsentNodes> leftOut;
+    private final RecoveryCheck recovery;
     private long healedAt;
 
     private Simulation(
@@ -70,7 +73,7 @@ final class Simulation {
         this.transcript = transcript;
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
         boolean mixed = ClusterSetup.isMixed(seed);
-        boolean council = ClusterSetup.isCouncil(seed);
+
         this.topology = Topology.of(seed);
         boolean defaults = topology.isPresent() && random.nextInt(5) == 0;
         this.timing =
@@ -111,7 +114,8 @@ final class Simulation {
         if (ClusterSetup.isExchanged(seed)) {
             world.exchangePrograms(new Random(seed * 0x9E3779B97F4A7C15L + 7));
         }
-        this.leftOut = council ? AbsentNodes.drawn(world, chance) : Optional.empty();
+        this.leftOut = world.bySides() ? Optional.empty() : AbsentNodes.drawn(world, chance);
+        this.recovery = new RecoveryCheck(world, restartChaos);
         this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
         this.adminChaos =
                 Optional.of(new AdminChaos(world, seed, chaos))
@@ -189,7 +193,12 @@ final class Simulation {
     private static Timing timing(Random random, int slowest, int retransmitMillisMin) {
         Duration keepalive = KEEPALIVES[slowest + random.nextInt(KEEPALIVES.length - slowest)];
         Duration deadtime = keepalive.multipliedBy(3 + random.nextInt(8));
-        Duration initdead = deadtime.multipliedBy(1 + random.nextInt(3));
+        // Many installations wait two minutes for the network, whatever their deadtime.
+        Duration initdead =
+                random.nextInt(3) == 0
+                        ? Duration.ofMillis(
+                                random.nextLong(deadtime.toMillis(), INITDEAD_MILLIS_MAX + 1))
+                        : deadtime.multipliedBy(1 + random.nextInt(3));
         return new Timing(
                 keepalive,
                 deadtime.dividedBy(2),
@@ -265,6 +274,7 @@ final class Simulation {
         world.agenda().runUntil(chaos.timedMovesEnd());
         leftOut.ifPresent(this::awaitMajority);
         awaitLiveness();
+        recovery.end();
         if (topology.isPresent()) {
             requireServiceUnderOneWayCut();
             return;
@@ -313,6 +323,10 @@ final class Simulation {
         serviceChaos.heal();
         hostChaos.ifPresent(HostChaos::heal);
         world.fences().ifPresent(SimulatedFences::heal);
+        // An operator can end the settings only while all nodes are present.
+        leftOut.filter(_ -> adminChaos.isEmpty())
+                .ifPresentOrElse(
+                        this::leaveOut, () -> recovery.expectServiceFrom(world.machines()));
         for (Machine machine : world.machines()) {
             machine.scripts().heal();
             machine.wakeUp();
@@ -347,14 +361,36 @@ final class Simulation {
         return offered ? Duration.ofMinutes(5).toNanos() : 0;
     }
 
-    /** Verifies that the remaining machines run everything while some are absent. */
-    private void awaitMajority(AbsentNodes few) {
+    private void leaveOut(AbsentNodes few) {
         chaos.keepOff(few.withoutPower());
         few.leave();
-        confirmUnguardedNodes(few.present());
-        awaitLiveness(few.present());
+        recovery.expectServiceFrom(few.present());
+    }
+
+    /** Verifies that the remaining machines run everything while some are absent. */
+    private void awaitMajority(AbsentNodes few) {
+        if (adminChaos.isPresent()) {
+            leaveOut(few);
+        }
+        if (world.cast().council()) {
+            confirmUnguardedNodes(few.present());
+            awaitLiveness(few.present());
+        } else {
+            awaitSurvivor(few.present());
+        }
         chaos.keepOff(List.of());
         few.comeBack(chaos::start);
+        recovery.expectServiceFrom(world.machines());
+    }
+
+    /** The survivor of a pair has no peer to agree with, so it only has to run every group. */
+    private void awaitSurvivor(List<Machine> survivor) {
+        long end = world.now() + livenessBound();
+        while (!holdAll(survivor)) {
+            Verifier.require(
+                    world.now() < end, "%s does not take over", survivor.getFirst().name());
+            world.agenda().runUntil(world.now() + timing.keepalive().toNanos());
+        }
     }
 
     /** The manual's remedy for an owner that has fallen silent without an armed watchdog. */

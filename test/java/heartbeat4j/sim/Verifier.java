@@ -218,6 +218,11 @@ final class Verifier {
         return liveness.missing(present).or(roles::wrong);
     }
 
+    /** The time since a heartbeat of the peer last reached that machine's daemon. */
+    long silence(Machine by, Machine peer) {
+        return reception.silence(by, peer);
+    }
+
     /** When a resource of the group was last started on the machine; 0 if never. */
     long startedAt(Machine machine, GroupName group) {
         return acquisitions.startedAt(Acquisitions.key(machine, group));

@@ -1,0 +1,107 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.groups.GroupRunner;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Verb;
+
+import java.util.List;
+
+/**
+ * The waits that the manual adds to the liveness bound. Each applies only while its cause is
+ * present on the simulated hosts. Only the local health score is taken from a daemon.
+ */
+final class DocumentedWaits {
+    private static final long RETRY = GroupRunner.RETRY.toNanos();
+
+    private final World world;
+    private final RestartChaos restarts;
+
+    DocumentedWaits(World world, RestartChaos restarts) {
+        this.restarts = restarts;
+        this.world = world;
+    }
+
+    /**
+     * Whether the group may be down now without counting against the bound.
+     *
+     * @param up the machines that run a daemon and reach each other
+     */
+    boolean anyApplies(Group group, List<Machine> up) {
+        List<Machine> owners = world.order(group).stream().filter(up::contains).toList();
+        return up.stream().anyMatch(it -> it.scripts().changing(group.name()))
+                || world.fences().filter(it -> it.inProgress(up)).isPresent()
+                || up.stream().anyMatch(it -> !it.admin().on().isEmpty())
+                || owners.stream().allMatch(this::awaitsInitdead)
+                || (needsEveryVote() && up.stream().anyMatch(this::awaitsInitdead))
+                || up.stream().anyMatch(it -> extendsDeadtime(it, up))
+                || awaitsStartRetry(group, owners)
+                || up.stream().anyMatch(it -> failedWithin(it, Verb.STOP, RETRY))
+                || owners.stream().anyMatch(it -> awaitsMonitor(group, it));
+    }
+
+    /** Such a daemon does not vote before it has fenced the silent node itself. */
+    private boolean needsEveryVote() {
+        return world.fences().isPresent() && !world.cast().quorum();
+    }
+
+    /** A starting daemon takes nothing while it has yet to receive heartbeats from some peer. */
+    private boolean awaitsInitdead(Machine machine) {
+        return world.now() < machine.bornAt() + world.timing().initdead().toNanos()
+                && world.others(machine).stream()
+                        .anyMatch(
+                                peer ->
+                                        world.verifier().silence(machine, peer)
+                                                >= world.now() - machine.bornAt());
+    }
+
+    /** A planned restart of an absent peer, or poor local health, delays its death. */
+    private boolean extendsDeadtime(Machine machine, List<Machine> up) {
+        long deadtime = world.timing().deadtime().toNanos();
+        for (Machine peer : world.others(machine)) {
+            long silence = world.verifier().silence(machine, peer);
+            if (!up.contains(peer) && silence > deadtime) {
+                long limit = Math.max(deadtime, restarts.announced(peer, world.now() - silence));
+                // The factor is at most 3; testing that first avoids most status calls.
+                if (silence < 3 * limit && silence < limit * healthFactor(machine)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static double healthFactor(Machine machine) {
+        return 1 + machine.status().orElseThrow().condition().health() / 2.0;
+    }
+
+    /** A failed start is retried if no other node can take the group, or a part of it runs. */
+    private boolean awaitsStartRetry(Group group, List<Machine> owners) {
+        long remembered = HealthReport.FAILED_START_TIMEOUT.toNanos();
+        boolean failedEverywhere =
+                owners.stream().allMatch(it -> failedWithin(it, Verb.START, remembered));
+        return owners.stream()
+                .filter(it -> failedWithin(it, Verb.START, RETRY))
+                .anyMatch(it -> failedEverywhere || it.scripts().runsAny(group.name()));
+    }
+
+    private boolean failedWithin(Machine machine, Verb verb, long nanos) {
+        return machine.scripts().failedSince(verb, world.now() - nanos);
+    }
+
+    /**
+     * A crashed service is restarted after {@code fall} failed checks; later if it keeps crashing.
+     */
+    private boolean awaitsMonitor(Group group, Machine machine) {
+        for (Monitor monitor : world.checks().rules().monitors()) {
+            boolean exhausted = machine.scripts().deaths(group.name()) > monitor.restarts();
+            long wait = monitor.interval().toNanos() * monitor.fall() + (exhausted ? RETRY : 0);
+            if (monitor.group().equals(group.name())
+                    && machine.scripts().diedSince(group.name(), world.now() - wait)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
