@@ -16,6 +16,7 @@ final class AbsentNodes {
     private final World world;
     private final List<Machine> few;
     private final boolean dead;
+    private boolean absent;
 
     private AbsentNodes(World world, List<Machine> few, boolean dead) {
         this.world = world;
@@ -45,7 +46,12 @@ final class AbsentNodes {
         return dead ? few : List.of();
     }
 
+    boolean areAbsent() {
+        return absent;
+    }
+
     void leave() {
+        absent = true;
         String who = few.stream().map(Machine::name).toList().toString();
         world.trace(dead ? "power" : "network", "LEFT OUT " + who);
         if (dead) {
@@ -56,6 +62,7 @@ final class AbsentNodes {
     }
 
     void comeBack(Consumer<Machine> start) {
+        absent = false;
         world.trace("world", "ALL ARE BACK");
         world.network().heal();
         few.forEach(start);

@@ -31,6 +31,9 @@ final class MemberSimulation {
     private final EditedCluster cluster;
     private final World world;
     private final Chaos chaos;
+    private final RestartChaos restarts;
+    private final StateDirectoryChaos stateDirectories;
+    private final FenceCommandChaos fenceCommands;
     private final List<ClusterFile> files = new ArrayList<>();
 
     /** The machines that are not started: those without a file, and see {@link #mayRun}. */
@@ -50,6 +53,9 @@ final class MemberSimulation {
         world = cluster.world();
         world.tellTheTruth();
         chaos = new Chaos(world, new Random(random.nextLong()));
+        restarts = new RestartChaos(world, seed, chaos::start);
+        stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
+        fenceCommands = new FenceCommandChaos(world, seed);
     }
 
     /** Returns the failure with its replay command, if the seed fails. */
@@ -97,6 +103,9 @@ final class MemberSimulation {
         cluster.run(20);
         updateOff();
         chaos.begin();
+        restarts.begin();
+        stateDirectories.begin();
+        fenceCommands.begin();
         for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
             beginChange();
             for (int i = 5 + random.nextInt(60); i > 0; i--) {
@@ -252,6 +261,9 @@ final class MemberSimulation {
 
     private void heal() {
         chaos.end();
+        restarts.heal();
+        stateDirectories.heal();
+        fenceCommands.heal();
         world.trace("world", "HEALED");
         world.network().heal();
         for (Machine machine : world.machines()) {

@@ -112,6 +112,7 @@ final class RestartWithAbsentNode {
      */
     private boolean failsBackFrom(Machine machine, Group group) {
         return world.failback() != Failback.OFF
+                && chaos.hasMovedGroups()
                 && machine.scripts().runsAll(group.name())
                 && world.order(group).stream()
                         .takeWhile(it -> it != machine)

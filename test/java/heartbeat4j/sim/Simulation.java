@@ -7,7 +7,6 @@ import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +59,7 @@ final class Simulation {
     private final Optional<HostChaos> hostChaos;
     private final Optional<AdminChaos> adminChaos;
     private final FenceCommandChaos fenceCommands;
+    private final StateDirectoryChaos stateDirectories;
     private final WatchdogChaos watchdogs;
     private final Timing timing;
     private final Consumer<String> transcript;
@@ -104,6 +104,7 @@ final class Simulation {
         this.leaseChaos = new LeaseChaos(world, seed);
         this.restartChaos = new RestartChaos(world, seed, chaos::start);
         this.fenceCommands = new FenceCommandChaos(world, seed);
+        this.stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
         this.watchdogs = new WatchdogChaos(world, seed);
         installFencing();
         this.tiebreakChaos = new TiebreakChaos(world, seed);
@@ -253,6 +254,7 @@ final class Simulation {
         hostChaos.ifPresent(HostChaos::begin);
         if (topology.isPresent()) {
             fenceCommands.begin();
+            stateDirectories.begin();
             watchdogs.begin();
         }
         adminChaos.ifPresent(it -> it.begin(hostChaos.orElseThrow()));
@@ -317,6 +319,7 @@ final class Simulation {
         leaseChaos.heal();
         restartChaos.heal();
         fenceCommands.heal();
+        stateDirectories.heal();
         watchdogs.heal();
         tiebreakChaos.heal();
         healthChaos.heal();
@@ -364,6 +367,7 @@ final class Simulation {
     private void leaveOut(AbsentNodes few) {
         chaos.keepOff(few.withoutPower());
         few.leave();
+        UnguardedNodes.confirmWhile(world, few.present(), few::areAbsent);
         recovery.expectServiceFrom(few.present());
     }
 
@@ -373,7 +377,7 @@ final class Simulation {
             leaveOut(few);
         }
         if (world.cast().council()) {
-            confirmUnguardedNodes(few.present());
+
             awaitLiveness(few.present());
         } else {
             awaitSurvivor(few.present());
@@ -390,18 +394,6 @@ final class Simulation {
             Verifier.require(
                     world.now() < end, "%s does not take over", survivor.getFirst().name());
             world.agenda().runUntil(world.now() + timing.keepalive().toNanos());
-        }
-    }
-
-    /** The manual's remedy for an owner that has fallen silent without an armed watchdog. */
-    private void confirmUnguardedNodes(List<Machine> present) {
-        for (Machine absent : world.machines()) {
-            if (!present.contains(absent) && absent.watchdog().hasFailedBefore()) {
-                absent.powerCut();
-                world.agenda().runUntil(world.now() + 4 * timing.deadtime().toNanos());
-                present.forEach(
-                        it -> it.order(new Event.OperatorCommand.ConfirmFence(absent.name())));
-            }
         }
     }
 

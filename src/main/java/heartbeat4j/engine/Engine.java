@@ -661,6 +661,7 @@ public final class Engine implements EventLoop.Driven {
     private void rejoin(Moment now, boolean joined, String why) {
         Optional<Generation> generation = effects.nextGeneration(node.generationFloor());
         if (generation.isEmpty()) {
+            node.abandonRejoin().forEach(action -> perform(now, action));
             exit(why + ", and the next generation cannot be stored");
             return;
         }

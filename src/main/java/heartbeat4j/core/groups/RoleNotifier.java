@@ -69,6 +69,12 @@ public final class RoleNotifier {
         }
     }
 
+    /** Reports STOP for every group, because the daemon exits without an orderly shutdown. */
+    public void notifyExit() {
+        List.copyOf(notified.keySet())
+                .forEach(group -> notifyRole(group, Role.STOP, "the daemon is exiting"));
+    }
+
     private void settle(
             GroupRunner group, Function<GroupName, Optional<String>> whyUnhealthy, boolean ends) {
         GroupName name = group.group().name();

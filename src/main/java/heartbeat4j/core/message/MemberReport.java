@@ -60,7 +60,8 @@ public record MemberReport(
                 && members.equals(other.members)
                 && unaccounted.equals(other.unaccounted)
                 && stopped.equals(other.stopped)
-                && echoedGenerations().equals(other.echoedGenerations());
+                && (echoes.equals(other.echoes)
+                        || echoedGenerations().equals(other.echoedGenerations()));
     }
 
     private List<Generation> echoedGenerations() {

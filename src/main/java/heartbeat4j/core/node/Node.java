@@ -534,6 +534,12 @@ public final class Node implements ClusterView {
         inherit(previous.restartRules().state(now, now));
     }
 
+    /** The last actions of a daemon that exits because it cannot begin its next generation. */
+    public List<Action> abandonRejoin() {
+        roles.notifyExit();
+        return outbox.drain();
+    }
+
     /** Groups may be running, so the watchdog must stay armed if the daemon ends now. */
     public boolean needsWatchdog() {
         return condition.selfFence().guardsGroups();
