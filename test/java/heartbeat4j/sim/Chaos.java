@@ -22,7 +22,6 @@ final class Chaos {
     private long restarts;
     private List<Machine> off = List.of();
     private long timedMovesEnd;
-    private boolean hasMovedGroups;
 
     Chaos(World world, Random chaos) {
         this.world = world;
@@ -38,11 +37,6 @@ final class Chaos {
     /** When the last time-limited move expires, if it was carried out at once. */
     long timedMovesEnd() {
         return timedMovesEnd;
-    }
-
-    /** Whether an operator has asked for a standby, a takeover or a move. */
-    boolean hasMovedGroups() {
-        return hasMovedGroups;
     }
 
     void begin() {
@@ -217,7 +211,6 @@ final class Chaos {
         }
         int choice = chaos.nextInt(8);
         world.trace(machine.name(), "OPERATOR " + choice);
-        hasMovedGroups |= choice != 0;
         switch (choice) {
             case 0 -> machine.shutdown();
             case 1, 2, 3 ->
@@ -244,7 +237,6 @@ final class Chaos {
         Duration left = Duration.ofSeconds(chaos.nextBoolean() ? 0 : 1 + chaos.nextInt(90));
         world.trace(asked.name(), "OPERATOR moves %s to %s for %s".formatted(group, to, left));
         timedMovesEnd = Math.max(timedMovesEnd, world.now() + left.toNanos());
-        hasMovedGroups = true;
         asked.order(new Event.OperatorCommand.Move(group, to, left, "simulated"));
     }
 }

@@ -297,7 +297,8 @@ public final class Fences {
         boolean lost = member.peer().dead() && !electorate.reachableElsewhere(member);
         // Without majority voting, the peer may have taken groups since its last report; and a peer
         // that holds nothing may be about to fence this node.
-        boolean inheritedIdle = member.believed() && !member.peer().heard();
+        // Only a pair inherits that; in a larger cluster, another node has relayed the report.
+        boolean inheritedIdle = turn.isPresent() && member.believed() && !member.peer().heard();
         boolean open =
                 !electorate.majority().decides() && (!(holdsAll || inheritedIdle) || delays());
         return lost
