@@ -274,6 +274,7 @@ final class RealEffects implements Effects {
         components.leases().heartbeatSent(context.now(), lease);
         components.addresses().heartbeatSent();
         components.services().watchdog().feed();
+        members.retryFailedWrite(context.now());
     }
 
     @Override

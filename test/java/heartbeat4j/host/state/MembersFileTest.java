@@ -3,6 +3,7 @@ package heartbeat4j.host.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Protection;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +57,24 @@ class MembersFileTest {
 
         assertEquals(TEXT, Files.readString(directory.resolve("members")));
         assertEquals(STATE, open().get());
+    }
+
+    @Test
+    void failedWriteIsReportedOnceAndRepeatedUntilItSucceeds() throws IOException {
+        Path missing = directory.resolve("state");
+        Files.writeString(missing, "not a directory");
+        MembersFile file = new MembersFile(missing, Runnable::run, errors::add);
+        errors.clear();
+        Moment start = new Moment(0);
+        file.store(STATE);
+        file.retryFailedWrite(start);
+        Files.delete(missing);
+        Files.createDirectory(missing);
+
+        file.retryFailedWrite(start.plus(Duration.ofMinutes(1)));
+
+        assertEquals(TEXT, Files.readString(missing.resolve("members")));
+        assertEquals(1, errors.size());
     }
 
     @Test

@@ -61,9 +61,7 @@ final class MemberLedger {
             lists.addAll(state.lists());
             protections.addAll(state.protections());
             peers.putAll(state.peers());
-            if (state.protections().equals(protections)) {
-                unstored = Unstored.NOTHING;
-            }
+
             compare();
         }
     }
@@ -186,8 +184,13 @@ final class MemberLedger {
     }
 
     void record(NodeName node, PeerRecord changed) {
+        boolean wasIdle = !peer(node).activity().mayRunGroups();
         if (!changed.equals(peers.put(node, changed))) {
-            boolean promised = changing || changed.activity() == Activity.FOREIGN;
+            // After a power cut, a stale idle record would let a change complete while the node
+            // runs groups.
+            boolean returned =
+                    wasIdle && changed.activity().mayRunGroups() && !protections.isEmpty();
+            boolean promised = changing || returned || changed.activity() == Activity.FOREIGN;
             modified(promised ? Unstored.PROMISE : Unstored.KNOWLEDGE);
         }
     }

@@ -1,6 +1,7 @@
 package heartbeat4j.host.state;
 
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Protection;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -36,10 +38,17 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class MembersFile {
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
     private final Path file;
     private final Executor writer;
     private final Consumer<String> errors;
     private volatile MemberState state;
+
+    /** Set by a write that fails, and cleared by one that succeeds. */
+    private volatile boolean failed;
+
+    private Moment retryAt = Moment.LONG_AGO;
 
     /**
      * Reads the file. Damaged lines are reported and skipped.
@@ -128,6 +137,14 @@ public final class MembersFile {
         write();
     }
 
+    /** Repeats a failed write now and then, so that the next daemon does not read stale records. */
+    public void retryFailedWrite(Moment now) {
+        if (failed && now.reached(retryAt)) {
+            retryAt = now.plus(RETRY_INTERVAL);
+            writer.execute(this::write);
+        }
+    }
+
     private synchronized void write() {
         MemberState last = state;
         StringBuilder text = new StringBuilder();
@@ -145,8 +162,12 @@ public final class MembersFile {
                                                         peer.guarded() ? "1" : "0")));
         try {
             DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+            failed = false;
         } catch (IOException e) {
-            errors.accept(DurableFile.explain(file, e));
+            if (!failed) {
+                errors.accept(DurableFile.explain(file, e));
+            }
+            failed = true;
         }
     }
 }
