@@ -13,9 +13,10 @@ import java.util.OptionalInt;
  * Decides how long a starting node waits for a peer from which it has received no heartbeat.
  *
  * <p>While the cluster forms, that is initdead: the peer may be booting, or in a planned restart.
- * If a majority decides and a member that has already joined does not receive the peer either, the
- * cluster is running without that peer and may need this node's vote. The vote timeout then
- * suffices, or the longer wait that this node had promised and stored before it restarted.
+ * If a member that has already joined does not receive the peer either, the cluster is running
+ * without that peer and may need this node's vote. The vote timeout then suffices, or the longer
+ * wait that this node had promised and stored before it restarted. Without quorum, this node would
+ * fence the peer by itself, so a fence device keeps initdead.
  */
 final class StartupWait {
     private StartupWait() {}
@@ -31,7 +32,7 @@ final class StartupWait {
     static void settle(Policy policy, Electorate electorate) {
         for (PeerOwnershipState member : electorate.members()) {
             Peer peer = member.peer();
-            if (policy.majorityDecides()
+            if ((policy.majorityDecides() || policy.fence().isEmpty())
                     && !peer.heard()
                     && !peer.dead()
                     && !peer.startupWaitLimited()
