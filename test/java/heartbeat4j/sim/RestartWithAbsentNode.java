@@ -4,7 +4,6 @@ import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event.OperatorCommand;
@@ -78,9 +77,8 @@ final class RestartWithAbsentNode {
     }
 
     private void restart(Machine machine) {
-        List<Group> staying =
-                world.groups().stream().filter(it -> !failsBackFrom(machine, it)).toList();
-        Map<String, Long> starts = starts(staying);
+
+        Map<String, Long> starts = starts();
         long attempts = world.verifier().fence().attempts();
         long life = machine.life();
         long voteTimeout = MajoritySafety.voteTimeout(world.timing());
@@ -91,10 +89,10 @@ final class RestartWithAbsentNode {
         pass(RESTART_SECONDS * Time.SECOND + world.timing().initdead().toNanos() + 2 * voteTimeout);
 
         require(
-                starts(staying).equals(starts),
+                starts().equals(starts),
                 "the restart of %s touched groups: %s, before %s",
                 machine.name(),
-                starts(staying),
+                starts(),
                 starts);
         require(
                 world.verifier().fence().attempts() == attempts,
@@ -105,18 +103,6 @@ final class RestartWithAbsentNode {
                 machine.life() != life || !pair || world.timing().initdead().toSeconds() < 3,
                 "the restart of %s was refused, although its only peer runs nothing",
                 machine.name());
-    }
-
-    /**
-     * As the manual says, a manually moved group fails back when the daemon that holds it restarts.
-     */
-    private boolean failsBackFrom(Machine machine, Group group) {
-        return world.failback() != Failback.OFF
-                && chaos.hasMovedGroups()
-                && machine.scripts().runsAll(group.name())
-                && world.order(group).stream()
-                        .takeWhile(it -> it != machine)
-                        .anyMatch(Machine::daemonRuns);
     }
 
     private void startInTime(Machine machine, Moment until) {
@@ -137,9 +123,9 @@ final class RestartWithAbsentNode {
     }
 
     /** Where each group runs, and when one of its resources was last started there. */
-    private Map<String, Long> starts(List<Group> groups) {
+    private Map<String, Long> starts() {
         Map<String, Long> starts = new TreeMap<>();
-        for (Group group : groups) {
+        for (Group group : world.groups()) {
             for (Machine machine : world.machines()) {
                 if (machine.scripts().runsAll(group.name())) {
                     starts.put(

@@ -73,7 +73,6 @@ final class Simulation {
         this.transcript = transcript;
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
         boolean mixed = ClusterSetup.isMixed(seed);
-
         this.topology = Topology.of(seed);
         boolean defaults = topology.isPresent() && random.nextInt(5) == 0;
         this.timing =

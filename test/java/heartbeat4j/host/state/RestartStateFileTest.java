@@ -6,6 +6,7 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.RestartState;
+import heartbeat4j.core.resource.GroupName;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The state of a planned restart reaches the next daemon of the same boot, and no other. */
@@ -35,7 +37,12 @@ class RestartStateFileTest {
                                     17,
                                     new Moment(500),
                                     Duration.ofSeconds(8),
-                                    new Generation(4))));
+                                    new Generation(4))),
+                    Map.of(
+                            new GroupName("web"),
+                            Moment.NEVER,
+                            new GroupName("IPaddr::192.0.2.10/24"),
+                            new Moment(700)));
 
     @TempDir private Path directory;
 

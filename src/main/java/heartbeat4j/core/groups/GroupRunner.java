@@ -524,6 +524,12 @@ public final class GroupRunner {
         }
     }
 
+    void continueFrom(GroupRunner previous) {
+        if (previous.group().resources().equals(group().resources())) {
+            runState.probed(leftRunning, previous.mayRun());
+        }
+    }
+
     /** Where the status is unknown, the previous daemon's mark decides. */
     private void probed() {
         ScriptResult result = only().getValue();

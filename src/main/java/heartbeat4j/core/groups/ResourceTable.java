@@ -226,9 +226,14 @@ public final class ResourceTable {
                 .ifPresent(GroupRunner::confirmLeftRunning);
     }
 
-    /** The results of that table's monitors may still arrive, and must match no job of this one. */
-    public void continueJobsOf(ResourceTable previous) {
+    /**
+     * Continues from the previous generation of this process. The results of its monitors may still
+     * arrive, and must match no job of this table. Its groups are not probed again, because a slow
+     * status script would outlast the watchdog.
+     */
+    public void continueFrom(ResourceTable previous) {
         lastJob = previous.lastJob;
+        runners.forEach((name, runner) -> previous.find(name).ifPresent(runner::continueFrom));
     }
 
     /** Stops one group before {@link #wantEach} has decided on the others. */

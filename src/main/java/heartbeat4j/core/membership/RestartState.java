@@ -3,18 +3,27 @@ package heartbeat4j.core.membership;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * What a daemon knows about absent peers when it exits for a planned restart. It is valid only for
- * the daemon that directly follows on the same host, without a reboot.
+ * What a daemon knows about absent peers and manual moves when it exits for a planned restart. It
+ * is valid only for the daemon that directly follows on the same host, without a reboot.
  *
  * @param until the end of the announced restart, after which peers may have taken over
  * @param majorityDecided ownership required the votes of a majority
+ * @param manualMoves the groups that an operator has moved here, and when each may fail back
  */
-public record RestartState(Moment until, boolean majorityDecided, List<AbsentPeer> peers) {
+public record RestartState(
+        Moment until,
+        boolean majorityDecided,
+        List<AbsentPeer> peers,
+        Map<GroupName, Moment> manualMoves) {
     /** Why an absent peer is known to run nothing. */
     public enum Reason {
         /** It announced that it had stopped all resources. */
@@ -46,5 +55,6 @@ public record RestartState(Moment until, boolean majorityDecided, List<AbsentPee
 
     public RestartState {
         peers = List.copyOf(peers);
+        manualMoves = Collections.unmodifiableMap(new TreeMap<>(manualMoves));
     }
 }

@@ -271,7 +271,8 @@ public final class Node implements ClusterView {
             settle(now);
             wake = nextWake();
         }
-        stalls.expect(wake);
+        // A timer that this step has moved into the past is no sign of a stall.
+        stalls.expect(Moment.later(wake, now));
         audit();
         return outbox.drain();
     }
@@ -530,7 +531,7 @@ public final class Node implements ClusterView {
      * step.
      */
     public void succeed(Moment now, Node previous) {
-        resources.continueJobsOf(previous.resources);
+        resources.continueFrom(previous.resources);
         inherit(previous.restartRules().state(now, now));
     }
 

@@ -51,7 +51,10 @@ final class Candidacy {
     private final OwnershipLog log;
     private boolean everOwned;
     private boolean regrouped;
-    private boolean foundAfterManualMove;
+
+    /** Applies in the stance FOUND: when the manual move that brought the bundle here ends. */
+    private Optional<Moment> foundMoveEnd = Optional.empty();
+
     private boolean leftToOthers;
     private boolean contested;
     private Moment evaluateAt = Moment.LONG_AGO;
@@ -133,10 +136,10 @@ final class Candidacy {
     /**
      * Records that a previous daemon or ownership protocol left the bundle running here.
      *
-     * @param ordered an operator had moved it here
+     * @param moveEnd until when it stays, if an operator had moved it here
      */
-    void found(Moment now, boolean ordered) {
-        foundAfterManualMove = ordered;
+    void found(Moment now, Optional<Moment> moveEnd) {
+        foundMoveEnd = moveEnd;
         enter(now, Transition.FIND);
     }
 
@@ -155,7 +158,7 @@ final class Candidacy {
     /** Adopts running groups that a changed haresources has moved into this bundle. */
     void renamed(Moment now) {
         if ((stance == Stance.IDLE || stance == Stance.ASKING) && bundle.any(resources::holds)) {
-            found(now, false);
+            found(now, Optional.empty());
             regrouped = true;
         }
     }
@@ -370,13 +373,10 @@ final class Candidacy {
         log.acquired(now, given, because);
         // The target of any earlier handover from this node did not take the bundle.
         endHandover();
-        boolean ordered = stance == Stance.FOUND && foundAfterManualMove;
+        Optional<Moment> moveEnd = foundMoveEnd.filter(_ -> stance == Stance.FOUND);
         enter(now, transition);
-        preemption.begin(
-                now,
-                ordered
-                        ? Optional.of(new Handover(electorate.self(), true, Duration.ZERO))
-                        : given);
+        moveEnd.ifPresentOrElse(
+                end -> preemption.resume(now, end), () -> preemption.begin(now, given));
     }
 
     private void settleOwning(Moment now, boolean majority, boolean ends) {
@@ -657,7 +657,12 @@ final class Candidacy {
     }
 
     boolean manuallyPlaced() {
-        return (stance == Stance.FOUND && foundAfterManualMove) || preemption.manuallyPlaced();
+        return manualMoveEnd().filter(Moment.NEVER::equals).isPresent();
+    }
+
+    /** Until when a manual move keeps the bundle here. */
+    Optional<Moment> manualMoveEnd() {
+        return stance == Stance.FOUND ? foundMoveEnd : preemption.manualMoveEnd();
     }
 
     CandidacyExplanation explanation() {

@@ -3,6 +3,7 @@ package heartbeat4j.core.ownership;
 import heartbeat4j.core.Moment;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /** Tracks how long a manually moved group stays on this node, and whether it then fails back. */
 final class ManualPlacement {
@@ -23,6 +24,12 @@ final class ManualPlacement {
         until = left.isPositive() ? now.plus(left) : Moment.NEVER;
     }
 
+    /** Continues a manual move, which may have expired meanwhile. */
+    void resume(Moment end) {
+        stays = true;
+        until = end;
+    }
+
     /** Whether a manual move still keeps the group here. */
     boolean holds(Moment now) {
         if (stays && now.reached(until)) {
@@ -37,9 +44,9 @@ final class ManualPlacement {
         return stays;
     }
 
-    /** Whether the manual move has no time limit. */
-    boolean endless() {
-        return stays && until.equals(Moment.NEVER);
+    /** When the manual move ends, if there is one; {@link Moment#NEVER} without a time limit. */
+    Optional<Moment> until() {
+        return stays ? Optional.of(until) : Optional.empty();
     }
 
     /** Makes the group fail back now, however it came here. */

@@ -423,6 +423,26 @@ public final class MemberChange {
                 || (!ledger.isChanging() && view.live().stream().noneMatch(changing));
     }
 
+    /** M4: a live node that would stop its groups if this node fell silent during the change. */
+    Optional<NodeName> dependentOwner() {
+        if (!isUnsettled()) {
+            return Optional.empty();
+        }
+        List<NodeName> others = view.live().stream().map(MemberHeartbeat::sender).toList();
+        return view.live().stream()
+                .filter(MemberHeartbeat::mayHoldGroups)
+                .map(MemberHeartbeat::sender)
+                .filter(
+                        owner ->
+                                ledger.lists().stream()
+                                        .anyMatch(
+                                                list ->
+                                                        list.quorum()
+                                                                && list.mayOwn(owner)
+                                                                && !list.isMajority(others)))
+                .findFirst();
+    }
+
     /** The part of this node's next heartbeat. */
     public MemberReport report() {
         return report;

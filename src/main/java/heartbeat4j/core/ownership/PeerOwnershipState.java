@@ -489,7 +489,10 @@ final class PeerOwnershipState implements OnlyPeer {
             acknowledgedAt =
                     at.equals(Moment.NEVER) ? acknowledgedAt : Moment.later(acknowledgedAt, at);
         }
-        votes = new Votes(incarnation, acknowledged, informed ? entries : NOTHING);
+        // Until a restarted peer has received a heartbeat, its earlier votes stand or expire.
+        if (acknowledged > 0 || informed) {
+            votes = new Votes(incarnation, acknowledged, informed ? entries : NOTHING);
+        }
         return news;
     }
 

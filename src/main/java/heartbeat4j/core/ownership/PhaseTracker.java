@@ -7,10 +7,14 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
+import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** Holds the {@link Phase} of this generation, logs its changes, and completes a shutdown. */
 public final class PhaseTracker {
@@ -23,6 +27,9 @@ public final class PhaseTracker {
     private Phase phase = new Phase.Init();
     private boolean member;
     private boolean keepsManualMoves;
+
+    /** From the daemon before a planned restart; cleared when this node has joined. */
+    private final Map<GroupName, Moment> inheritedMoves = new TreeMap<>();
 
     public PhaseTracker(Transmitter transmitter, ResourceTable resources, Outbox outbox) {
         this.transmitter = transmitter;
@@ -45,13 +52,26 @@ public final class PhaseTracker {
         enter(new Phase.Init(), "");
     }
 
-    /** Whether foreign groups found here were moved by an operator under the previous protocol. */
-    boolean keepsManualMoves() {
-        return keepsManualMoves;
+    void inheritManualMoves(Map<GroupName, Moment> moves) {
+        inheritedMoves.putAll(moves);
+    }
+
+    /**
+     * Until when a bundle found here stays, if an operator moved it under the previous protocol or
+     * daemon.
+     */
+    Optional<Moment> manualMoveEnd(Bundle bundle) {
+        return keepsManualMoves
+                ? Optional.of(Moment.NEVER)
+                : bundle.names().stream()
+                        .filter(inheritedMoves::containsKey)
+                        .map(inheritedMoves::get)
+                        .findFirst();
     }
 
     /** Marks this generation as joined and enters the next phase. */
     void joins(Phase next) {
+        inheritedMoves.clear();
         if (member) {
             enter(next, "the way groups move between nodes has changed");
             return;

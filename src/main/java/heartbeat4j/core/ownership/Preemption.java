@@ -48,6 +48,13 @@ final class Preemption {
         toleratedLead = manual ? lead(now) : 0;
     }
 
+    /** This node owns the group again, under a manual move that precedes a restart. */
+    void resume(Moment now, Moment moveEnd) {
+        arriving = true;
+        stay.resume(moveEnd);
+        toleratedLead = lead(now);
+    }
+
     /** A handover has failed at a stop: the group is restarted here before the next attempt. */
     void stopFailed(Moment now) {
         retryAt = now.plus(GroupRunner.RETRY);
@@ -75,8 +82,8 @@ final class Preemption {
         return stay.manual();
     }
 
-    boolean manuallyPlaced() {
-        return stay.endless();
+    Optional<Moment> manualMoveEnd() {
+        return stay.until();
     }
 
     /** Why the owner keeps the group although the preferred node could take it. */

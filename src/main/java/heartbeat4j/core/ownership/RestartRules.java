@@ -11,13 +11,16 @@ import heartbeat4j.core.membership.RestartState.Reason;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Decides whether the cluster survives a planned restart of this daemon, and what the next daemon
- * inherits about absent peers.
+ * inherits about absent peers and manual moves.
  *
  * <p>Inheriting is as safe as losing all packets for the length of the restart. A peer that boots
  * meanwhile waits for this node for longer than the restart may take, or needs a majority without
@@ -55,7 +58,13 @@ public final class RestartRules {
         }
         return electorate.members().stream()
                 .flatMap(it -> lostMajority(now, it).or(() -> unresolved(now, it)).stream())
-                .findFirst();
+                .findFirst()
+                .or(
+                        () ->
+                                electorate
+                                        .memberChange()
+                                        .dependentOwner()
+                                        .map(RestartRules::unfinishedChange));
     }
 
     /** Whether a shutdown would stop groups here, none of which another node could take. */
@@ -90,6 +99,12 @@ public final class RestartRules {
                 ("%s would lose its majority and stop its groups, because it also lacks the vote"
                                 + " of %s; repeat the restart when that node is back")
                         .formatted(owner.name(), names));
+    }
+
+    private static String unfinishedChange(NodeName owner) {
+        return ("%s would stop its groups, because it needs this node until the change"
+                        + " of the cluster settings is complete; \"ha status\" names the next step")
+                .formatted(owner);
     }
 
     private boolean runsGroups(PeerOwnershipState member) {
@@ -142,7 +157,23 @@ public final class RestartRules {
                 electorate.majority().decides(),
                 electorate.members().stream()
                         .flatMap(it -> reason(now, it).map(why -> absent(it, why)).stream())
-                        .toList());
+                        .toList(),
+                manualMoves());
+    }
+
+    private Map<GroupName, Moment> manualMoves() {
+        Map<GroupName, Moment> moves = new TreeMap<>();
+        for (Candidacy candidacy : candidacies.all()) {
+            candidacy
+                    .manualMoveEnd()
+                    .ifPresent(
+                            end ->
+                                    candidacy
+                                            .bundle()
+                                            .names()
+                                            .forEach(group -> moves.put(group, end)));
+        }
+        return moves;
     }
 
     private Optional<Reason> reason(Moment now, PeerOwnershipState member) {
@@ -178,6 +209,7 @@ public final class RestartRules {
 
     /** Applies the previous daemon's state; names that are no longer members are ignored. */
     public void inherit(RestartState state) {
+        context.stage().inheritManualMoves(state.manualMoves());
         boolean sameRules =
                 electorate.majority().decides()
                         ? state.majorityDecided()

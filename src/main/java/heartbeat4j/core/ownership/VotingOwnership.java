@@ -404,7 +404,7 @@ public final class VotingOwnership implements OwnershipProtocol {
                     && each.bundle().any(resources::takeDiscovered)
                     && phase().stable()
                     && !each.stance().occupies()) {
-                each.found(now, false);
+                each.found(now, Optional.empty());
                 dirty.all();
             }
         }
@@ -535,7 +535,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         }
         candidacies.all().stream()
                 .filter(candidacy -> !candidacy.released())
-                .forEach(candidacy -> candidacy.found(now, stage.keepsManualMoves()));
+                .forEach(each -> each.found(now, stage.manualMoveEnd(each.bundle())));
         stage.joins(electorate.translated() ? new Phase.Starting() : new Phase.Stable());
     }
 

@@ -5,6 +5,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.RestartState;
 import heartbeat4j.core.membership.RestartState.AbsentPeer;
+import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.host.DurableFile;
 import heartbeat4j.host.Outcome;
 
@@ -15,18 +16,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
  * Passes a {@link RestartState} to the next daemon. The first line is "BOOT GENERATION UNTIL
- * MAJORITY", and each further line describes one peer; times are nanoseconds since the boot.
+ * MAJORITY", and each further line describes one peer or, as "move UNTIL GROUP", a manual move;
+ * times are nanoseconds since the boot.
  */
 public final class RestartStateFile {
     private static final Pattern HEADER = Pattern.compile("\\d+ \\d{1,18} \\d{1,18} (true|false)");
     private static final Pattern PEER =
             Pattern.compile("\\S+ (SHUT_DOWN|OFF|IDLE|TIMED_OUT)( \\d{1,18}){5}");
+
+    private static final Pattern MOVE = Pattern.compile("move (never|\\d{1,18}) (\\S+)");
 
     private final Path file;
     private final String boot;
@@ -59,6 +65,16 @@ public final class RestartStateFile {
                                     peer.voteTimeout().toNanos(),
                                     peer.upTo()));
         }
+        state.manualMoves()
+                .forEach(
+                        (group, end) ->
+                                text.append(
+                                        "move %s %s\n"
+                                                .formatted(
+                                                        end.equals(Moment.NEVER)
+                                                                ? "never"
+                                                                : end.nanos(),
+                                                        group)));
         try {
             DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
             return new Outcome.Done();
@@ -90,15 +106,23 @@ public final class RestartStateFile {
             return Optional.empty();
         }
         List<AbsentPeer> peers = new ArrayList<>();
+        Map<GroupName, Moment> moves = new TreeMap<>();
         for (String line : lines.subList(1, lines.size())) {
             String[] fields = line.split(" ", -1);
-            if (!PEER.matcher(line).matches() || !NodeName.isValid(fields[0])) {
+            if (MOVE.matcher(line).matches()) {
+                moves.put(
+                        new GroupName(fields[2]),
+                        fields[1].equals("never")
+                                ? Moment.NEVER
+                                : new Moment(Long.parseLong(fields[1])));
+            } else if (PEER.matcher(line).matches() && NodeName.isValid(fields[0])) {
+                peers.add(peer(fields));
+            } else {
                 return Optional.empty();
             }
-            peers.add(peer(fields));
         }
         Moment until = new Moment(Long.parseLong(header[2]));
-        return Optional.of(new RestartState(until, Boolean.parseBoolean(header[3]), peers));
+        return Optional.of(new RestartState(until, Boolean.parseBoolean(header[3]), peers, moves));
     }
 
     private static AbsentPeer peer(String[] fields) {
