@@ -205,6 +205,7 @@ final class Machine {
             }
             daemon = Optional.of(new SimulatedProcess(world, this, beginLife()));
             world.verifier().daemonStarted(this);
+            world.verifier().roles().daemonStarted(this);
             if (world.sabotage() == Sabotage.RESTART_KEEPS_WITHOUT_ASKING) {
                 marks.keySet().forEach(scripts::keep);
             }

@@ -23,8 +23,17 @@ final class MemberSimulation {
     private static final List<Group> LINES =
             List.of(World.group("alice", "disk", "web"), World.group("bob", "mail"));
 
-    /** The rows in which a start during a difference can be told from a permitted one. */
-    private static final List<Row> ROWS = List.of(Row.FENCING, Row.FENCING, Row.WATCHDOG);
+    /** Most runs use the rows in which every second start is a violation. */
+    private static final List<Row> ROWS =
+            List.of(
+                    Row.FENCING,
+                    Row.FENCING,
+                    Row.WATCHDOG,
+                    Row.FENCING,
+                    Row.FENCING,
+                    Row.WATCHDOG,
+                    Row.QUORUM,
+                    Row.PLAIN);
 
     private final Random random;
     private final Row row;

@@ -53,6 +53,17 @@ final class RoleNotificationSafety {
         }
     }
 
+    /** A daemon that starts as a witness has no role to end, unless it finds a group running. */
+    void daemonStarted(Machine machine) {
+        if (machine.loadedFile()
+                .filter(it -> it.witnesses().contains(machine.name()))
+                .isPresent()) {
+            machine.groups().stream()
+                    .filter(group -> !machine.scripts().runsAny(group.name()))
+                    .forEach(group -> told.remove(Acquisitions.key(machine, group.name())));
+        }
+    }
+
     /** Forgets the notifications: their receivers have lost power too. */
     void powerCut(Machine machine) {
         world.groups().forEach(group -> told.remove(Acquisitions.key(machine, group.name())));

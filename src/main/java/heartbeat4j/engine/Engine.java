@@ -677,6 +677,7 @@ public final class Engine implements EventLoop.Driven {
         watchdog = Optional.empty();
         PreviousGeneration former = node.remember(joined);
         node = new Node(now, setup.policy(), setup.uuid(), generation, active, former);
+        node.continueRolesOf(previous);
         node.restore(
                 now,
                 effects.storedPeerGenerations(),

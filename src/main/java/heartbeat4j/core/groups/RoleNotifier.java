@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -23,6 +25,10 @@ public final class RoleNotifier {
     private final Supplier<Function<GroupName, Optional<String>>> unhealthy;
     private final Outbox outbox;
     private final Map<GroupName, Role> notified = new LinkedHashMap<>();
+
+    /** The groups that this process has been allowed to own, or has found running. */
+    private final Set<GroupName> involved = new TreeSet<>();
+
     private Policy policy;
 
     /**
@@ -42,6 +48,12 @@ public final class RoleNotifier {
         this.outbox = outbox;
     }
 
+    /** Continues from the previous generation of this process, so that every role is ended. */
+    public void continueFrom(RoleNotifier previous) {
+        notified.putAll(previous.notified);
+        involved.addAll(previous.involved);
+    }
+
     public void setPolicy(Policy changed) {
         policy = changed;
     }
@@ -54,8 +66,10 @@ public final class RoleNotifier {
     public void settle(boolean ends) {
         Function<GroupName, Optional<String>> whyUnhealthy = unhealthy.get();
         for (Group group : policy.groups()) {
-            if (notified.containsKey(group.name())
-                    || policy.candidates(group).contains(policy.self())) {
+            if (policy.candidates(group).contains(policy.self()) || resources.holds(group.name())) {
+                involved.add(group.name());
+            }
+            if (involved.contains(group.name())) {
                 resources
                         .find(group.name())
                         .ifPresent(runner -> settle(runner, whyUnhealthy, ends));
@@ -65,6 +79,7 @@ public final class RoleNotifier {
             if (resources.find(group).isEmpty()) {
                 notifyRole(group, Role.STOP, "it was removed from haresources");
                 notified.remove(group);
+                involved.remove(group);
             }
         }
     }

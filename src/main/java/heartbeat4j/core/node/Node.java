@@ -535,6 +535,11 @@ public final class Node implements ClusterView {
         inherit(previous.restartRules().state(now, now));
     }
 
+    /** Continues the role notifications of the previous generation of this process. */
+    public void continueRolesOf(Node previous) {
+        roles.continueFrom(previous.roles);
+    }
+
     /** The last actions of a daemon that exits because it cannot begin its next generation. */
     public List<Action> abandonRejoin() {
         roles.notifyExit();
