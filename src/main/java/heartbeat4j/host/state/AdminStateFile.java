@@ -3,12 +3,8 @@ package heartbeat4j.host.state;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.step.AdminState;
-import heartbeat4j.host.DurableFile;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,10 +34,9 @@ public final class AdminStateFile {
 
     private static final String FOLLOWS = "follows ";
 
-    private final Path file;
-    private final Path details;
+    private final LineFile file;
+    private final LineFile details;
     private final Executor writer;
-    private final Consumer<String> errors;
     private volatile Saved saved;
 
     /**
@@ -50,12 +45,11 @@ public final class AdminStateFile {
      * @param writer runs the writes, so that a slow disk delays no heartbeat
      */
     public AdminStateFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
-        this.file = stateDirectory.resolve("admin_state");
-        this.details = stateDirectory.resolve("admin_details");
+        this.file = new LineFile(stateDirectory.resolve("admin_state"), errors);
+        this.details = new LineFile(stateDirectory.resolve("admin_details"), errors);
         this.writer = writer;
-        this.errors = errors;
-        List<String> basic = lines(file);
-        List<String> detailed = lines(details);
+        List<String> basic = file.read("check ha status");
+        List<String> detailed = details.read("check ha status");
         this.saved = parse(withoutDetails(detailed).equals(basic) ? detailed : basic);
     }
 
@@ -63,17 +57,6 @@ public final class AdminStateFile {
         return lines.stream()
                 .filter(it -> Stream.of("history ", "known ", FOLLOWS).noneMatch(it::startsWith))
                 .toList();
-    }
-
-    private List<String> lines(Path source) {
-        try {
-            return new String(Files.readAllBytes(source), StandardCharsets.UTF_8).lines().toList();
-        } catch (NoSuchFileException _) {
-            return List.of();
-        } catch (IOException e) {
-            errors.accept("cannot read %s: %s; check ha status".formatted(source, e.getMessage()));
-            return List.of();
-        }
     }
 
     private Saved parse(List<String> lines) {
@@ -101,9 +84,7 @@ public final class AdminStateFile {
                 unprobed.add(value);
             } else if (follows(line).isEmpty()) {
                 damaged = true;
-                errors.accept(
-                        "%s:%d: damaged line ignored; check the settings in ha status"
-                                .formatted(file, i + 1));
+                file.reportDamaged(i, "check the settings in ha status");
             }
         }
         // With the history, a setting whose line is lost would count as ended.
@@ -145,10 +126,10 @@ public final class AdminStateFile {
         }
         String basic = String.join("\n", withoutDetails(text.toString().lines().toList())) + "\n";
         try {
-            DurableFile.replace(details, text.toString().getBytes(StandardCharsets.UTF_8));
-            DurableFile.replace(file, basic.getBytes(StandardCharsets.UTF_8));
+            details.replace(text.toString());
+            file.replace(basic);
         } catch (IOException e) {
-            errors.accept(DurableFile.explain(file, e));
+            file.reportFailedWrite(e);
         }
     }
 }

@@ -8,12 +8,8 @@ import heartbeat4j.core.policy.Protection;
 import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.MemberState.Activity;
 import heartbeat4j.core.step.MemberState.PeerRecord;
-import heartbeat4j.host.DurableFile;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,10 +35,10 @@ import java.util.stream.Stream;
  */
 public final class MembersFile {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+    private static final String REMEDY = "check that all nodes have the same ha.cf";
 
-    private final Path file;
+    private final LineFile file;
     private final Executor writer;
-    private final Consumer<String> errors;
     private volatile MemberState state;
 
     /** Set by a write that fails, and cleared by one that succeeds. */
@@ -56,23 +52,9 @@ public final class MembersFile {
      * @param writer runs the writes for which no heartbeat has to wait
      */
     public MembersFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
-        this.file = stateDirectory.resolve("members");
+        this.file = new LineFile(stateDirectory.resolve("members"), errors);
         this.writer = writer;
-        this.errors = errors;
-        this.state = parse(lines());
-    }
-
-    private List<String> lines() {
-        try {
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
-        } catch (NoSuchFileException _) {
-            return List.of();
-        } catch (IOException e) {
-            errors.accept(
-                    "cannot read %s: %s; check that all nodes have the same ha.cf"
-                            .formatted(file, e.getMessage()));
-            return List.of();
-        }
+        this.state = parse(file.read(REMEDY));
     }
 
     private MemberState parse(List<String> lines) {
@@ -92,9 +74,7 @@ public final class MembersFile {
             } else if (line.startsWith("peer ") && peer.isPresent()) {
                 peers.put(NodeName.of(value.substring(0, value.indexOf(' '))), peer.get());
             } else {
-                errors.accept(
-                        "%s:%d: damaged line ignored; check that all nodes have the same ha.cf"
-                                .formatted(file, i + 1));
+                file.reportDamaged(i, REMEDY);
             }
         }
         return new MemberState(lists.stream().distinct().toList(), protections, peers);
@@ -161,11 +141,11 @@ public final class MembersFile {
                                                         peer.generation(),
                                                         peer.guarded() ? "1" : "0")));
         try {
-            DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+            file.replace(text.toString());
             failed = false;
         } catch (IOException e) {
             if (!failed) {
-                errors.accept(DurableFile.explain(file, e));
+                file.reportFailedWrite(e);
             }
             failed = true;
         }
