@@ -70,12 +70,16 @@ class MemberProcedureTest {
     /** Each node gets the file and loads it, 40 s after the previous one. */
     private void load(String text, String... nodes) {
         for (String node : nodes) {
-            Machine machine = cluster.machine(node);
-            cluster.edit(machine, parse(text));
-            machine.reloadFiles();
-            machine.start();
+            reload(text, node);
             cluster.run(40);
         }
+    }
+
+    private void reload(String text, String node) {
+        Machine machine = cluster.machine(node);
+        cluster.edit(machine, parse(text));
+        machine.reloadFiles();
+        machine.start();
     }
 
     private List<Kind> obstacles(String node) {
@@ -116,6 +120,8 @@ class MemberProcedureTest {
         "alice bob carol, alice bob, carol, alice bob",
         "alice bob carol fence, alice bob fence, carol, bob alice",
         "alice bob witness:carol fence, alice bob fence, carol, alice bob",
+        "alice bob carol dave fence, alice bob carol fence, dave, carol bob alice",
+        "alice bob carol dave self_fence, alice bob carol self_fence, dave, carol bob alice",
         "alice bob carol dave self_fence, alice bob carol self_fence, dave, bob carol alice"
     })
     void deadNodeIsRemovedWithoutStoppingAGroup(
@@ -128,6 +134,109 @@ class MemberProcedureTest {
 
         assertEquals(Optional.empty(), cluster.missing(parse(after)));
         assertEquals(List.of(), operations);
+    }
+
+    /**
+     * The old node, bob, owns MAIL; the new one is dave. Without bob, haresources assigns MAIL to
+     * the first node of the file, which in a pair must be the one that runs it.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "alice bob, alice bob dave, dave alice",
+        "alice bob fence, alice bob dave fence, dave alice fence",
+        "alice bob carol fence, alice bob carol dave fence, alice carol dave fence",
+        "alice bob witness:carol self_fence, alice bob witness:carol dave self_fence,"
+                + " alice witness:carol dave self_fence"
+    })
+    void liveNodeIsReplacedInTwoStepsThatMoveOnlyItsGroup(
+            String before, String between, String after) {
+        start(before, DISK, MAIL);
+
+        load(between, "dave");
+        load(between, members(before));
+        assertEquals(Optional.empty(), cluster.missing(parse(between)));
+        assertEquals(List.of(), operations);
+        cluster.machine("bob").shutdown();
+        cluster.run(20);
+        assertEquals(1, hosts(MAIL).size());
+        // One stop and one start.
+        assertEquals(List.of(true, true), operations.stream().map(it -> isOn(MAIL, it)).toList());
+        operations.clear();
+        load(after, members(after));
+
+        assertReplacedByDave(after);
+    }
+
+    /** These clusters would be invalid without bob, so dave is added first. */
+    @ParameterizedTest
+    @CsvSource({
+        "alice bob witness:carol, alice bob witness:carol dave, alice witness:carol dave",
+        "alice bob witness:carol fence, alice bob witness:carol dave fence,"
+                + " alice witness:carol dave fence",
+        "alice bob witness:carol self_fence, alice bob witness:carol dave self_fence,"
+                + " alice witness:carol dave self_fence",
+        "alice bob carol self_fence, alice bob carol dave self_fence, alice carol dave self_fence"
+    })
+    void deadNodeThatCannotBeRemovedFirstIsRemovedLast(
+            String before, String between, String after) {
+        start(before, DISK, MAIL);
+        cluster.machine("bob").powerCut();
+        cluster.run(60);
+        operations.clear();
+
+        load(between, "dave", "alice", "carol");
+        load(after, members(after));
+
+        assertReplacedByDave(after);
+    }
+
+    /** A single node that becomes a pair reloads before the new node starts. */
+    @ParameterizedTest
+    @CsvSource({
+        "alice bob, alice, alice dave, alice dave",
+        "alice bob fence, alice fence, alice dave fence, alice dave",
+        "alice bob carol fence, carol alice fence, carol alice dave fence, dave carol alice",
+        "alice bob carol erin self_fence, alice carol erin self_fence,"
+                + " alice carol dave erin self_fence, dave erin alice carol"
+    })
+    void deadNodeIsReplacedInTwoStepsThatStopNoGroup(
+            String before, String between, String after, String order) {
+        start(before, DISK, MAIL);
+        cluster.machine("bob").powerCut();
+        cluster.run(60);
+        operations.clear();
+
+        load(between, members(between));
+        assertEquals(Optional.empty(), cluster.missing(parse(between)));
+        for (String node : order.split(" ")) {
+            reload(after, node);
+            // Less than deadtime, after which a new node that has not started is fenced.
+            cluster.run(3);
+        }
+        cluster.run(40);
+
+        assertReplacedByDave(after);
+    }
+
+    private static boolean isOn(Group line, Operation operation) {
+        return operation instanceof Operation.Script script
+                && line.resources().contains(script.resource());
+    }
+
+    private static String[] members(String text) {
+        return parse(text).nodes().stream().map(NodeName::text).toArray(String[]::new);
+    }
+
+    /** Nothing has happened to the groups, and they survive the loss of their owner. */
+    private void assertReplacedByDave(String file) {
+        assertEquals(Optional.empty(), cluster.missing(parse(file)));
+        assertEquals(List.of(), operations);
+        assertEquals(List.of("alice"), hosts(DISK));
+
+        cluster.machine("alice").powerCut();
+        cluster.run(60);
+
+        assertEquals(1, hosts(DISK).size());
     }
 
     @Test
