@@ -24,6 +24,12 @@
 # The test then repairs the fault, runs ha clear and restarts whatever is down. Within 90 s, all
 # nodes must be members and one must write. A seed does not fix the scheduling; replays can differ.
 #
+# After every 11 faults, a spare host joins as a node or witness. Then a random member is shut down
+# or loses power, is removed, and becomes the spare host. The hosts get each new ha.cf in random
+# order, and reload it, reload and restart, or stop and start. Two further faults, which FAULTS does
+# not count, occur while the files differ. Afterwards the test repeats refused reloads, and confirms
+# that the removed host is off if ha status asks for it. The change must complete within 90 s.
+#
 # Results: target/bench/blackbox.txt; each fault, and the logs of failures: target/bench/blackbox-*.log.
 set -u
 # shellcheck source-path=SCRIPTDIR source=common.sh

@@ -5,6 +5,7 @@ import heartbeat4j.live.DiskCluster.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -48,10 +49,14 @@ final class BlackBox implements AutoCloseable {
     private final Setup setup;
     private final List<MockWatchdog> watchdogs = new ArrayList<>();
     private int revision;
+    private String preferred = "alice";
+
+    /** Set by a {@code DAEMON_HANG} and cleared by its repair. */
+    private Optional<LabHost> hung = Optional.empty();
 
     BlackBox(Setup setup, Consumer<String> journal) {
         this.journal = journal;
-        cluster = new DiskCluster(setup.nodes, DIRECTIVES + setup.directives, haresources());
+        cluster = new DiskCluster(setup.nodes, 1, DIRECTIVES + setup.directives, haresources());
         lab = cluster.lab;
         this.setup = setup;
         if (setup.directives.contains(MockWatchdog.DEVICE)) {
@@ -72,10 +77,15 @@ final class BlackBox implements AutoCloseable {
     /** The second line has no address, whose conflict detection would protect the disk. */
     private String haresources() {
         return """
-        alice %s Writer::disk Svc::db
-        alice %s Writer::disk Svc::web
+        %s %s Writer::disk Svc::db
+        %s %s Writer::disk Svc::web
         """
-                .formatted(dbGroup(), webGroup());
+                .formatted(preferred, dbGroup(), preferred, webGroup());
+    }
+
+    /** Sets the node that haresources names, from the next {@link #updateFiles} on. */
+    void prefer(LabHost node) {
+        preferred = node.name();
     }
 
     private String dbGroup() {
@@ -88,10 +98,18 @@ final class BlackBox implements AutoCloseable {
 
     /** Returns when the cluster has recovered from the fault. */
     void play(DiskFault fault) {
-        List<LabHost> hosts = lab.hosts();
+        disturb(fault, () -> {});
+        cluster.start();
+    }
+
+    /** Injects the fault, runs the action before the repair, and waits for no recovery. */
+    void disturb(DiskFault fault, Runnable duringFault) {
+        List<LabHost> hosts = cluster.members();
         LabHost writer = cluster.writer();
-        LabHost target = hosts.get((hosts.indexOf(writer) + fault.target()) % hosts.size());
-        LabHost peer = cluster.others(target).get(fault.peer());
+        // During a member change, the last writer may have left and a new host may be missing.
+        int first = Math.max(0, hosts.indexOf(writer));
+        LabHost target = hosts.get((first + fault.target()) % hosts.size());
+        LabHost peer = cluster.others(target).get(fault.peer() % (hosts.size() - 1));
         Duration length = fault.length().plusSeconds(setup.extraSeconds);
         journal.accept(
                 "%tT %s of %s, scripts %s, peer %s, writer %s, up to %d ms"
@@ -106,19 +124,23 @@ final class BlackBox implements AutoCloseable {
 
         hosts.forEach(host -> DiskCluster.setMode(host, fault.mode()));
         Runnable repair = inject(fault.kind(), target, peer);
+        duringFault.run();
         hold(length, () -> cluster.writer() != writer);
         hold(AFTER_TAKEOVER, () -> false);
 
         hosts.forEach(host -> DiskCluster.setMode(host, Mode.NORMAL));
         repair.run();
-        // As an operator does after a repair; a node that is down has nothing to clear.
-        for (LabHost host : hosts) {
+        clearFailures();
+    }
+
+    /** As an operator does after a repair; a node that is down has nothing to clear. */
+    void clearFailures() {
+        for (LabHost host : cluster.members()) {
             if (cluster.daemonRuns(host)) {
                 host.command("ha", "clear", dbGroup());
                 host.command("ha", "clear", webGroup());
             }
         }
-        cluster.start();
     }
 
     /** Returns the repair. Hosts and daemons that are down are restarted in any case. */
@@ -135,7 +157,11 @@ final class BlackBox implements AutoCloseable {
             }
             case DAEMON_HANG -> {
                 signal("pause", target);
-                yield () -> signal("resume", target);
+                hung = Optional.of(target);
+                yield () -> {
+                    signal("resume", target);
+                    hung = Optional.empty();
+                };
             }
             case FULL_CUT -> cut(target, others, "both");
             case INBOUND_CUT -> cut(target, others, "in");
@@ -179,6 +205,16 @@ final class BlackBox implements AutoCloseable {
         note(output);
     }
 
+    /** A command on that host would wait for its timeout. */
+    boolean isHung(LabHost host) {
+        return hung.equals(Optional.of(host));
+    }
+
+    /** Begins a clean shutdown of the daemon, if one runs. */
+    void terminate(LabHost host) {
+        note(host.run("sh", "-c", "read -r pid </run/lab-daemon.pid && kill $pid"));
+    }
+
     private static Runnable cut(LabHost target, List<LabHost> from, String direction) {
         from.forEach(other -> target.part(other, direction));
         return () -> from.forEach(target::join);
@@ -194,20 +230,21 @@ final class BlackBox implements AutoCloseable {
         note(host.command("heartbeat", "-r"));
     }
 
-    private void updateFiles(LabHost host) {
+    /** Writes the present names of the groups and their preferred node. */
+    void updateFiles(LabHost host) {
         String config = host.read("ha.d/ha.cf").replaceFirst("\\S+/24/eth0", dbGroup());
         host.write("ha.d/ha.cf", "rw-r--r--", config);
         host.write("ha.d/haresources", "rw-r--r--", haresources());
     }
 
     /** A node may refuse a command, or be down. */
-    private void note(Shell.Output output) {
+    void note(Shell.Output output) {
         if (output.exit() != 0) {
             journal.accept("    exit " + output.exit() + ": " + output.line());
         }
     }
 
-    private void hold(Duration length, BooleanSupplier endsEarly) {
+    void hold(Duration length, BooleanSupplier endsEarly) {
         long end = System.nanoTime() + length.toNanos();
         cluster.await(
                 "the fault ends", () -> System.nanoTime() - end >= 0 || endsEarly.getAsBoolean());

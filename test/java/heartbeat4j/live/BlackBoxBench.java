@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -17,9 +18,14 @@ import java.util.concurrent.Future;
 
 /** The long black-box run of the fault report: one series per lab, all labs in parallel. */
 final class BlackBoxBench {
+    /** A member is replaced between two rounds, each of which has every kind of fault. */
+    private static final int ROUND = DiskFault.Kind.values().length;
+
     private final Setup setup;
     private final long seed;
+    private final Random changes;
     private int faults;
+    private int memberChanges;
     private long records;
     private int handovers;
     private int violations;
@@ -28,6 +34,7 @@ final class BlackBoxBench {
     private BlackBoxBench(Setup setup, long seed) {
         this.setup = setup;
         this.seed = seed;
+        this.changes = new Random(seed);
     }
 
     /**
@@ -49,9 +56,9 @@ final class BlackBoxBench {
         try (ExecutorService threads = Executors.newFixedThreadPool(labs)) {
             List<Future<BlackBoxBench>> results = threads.invokeAll(runs);
             System.out.println(
-                    "| Setup | Seed | Faults | Records | Handovers |"
+                    "| Setup | Seed | Faults | Member changes | Records | Handovers |"
                             + " Two writers | Other failures |");
-            System.out.println("| --- | --: | --: | --: | --: | --: | --: |");
+            System.out.println("| --- | --: | --: | --: | --: | --: | --: | --: |");
             for (Future<BlackBoxBench> result : results) {
                 BlackBoxBench bench = result.get();
                 System.out.println(bench.row());
@@ -87,14 +94,19 @@ final class BlackBoxBench {
 
     private void play(Iterator<DiskFault> series, PrintStream journal) {
         BlackBox box = new BlackBox(setup, journal::println);
+        var members = new BlackBoxMembers(box, changes, journal::println);
         WriteLog log = box.cluster.log();
         try (box) {
             box.cluster.start();
             while (series.hasNext()) {
                 faults++;
                 box.play(series.next());
+                if (faults % ROUND == 0 && series.hasNext()) {
+                    members.replaceOne();
+                }
             }
         } finally {
+            memberChanges += members.completed();
             records += log.records();
             handovers += log.handovers();
             violations += log.violations().isEmpty() ? 0 : 1;
@@ -102,7 +114,15 @@ final class BlackBoxBench {
     }
 
     private String row() {
-        return "| %s | %d | %d | %d | %d | %d | %d |"
-                .formatted(setup, seed, faults, records, handovers, violations, otherFailures);
+        return "| %s | %d | %d | %d | %d | %d | %d | %d |"
+                .formatted(
+                        setup,
+                        seed,
+                        faults,
+                        memberChanges,
+                        records,
+                        handovers,
+                        violations,
+                        otherFailures);
     }
 }

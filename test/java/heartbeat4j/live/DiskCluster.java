@@ -14,7 +14,8 @@ import java.util.function.BooleanSupplier;
  * wait, and closing the cluster, fails if two hosts have written at the same time.
  */
 final class DiskCluster implements AutoCloseable {
-    private static final List<String> NAMES = List.of("alice", "bob", "carol", "dave", "erin");
+    private static final List<String> NAMES =
+            List.of("alice", "bob", "carol", "dave", "erin", "frank");
 
     /** How test/lab/Writer behaves on a host. A slow action takes 6 s. */
     enum Mode {
@@ -29,12 +30,19 @@ final class DiskCluster implements AutoCloseable {
     final PowerSwitch power;
     private final Path disk;
     private final WriteLog log = new WriteLog();
+    private List<LabHost> members;
     private long bytesRead;
 
     /** Builds the hosts; no daemon runs yet. The directives overrule the timings set here. */
     DiskCluster(int nodes, String directives, String haresources) {
+        this(nodes, 0, directives, haresources);
+    }
+
+    /** Spare hosts have the cluster's files, but are not in ha.cf and run no daemon. */
+    DiskCluster(int nodes, int spares, String directives, String haresources) {
         List<String> names = NAMES.subList(0, nodes);
-        lab = Lab.build(Pair.JJ, 1, names.toArray(String[]::new));
+        lab = Lab.build(Pair.JJ, 1, NAMES.subList(0, nodes + spares).toArray(String[]::new));
+        members = lab.hosts().subList(0, nodes);
         disk = lab.folder().resolve("shared-disk");
         List<String> owners =
                 names.stream().filter(n -> !directives.contains("witness " + n)).toList();
@@ -75,14 +83,29 @@ final class DiskCluster implements AutoCloseable {
         await(
                 "all nodes are members and the disk is active",
                 () -> {
-                    lab.hosts().forEach(this::revive);
-                    return lab.hosts().stream().anyMatch(host -> host.serves("disk"))
-                            && lab.hosts().stream().allMatch(this::seesAll)
+                    reviveMembers();
+                    return members.stream().anyMatch(host -> host.serves("disk"))
+                            && members.stream().allMatch(this::seesAll)
                             && isWritten();
                 });
     }
 
-    private void revive(LabHost host) {
+    /** The hosts that should run a daemon. */
+    List<LabHost> members() {
+        return members;
+    }
+
+    /** Changes no file. */
+    void setMembers(List<LabHost> hosts) {
+        members = List.copyOf(hosts);
+    }
+
+    void reviveMembers() {
+        members.forEach(this::revive);
+    }
+
+    /** Boots the host and starts its daemon, as far as they are down. */
+    void revive(LabHost host) {
         power.exclusively(
                 () -> {
                     if (host.power().equals("off")) {
@@ -114,7 +137,7 @@ final class DiskCluster implements AutoCloseable {
     }
 
     List<LabHost> others(LabHost host) {
-        return lab.hosts().stream().filter(other -> other != host).toList();
+        return members.stream().filter(other -> other != host).toList();
     }
 
     /** The host that wrote last. */
