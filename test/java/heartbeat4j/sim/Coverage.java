@@ -1,6 +1,8 @@
 package heartbeat4j.sim;
 
+import java.util.EnumMap;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * Measures how often {@link GuaranteeCheck} was able to fail. While an owner is silent, one sample
@@ -10,16 +12,24 @@ import java.util.Locale;
  * @param checked it would have failed the run
  * @param exempt the row allows it
  * @param excluded an assumption of the table did not hold
+ * @param modelSteps how many steps of each kind {@link ModelConformance} has checked
  */
-record Coverage(long checked, long exempt, long excluded) {
-    static final Coverage NONE = new Coverage(0, 0, 0);
-    static final Coverage CHECKED = new Coverage(1, 0, 0);
-    static final Coverage EXEMPT = new Coverage(0, 1, 0);
-    static final Coverage EXCLUDED = new Coverage(0, 0, 1);
+record Coverage(long checked, long exempt, long excluded, Map<ModelStep, Long> modelSteps) {
+    static final Coverage NONE = new Coverage(0, 0, 0, Map.of());
+    static final Coverage CHECKED = new Coverage(1, 0, 0, Map.of());
+    static final Coverage EXEMPT = new Coverage(0, 1, 0, Map.of());
+    static final Coverage EXCLUDED = new Coverage(0, 0, 1, Map.of());
 
     Coverage plus(Coverage other) {
+        Map<ModelStep, Long> steps = modelSteps;
+        if (!other.modelSteps.isEmpty()) {
+            steps = new EnumMap<>(other.modelSteps);
+            for (Map.Entry<ModelStep, Long> each : modelSteps.entrySet()) {
+                steps.merge(each.getKey(), each.getValue(), Long::sum);
+            }
+        }
         return new Coverage(
-                checked + other.checked, exempt + other.exempt, excluded + other.excluded);
+                checked + other.checked, exempt + other.exempt, excluded + other.excluded, steps);
     }
 
     @Override
@@ -27,9 +37,10 @@ record Coverage(long checked, long exempt, long excluded) {
         return String.format(
                 Locale.ROOT,
                 "check active for %.1f %% of %d owner-silent samples;"
-                        + " %d more outside the assumptions",
+                        + " %d more outside the assumptions; model steps checked: %s",
                 100.0 * checked / Math.max(1, checked + exempt),
                 checked + exempt,
-                excluded);
+                excluded,
+                modelSteps);
     }
 }

@@ -93,6 +93,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         this.machine = machine;
         this.life = world.nextLife();
         this.addresses = new SimulatedAddresses(world, machine, this);
+        world.verifier().model().daemonStarted(machine, generation);
         this.program =
                 switch (world.kind(machine.index())) {
                     case OURS -> new EngineProgram(engine(generation));
@@ -485,6 +486,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     @Override
     public void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+        world.verifier().model().stepped(machine, now, input, changes, actions);
         for (StateChange change : changes) {
             if (change instanceof StateChange.PeerDead dead) {
                 world.verifier().health().declaresDead(machine, dead.node());
@@ -510,7 +512,9 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         }
         machine.raiseGeneration(floor);
         mustBeginAnew = false;
-        return Optional.of(machine.beginLife());
+        Generation generation = machine.beginLife();
+        world.verifier().model().generationChanged(machine, generation);
+        return Optional.of(generation);
     }
 
     @Override

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
  * <p>Safety: {@link GuaranteeCheck} decides when a resource may be active on two hosts. This class
  * checks that a group runs one script at a time, except for adjacent built-in addresses, and that
  * its resources start left to right. {@link SimulatedProcess} checks that a node that stalled for
- * longer than deadtime claims nothing before it begins a new generation. Liveness: see {@link
- * Liveness}.
+ * longer than deadtime claims nothing before it begins a new generation. {@link ModelConformance}
+ * checks each step of the voting protocol. Liveness: see {@link Liveness}.
  */
 final class Verifier {
 
@@ -36,6 +36,7 @@ final class Verifier {
     private final TiebreakSafety tiebreak;
     private final RoleNotificationSafety roles;
     private final AdminSafety admin;
+    private final ModelConformance model;
     private Consumer<Operation> observer = _ -> {};
 
     Verifier(World world) {
@@ -44,6 +45,7 @@ final class Verifier {
         this.told = new Heartbeat3Safety(world);
         this.roles = new RoleNotificationSafety(world);
         this.admin = new AdminSafety(world);
+        this.model = new ModelConformance(world);
         this.attention = new ActivityHistory(world);
         this.liveness = new Liveness(world);
         this.lease = new LeaseSafety(world, acquisitions, reception::sinceAlive);
@@ -61,7 +63,7 @@ final class Verifier {
     }
 
     Coverage coverage() {
-        return guarantee.coverage();
+        return guarantee.coverage().plus(new Coverage(0, 0, 0, model.checked()));
     }
 
     /** The check of the messages exchanged with a Heartbeat 3 peer. */
@@ -76,6 +78,10 @@ final class Verifier {
 
     AdminSafety admin() {
         return admin;
+    }
+
+    ModelConformance model() {
+        return model;
     }
 
     FenceSafety fence() {

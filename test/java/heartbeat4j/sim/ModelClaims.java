@@ -1,0 +1,359 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.OwnershipReport.Entry;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Checks one daemon generation's own stances against rules 2, 3 and M1. A way to own without the
+ * required votes has its own precondition here, taken from {@code Transition}.
+ */
+final class ModelClaims {
+    private final ModelView view;
+    private final ModelVotes votes;
+    private final ModelNode.Host host;
+    private final Consumer<ModelStep> checked;
+    private final List<Moment> sentAt = new ArrayList<>();
+
+    /** The entries of the last heartbeat. */
+    private Map<GroupName, Entry> entries = Map.of();
+
+    /** For each claim, the first heartbeat that carried it. */
+    private final Map<GroupName, Long> requestedFrom = new LinkedHashMap<>();
+
+    /** The names whose acquisition was checked, until a heartbeat reports them otherwise. */
+    private final Set<GroupName> acquired = new LinkedHashSet<>();
+
+    /** The model's {@code lists}. */
+    private List<MemberList> storedLists;
+
+    private boolean lastSettled = true;
+
+    /** Whether this generation has reloaded haresources. */
+    private boolean reloaded;
+
+    ModelClaims(
+            ModelView view, ModelVotes votes, ModelNode.Host host, Consumer<ModelStep> checked) {
+        this.view = view;
+        this.votes = votes;
+        this.host = host;
+        this.checked = checked;
+        this.storedLists = host.storedLists();
+    }
+
+    void stored(List<MemberList> lists) {
+        storedLists = lists;
+    }
+
+    void heartbeatSent(long sequence) {
+        while (sentAt.size() < sequence) {
+            sentAt.add(Moment.LONG_AGO);
+        }
+        sentAt.add(view.now());
+    }
+
+    void linesChanged() {
+        reloaded = true;
+    }
+
+    /** M1: a request does not survive a change of the settings. */
+    void settingsChanged() {
+        requestedFrom.keySet().removeIf(group -> stance(group) == Stance.ASKING);
+    }
+
+    void forget() {
+        entries = Map.of();
+        requestedFrom.clear();
+        acquired.clear();
+    }
+
+    // ---- acquisitions ----
+
+    /**
+     * Checks the step in which the daemon becomes the owner of these lines.
+     *
+     * @param found the daemon says that they already run here
+     */
+    void acquires(List<GroupName> lines, boolean found) {
+        List<GroupName> names =
+                lines.stream().flatMap(it -> names(host.line(it)).stream()).distinct().toList();
+        acquired.addAll(names);
+        checked.accept(found ? adoption(names, lines) : election(names, lines));
+    }
+
+    private ModelStep election(List<GroupName> names, List<GroupName> lines) {
+        Optional<NodeName> foreign = view.foreignPeer();
+        if (foreign.isPresent()) {
+            throw view.violation("M1", "wins %s while %s has other settings", lines, foreign.get());
+        }
+        Optional<NodeName> rival = rival(names);
+        if (rival.isPresent()) {
+            throw view.violation("2", "wins %s while %s may run it", lines, rival.get());
+        }
+        return requiredVotes(names)
+                .orElseThrow(
+                        () ->
+                                view.violation(
+                                        "2",
+                                        "wins %s with the votes of only %s for its present request",
+                                        lines,
+                                        view.peers().stream()
+                                                .filter(it -> hasVoted(it, names))
+                                                .map(ModelPeer::name)
+                                                .toList()));
+    }
+
+    private ModelStep adoption(List<GroupName> names, List<GroupName> lines) {
+        Policy policy = view.policy();
+        boolean unopposed = rival(names).isEmpty();
+        if (unopposed && requiredVotes(names).isPresent()) {
+            return ModelStep.ADOPTED;
+        }
+        boolean reportedFound = names.stream().anyMatch(it -> stance(it) == Stance.FOUND);
+        // Backing starts nothing, so it does not wait for the first report of a restarted owner.
+        boolean taken =
+                view.peers().stream()
+                        .filter(it -> it.isReportCurrent() && !view.isGone(it))
+                        .anyMatch(it -> names.stream().anyMatch(it::occupies));
+        if (!taken && isBacked(names)) {
+            return ModelStep.ADOPTED_BACKED;
+        }
+        if (unopposed && reportedFound && !policy.majorityDecides()) {
+            return ModelStep.ADOPTED_UNOPPOSED;
+        }
+        if (reloaded
+                && policy.nodes().size() == 2
+                && lines.stream().anyMatch(it -> host.line(it).preferred().equals(view.self()))) {
+            return ModelStep.ADOPTED_MERGED;
+        }
+        throw view.violation(
+                "2", "adopts %s without the required votes, and no exception applies", lines);
+    }
+
+    private Optional<NodeName> rival(List<GroupName> names) {
+        return names.stream().flatMap(it -> view.rival(it, view.self()).stream()).findFirst();
+    }
+
+    /** The model's {@code ELECTED}; empty if the votes do not suffice. */
+    private Optional<ModelStep> requiredVotes(List<GroupName> names) {
+        boolean ownVote = names.stream().anyMatch(votes::isFree);
+        if (view.policy().majorityDecides()) {
+            return Optional.of(ModelStep.ELECTED_BY_MAJORITY)
+                    .filter(
+                            _ ->
+                                    isMajority(
+                                            it -> hasVoted(it, names),
+                                            ownVote && view.unreported().isEmpty()));
+        }
+        List<ModelPeer> missing =
+                view.peers().stream()
+                        .filter(
+                                it ->
+                                        !hasVoted(it, names)
+                                                && !view.isGone(it)
+                                                && !it.isInheritedIdle())
+                        .toList();
+        if (!ownVote || !missing.stream().allMatch(this::abstains)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                missing.isEmpty() ? ModelStep.ELECTED_BY_ALL : ModelStep.ELECTED_WITH_ABSTENTION);
+    }
+
+    private boolean isMajority(Predicate<ModelPeer> supports, boolean ownVote) {
+        long count = view.peers().stream().filter(supports).count() + (ownVote ? 1 : 0);
+        return 2 * count > view.policy().nodes().size();
+    }
+
+    /** The model's {@code HAS_VOTE}; the parts of a merged bundle are voted on together. */
+    private boolean hasVoted(ModelPeer peer, List<GroupName> names) {
+        long beat = peer.acknowledged(view.self(), view.generation());
+        return isFresh(beat)
+                && names.stream()
+                        .filter(it -> beat >= requestedFrom.getOrDefault(it, Long.MAX_VALUE))
+                        .anyMatch(it -> peer.vote(it).equals(Optional.of(view.self())));
+    }
+
+    /** M4: the model's {@code KEEPS_BY} for every stored list, while the settings differ. */
+    private boolean isBacked(List<GroupName> names) {
+        MemberList own = MemberList.of(view.policy());
+        List<MemberList> lists = storedLists.isEmpty() ? List.of(own) : storedLists;
+        boolean differs =
+                !lists.equals(List.of(own))
+                        || !lastSettled
+                        || view.peers().stream().anyMatch(this::backs);
+        return differs
+                && lists.stream()
+                        .allMatch(
+                                list -> !list.quorum() || list.isMajority(supporters(list, names)));
+    }
+
+    private List<NodeName> supporters(MemberList list, List<GroupName> names) {
+        return list.nodes().stream()
+                .filter(
+                        it ->
+                                it.equals(view.self())
+                                        || hasVoted(view.sender(it), names)
+                                        || backs(view.sender(it)))
+                .toList();
+    }
+
+    private boolean backs(ModelPeer peer) {
+        return isFresh(peer.backed(view.self(), view.generation()));
+    }
+
+    /** A node relies on an answer for half of its vote timeout. */
+    private boolean isFresh(long beat) {
+        Duration half = Duration.ofNanos(MajoritySafety.voteTimeout(view.policy().timing()) / 2);
+        return beat < sentAt.size() && !view.now().reached(sentAt.get((int) beat).plus(half));
+    }
+
+    /** A peer that receives nothing from this node cannot vote. */
+    private boolean abstains(ModelPeer peer) {
+        return peer.acknowledged(view.self(), view.generation()) == 0
+                && !peer.hasTimedOut(view.now(), view.policy())
+                && peer.isBlockedBy(view.self());
+    }
+
+    // ---- heartbeats ----
+
+    /**
+     * Checks the stances in a heartbeat.
+     *
+     * @param settled the heartbeat reports no change of the settings
+     * @param unprobed it reports that resources may run unnoticed, because of maintenance
+     */
+    void sent(long sequence, List<Entry> reported, boolean settled, boolean unprobed) {
+        lastSettled = settled;
+        Map<GroupName, Entry> before = entries;
+        entries = new LinkedHashMap<>();
+        reported.forEach(it -> entries.put(it.group(), it));
+        for (Entry was : before.values()) {
+            if (was.stance().occupies() && !stance(was.group()).occupies()) {
+                requireStopped(was.group(), unprobed);
+            }
+        }
+        requestedFrom.keySet().removeIf(group -> !stance(group).holdsVotes());
+        for (Entry entry : reported) {
+            GroupName group = entry.group();
+            follows(before.getOrDefault(group, Entry.nothing(group)), entry, sequence);
+            if (entry.stance() == Stance.ASKING && (!settled || view.foreignPeer().isPresent())) {
+                throw view.violation("M1", "requests %s while the settings differ", group);
+            }
+        }
+        acquired.clear();
+    }
+
+    private void follows(Entry was, Entry entry, long sequence) {
+        GroupName group = entry.group();
+        Optional<NodeName> self = Optional.of(view.self());
+        boolean lostOwnVote = was.vote().equals(self) && !entry.vote().equals(self);
+        if (lostOwnVote && was.stance() == Stance.OWNING && entry.stance() == Stance.OWNING) {
+            throw view.violation("1", "takes its vote for %s from itself while it owns it", group);
+        }
+        // The node may have been idle between two heartbeats, in which case the request is new.
+        if (entry.stance() == Stance.ASKING && (lostOwnVote || was.stance() != Stance.ASKING)) {
+            requestedFrom.put(group, sequence);
+        } else if (entry.stance().holdsVotes()) {
+            requestedFrom.putIfAbsent(group, sequence);
+        }
+        if (entry.stance() == Stance.OWNING
+                && was.stance() != Stance.OWNING
+                && !acquired.contains(group)) {
+            ownsWithoutAcquisition(group, was.stance());
+        }
+    }
+
+    private void ownsWithoutAcquisition(GroupName group, Stance before) {
+        Policy policy = view.policy();
+        if (policy.groups().stream().noneMatch(it -> names(it).contains(group))) {
+            // Each node of a pair has a bundle, even if it has no line and nothing to run.
+            return;
+        }
+        if (before == Stance.RELEASING
+                && (!policy.majorityDecides()
+                        || isMajority(it -> hasVoted(it, List.of(group)), true)
+                        || isBacked(List.of(group)))) {
+            checked.accept(ModelStep.KEPT_BLOCKED);
+        } else if (before == Stance.UNFIT
+                && !policy.majorityDecides()
+                && policy.fence().isEmpty()) {
+            checked.accept(ModelStep.START_RETRIED);
+        } else if (reloaded && joinsOwnedLine(group)) {
+            checked.accept(ModelStep.LINE_JOINED);
+        } else {
+            throw view.violation(
+                    "2", "reports that it owns %s, and was %s without an election", group, before);
+        }
+    }
+
+    private boolean joinsOwnedLine(GroupName group) {
+        List<Group> lines = view.policy().groups();
+        List<Resource> resources =
+                lines.stream()
+                        .filter(it -> names(it).contains(group))
+                        .flatMap(it -> it.resources().stream())
+                        .toList();
+        return lines.stream()
+                .filter(it -> !names(it).contains(group))
+                .filter(it -> names(it).stream().anyMatch(name -> stance(name) == Stance.OWNING))
+                .flatMap(it -> it.resources().stream())
+                .anyMatch(it -> resources.stream().anyMatch(it::same));
+    }
+
+    /** A resource may stay active if another line, which the node still reports, has it too. */
+    private void requireStopped(GroupName group, boolean unprobed) {
+        if (unprobed) {
+            checked.accept(ModelStep.STOP_REPORTED_UNPROBED);
+            return;
+        }
+
+        for (ResourceSlot slot : host.active()) {
+            List<GroupName> names = new ArrayList<>(names(slot.line()));
+            view.policy().groups().stream()
+                    .filter(line -> line.resources().stream().anyMatch(slot.resource()::same))
+                    .forEach(line -> names.addAll(names(line)));
+            if (names.contains(group) && names.stream().noneMatch(it -> stance(it).occupies())) {
+                throw view.violation(
+                        "3", "reports %s as stopped while %s is active", group, slot.resource());
+            }
+        }
+        checked.accept(ModelStep.STOP_REPORTED);
+    }
+
+    private Stance stance(GroupName group) {
+        Entry entry = entries.get(group);
+        return entry == null ? Stance.IDLE : entry.stance();
+    }
+
+    /** The names of a line in heartbeats; a pair uses one of two, depending on groups_move. */
+    private List<GroupName> names(Group line) {
+        if (view.policy().nodes().size() > 2) {
+            return List.of(line.name());
+        }
+        Resource first =
+                line.resources().stream()
+                        .filter(it -> AddressArgument.of(it).isPresent())
+                        .findFirst()
+                        .orElse(line.resources().getFirst());
+        return List.of(new GroupName("@" + line.preferred()), new GroupName(first.key().what()));
+    }
+}

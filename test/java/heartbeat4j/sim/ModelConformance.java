@@ -1,0 +1,150 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.StateChange;
+
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Trace validation: checks each claim, vote and fence confirmation of every daemon against its
+ * precondition in {@code test/model}. The rule names are those of the manual's protocol page, which
+ * also lists what is not checked. The model's variables come from the messages and results that a
+ * daemon has received, never from its own state.
+ */
+final class ModelConformance {
+    private final World world;
+    private final Map<NodeName, Daemon> daemons = new LinkedHashMap<>();
+    private final Map<ModelStep, Long> checked = new EnumMap<>(ModelStep.class);
+
+    ModelConformance(World world) {
+        this.world = world;
+    }
+
+    /** How many steps of each kind have been checked. */
+    Map<ModelStep, Long> checked() {
+        return checked;
+    }
+
+    /** A new daemon begins its first generation. */
+    void daemonStarted(Machine machine, Generation generation) {
+        Daemon daemon = daemons.computeIfAbsent(machine.name(), _ -> new Daemon(machine));
+        daemon.begin(
+                world.setup(machine.index()).policy(),
+                generation,
+                !machine.moment().reached(daemon.restartDue));
+    }
+
+    /** A running daemon rejoins, or reloads an ha.cf with other nodes. */
+    void generationChanged(Machine machine, Generation generation) {
+        Daemon daemon = daemons.get(machine.name());
+        Policy policy =
+                daemon.rejoins ? daemon.node.policy() : world.setup(machine.index()).policy();
+        daemon.begin(policy, generation, !daemon.rejoins);
+    }
+
+    void stepped(
+            Machine machine,
+            Moment now,
+            Event input,
+            List<StateChange> changes,
+            List<Action> actions) {
+        // A sabotage has to show that the checks of the outcome detect it without this one.
+        if (world.sabotage() != Sabotage.NONE) {
+            return;
+        }
+        Daemon daemon = daemons.get(machine.name());
+        try {
+            daemon.node.stepped(now, input, changes, actions);
+        } catch (Violation violation) {
+            daemon.node
+                    .peers()
+                    .forEach(it -> world.trace(machine.name(), "has received from " + it));
+            throw new Violation(
+                    "%s, at %s s".formatted(violation.getMessage(), Time.text(world.now())));
+        }
+        for (Action action : actions) {
+            if (action instanceof Action.LeaveRunning(Moment until)) {
+                daemon.restartDue = until.plus(daemon.node.policy().timing().keepalives(3));
+            }
+            daemon.rejoins |= action instanceof Action.Rejoin;
+        }
+    }
+
+    /** The successive daemon generations of one machine. */
+    private final class Daemon implements ModelNode.Host {
+        final Machine machine;
+        ModelNode node;
+        Generation newest = Generation.UNKNOWN;
+
+        /** Until when the next daemon continues a planned restart. */
+        Moment restartDue = Moment.LONG_AGO;
+
+        /** Set by the step that ends a generation without ending the daemon. */
+        boolean rejoins;
+
+        Daemon(Machine machine) {
+            this.machine = machine;
+        }
+
+        void begin(Policy policy, Generation generation, boolean inherits) {
+            ModelNode previous = node;
+            node =
+                    new ModelNode(
+                            machine.moment(),
+                            policy,
+                            generation,
+                            this,
+                            step -> checked.merge(step, 1L, Long::sum));
+            if (inherits) {
+                node.inherit(previous);
+            }
+            newest = generation.compareTo(newest) > 0 ? generation : newest;
+            restartDue = Moment.LONG_AGO;
+            rejoins = false;
+        }
+
+        @Override
+        public Collection<ResourceSlot> active() {
+            return machine.scripts().active().stream()
+                    .filter(it -> !world.lies(it.group()))
+                    .toList();
+        }
+
+        @Override
+        public Group line(GroupName name) {
+            return node.policy().groups().stream()
+                    .filter(it -> it.name().equals(name))
+                    .findFirst()
+                    .orElseGet(() -> world.group(name));
+        }
+
+        @Override
+        public Generation newestGeneration(NodeName name) {
+            return daemons.containsKey(name) ? daemons.get(name).newest : Generation.UNKNOWN;
+        }
+
+        @Override
+        public List<MemberList> storedLists() {
+            return machine.members().lists();
+        }
+
+        @Override
+        public boolean votes() {
+            return node.policy().nodes().size() != 2
+                    || (machine.program().orElseThrow() instanceof EngineProgram it
+                            && it.engine().snapshot(machine.moment()).isPresent());
+        }
+    }
+}

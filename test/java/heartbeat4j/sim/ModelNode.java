@@ -1,0 +1,256 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.AdminReport;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Connectivity;
+import heartbeat4j.core.message.FencingState;
+import heartbeat4j.core.message.MemberReport;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.ownership.ReportCompactor;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.core.step.StateChange;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Follows the trace of one daemon generation: its input updates the model's variables, and its
+ * output is checked against them.
+ */
+final class ModelNode {
+    /** The facts that come from the simulated hosts instead of the trace. */
+    interface Host {
+        /** The resources that are active on this node's host, and for which rule 3 holds. */
+        Collection<ResourceSlot> active();
+
+        /** The line of that name in this node's haresources, or in an earlier one. */
+        Group line(GroupName name);
+
+        /** The highest generation that the node has really begun. */
+        Generation newestGeneration(NodeName node);
+
+        /** The member lists on this node's disk. */
+        List<MemberList> storedLists();
+
+        /** False while the daemon uses the Heartbeat 3 protocol, which has no votes. */
+        boolean votes();
+    }
+
+    /** A fence attempt, which can confirm only the generations that had begun before it. */
+    private record Attempt(NodeName victim, Generation covered) {}
+
+    private final Host host;
+    private final Consumer<ModelStep> checked;
+    private final ModelView view;
+    private final ModelVotes votes;
+    private final ModelClaims claims;
+    private final ReportCompactor compactor;
+    private final Map<FenceId, Attempt> attempts = new LinkedHashMap<>();
+    private List<OwnershipReport.Entry> lastEntries = List.of();
+    private List<FencingState.Silent> lastSilent = List.of();
+    private boolean lastSettled = true;
+
+    /** Set by input that may change a verdict; cleared when a heartbeat has been checked. */
+    private boolean changed;
+
+    ModelNode(
+            Moment now,
+            Policy policy,
+            Generation generation,
+            Host host,
+            Consumer<ModelStep> checked) {
+        this.host = host;
+        this.checked = checked;
+        this.view = new ModelView(now, policy, generation);
+        this.votes = new ModelVotes(view, checked);
+        this.claims = new ModelClaims(view, votes, host, checked);
+        this.compactor = new ReportCompactor(policy);
+    }
+
+    Policy policy() {
+        return view.policy();
+    }
+
+    Collection<ModelPeer> peers() {
+        return view.peers();
+    }
+
+    /** Continues from the previous generation after a planned restart. */
+    void inherit(ModelNode previous) {
+        view.inherit(previous.view);
+    }
+
+    /** Throws a {@link Violation} if the model does not allow the step. */
+    void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+        view.setNow(now);
+        apply(input, actions);
+        for (Action action : actions) {
+            if (action instanceof Action.StoreMembers it) {
+                claims.stored(it.state().lists());
+            }
+        }
+        if (!changes.isEmpty()) {
+            acquires(changes);
+        }
+        for (Action action : actions) {
+            if (action instanceof Action.Send(Message message)
+                    && message.body() instanceof Body.Status) {
+                sent(compactor.decode(message));
+            } else if (action instanceof Action.Fence it) {
+                attempts.put(
+                        it.attempt(), new Attempt(it.node(), host.newestGeneration(it.node())));
+            }
+        }
+    }
+
+    // ---- input ----
+
+    private void apply(Event input, List<Action> actions) {
+        if (input instanceof Event.MessageArrived(Message message, _, _)) {
+            received(view.sender(message.header().source()), message);
+        } else if (input instanceof Event.FenceFinished(FenceId id, FenceResult result)) {
+            Attempt attempt = attempts.remove(id);
+            if (attempt != null && result.verdict() == FenceResult.Verdict.OK) {
+                confirmOff(attempt.victim(), attempt.covered());
+            }
+        } else if (input
+                        instanceof
+                        Event.CommandReceived(_, Event.OperatorCommand.ConfirmFence(NodeName node))
+                && actions.stream()
+                        .anyMatch(it -> it instanceof Action.Reply reply && reply.accepted())) {
+            confirmOff(node, host.newestGeneration(node));
+        } else if (input instanceof Event.PolicyChanged(Policy policy)) {
+            reloaded(policy);
+        }
+    }
+
+    private void received(ModelPeer peer, Message message) {
+        Message.Header header = message.header();
+        if (message.body() instanceof Body.ShutdownDone) {
+            peer.confirmOff(header.generation());
+        } else if (message.body() instanceof Body.Status && peer.isNew(header)) {
+            Body.Status status = (Body.Status) compactor.decode(message).body();
+            if (peer.isNews(header, status) || view.isGone(peer)) {
+                votes.noteReleases(peer);
+                changed = true;
+            }
+            peer.received(view.now(), header, status);
+            for (FencingState.Silent silent : status.fence().silent()) {
+                if (silent.off()) {
+                    confirmOff(silent.node(), silent.generation());
+                }
+            }
+            status.ownership()
+                    .flatMap(OwnershipReport::connectivity)
+                    .ifPresent(it -> it.relayed().forEach(this::relayed));
+        }
+    }
+
+    private void relayed(Connectivity.Report report) {
+        Optional<ModelPeer> peer = view.peer(report.node()).filter(it -> it.isNew(report));
+        if (peer.isPresent()) {
+            votes.noteReleases(peer.get());
+            peer.get().relayed(report);
+            changed = true;
+        }
+    }
+
+    private void confirmOff(NodeName node, Generation upTo) {
+        view.peer(node).ifPresent(it -> it.confirmOff(upTo));
+    }
+
+    private void reloaded(Policy policy) {
+        view.peers().forEach(votes::noteReleases);
+        if (!MemberList.of(policy).equals(MemberList.of(view.policy()))) {
+            claims.settingsChanged();
+        }
+        if (!policy.groups().equals(view.policy().groups())) {
+            claims.linesChanged();
+        }
+        view.setPolicy(policy);
+        compactor.setPolicy(policy);
+        changed = true;
+    }
+
+    // ---- output ----
+
+    /** The daemon's record only says when it acquires; a bundle without lines runs nothing. */
+    private void acquires(List<StateChange> changes) {
+        List<StateChange.OwnerChanged> acquisitions = new ArrayList<>();
+        for (StateChange change : changes) {
+            if (change instanceof StateChange.OwnerChanged it
+                    && it.acquired()
+                    && !it.groups().isEmpty()) {
+                acquisitions.add(it);
+            }
+        }
+        if (!acquisitions.isEmpty() && host.votes()) {
+            acquisitions.forEach(
+                    it ->
+                            claims.acquires(
+                                    it.groups(), it.reason() == OwnershipReason.ALREADY_RUNNING));
+            changed = true;
+        }
+    }
+
+    private void sent(Message message) {
+        Body.Status status = (Body.Status) message.body();
+        long sequence = message.header().sequence();
+        claims.heartbeatSent(sequence);
+        if (status.ownership().isEmpty()) {
+            // Before its first report, or with the Heartbeat 3 protocol.
+            votes.forget();
+            claims.forget();
+            lastEntries = List.of();
+            return;
+        }
+        List<OwnershipReport.Entry> entries = status.ownership().get().entries();
+        boolean settled =
+                status.members().map(it -> it.stage() == MemberReport.Stage.SETTLED).orElse(true);
+        if (changed || settled != lastSettled || !entries.equals(lastEntries)) {
+            votes.sent(entries, settled);
+            claims.sent(
+                    sequence,
+                    entries,
+                    settled,
+                    status.admin().filter(AdminReport::unprobed).isPresent());
+            changed = false;
+            lastSettled = settled;
+            lastEntries = entries;
+        }
+        if (!status.fence().silent().equals(lastSilent)) {
+            status.fence().silent().stream()
+                    .filter(it -> it.off() && !lastSilent.contains(it))
+                    .forEach(this::requireConfirmed);
+            lastSilent = status.fence().silent();
+        }
+    }
+
+    private void requireConfirmed(FencingState.Silent silent) {
+        if (!view.peer(silent.node()).orElseThrow().covers(silent.generation())) {
+            throw view.violation(
+                    "5",
+                    "reports generation %s of %s as off, which no confirmation covers",
+                    silent.generation(),
+                    silent.node());
+        }
+        checked.accept(ModelStep.OFF_REPORTED);
+    }
+}
