@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.MemberObstacle;
 import heartbeat4j.core.status.MemberObstacle.Kind;
 import heartbeat4j.core.step.Event.OperatorCommand;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -298,6 +300,78 @@ class MemberProcedureTest {
         cluster.run(20);
 
         assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void manualMoveSurvivesAChangeOfTheNodes() {
+        start("alice bob carol fence", DISK);
+        cluster.machine("alice")
+                .order(
+                        new OperatorCommand.Move(
+                                DISK.name(), NodeName.of("bob"), Duration.ofSeconds(300), "test"));
+        cluster.run(20);
+        operations.clear();
+
+        load("alice bob carol dave fence", "dave", "alice", "bob", "carol");
+
+        assertEquals(List.of(), operations);
+        cluster.run(200);
+        assertEquals(List.of("alice"), hosts(DISK), "the move has expired");
+    }
+
+    @Test
+    void slowStatusScriptDoesNotStarveTheWatchdogAtAReload() {
+        start("alice bob carol self_fence", DISK, MAIL);
+        cluster.machine("alice").scripts().delay("mail", Verb.STATUS, 15 * Time.SECOND);
+
+        load("alice bob carol dave self_fence", "dave", "alice", "bob", "carol");
+
+        assertEquals(List.of(), operations);
+    }
+
+    @Test
+    void restartIsRefusedWhileAnOwnerNeedsThisNodeForItsFormerList() {
+        start("alice bob carol fence", MAIL);
+        cluster.machine("carol").powerCut();
+        for (Machine machine : cluster.machines(parse("alice bob"))) {
+            cluster.edit(machine, parse("alice bob fence"));
+            machine.reloadFiles();
+            cluster.run(1);
+        }
+        cluster.run(30);
+        assertTrue(obstacles("alice").contains(Kind.NODE_UNACCOUNTED));
+
+        cluster.machine("alice").restart(10);
+        cluster.run(30);
+
+        assertTrue(cluster.machine("alice").daemonRuns());
+        assertEquals(List.of(), operations);
+    }
+
+    @Test
+    void nodesThatKnowEachOtherOnlyByRelayFenceEachOtherWithoutQuorum() {
+        start("alice bob carol fence", World.group("bob", "disk"));
+        Machine alice = cluster.machine("alice");
+        Machine carol = cluster.machine("carol");
+        Cuts.apart(cluster.world(), List.of(alice), List.of(cluster.machine("bob"), carol));
+        cluster.run(30);
+        cluster.world().network().heal();
+        Cuts.apart(cluster.world(), List.of(alice), List.of(carol));
+        for (Machine machine : List.of(alice, carol)) {
+            machine.crashDaemon();
+            machine.start();
+            cluster.run(40);
+        }
+        load("alice bob carol fence quorum_off", "alice", "bob", "carol");
+        operations.clear();
+
+        cluster.machine("bob").powerCut();
+        cluster.run(60);
+
+        assertTrue(
+                operations.contains(new Operation.Fencing(alice.name(), carol.name()))
+                        || operations.contains(new Operation.Fencing(carol.name(), alice.name())),
+                operations::toString);
     }
 
     @Test
