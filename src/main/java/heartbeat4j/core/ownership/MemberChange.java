@@ -220,6 +220,13 @@ public final class MemberChange {
     private void publish() {
         ledger.store(outbox);
         report = buildReport();
+        // Right after a reload of the nodes, every peer is still silent for this generation.
+        if (view.hasListened(now)) {
+            logObstacles();
+        }
+    }
+
+    private void logObstacles() {
         List<MemberObstacle> obstacles = obstacles();
         for (MemberObstacle obstacle : obstacles) {
             if (!logged.contains(obstacle)) {

@@ -181,6 +181,11 @@ final class MemberView {
                 && (newest.containsKey(node) || now.reached(initialWaitEnd()));
     }
 
+    /** Whether a heartbeat of every live peer should have arrived since this generation began. */
+    boolean hasListened(Moment now) {
+        return now.reached(startedAt.plus(policy.timing().keepalives(2)));
+    }
+
     private Moment initialWaitEnd() {
         return Moment.later(
                 startedAt.plus(policy.timing().initdead()), listeningSince.plus(voteTimeout()));
