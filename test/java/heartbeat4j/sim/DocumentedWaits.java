@@ -36,6 +36,7 @@ final class DocumentedWaits {
                 || owners.stream().allMatch(this::awaitsInitdead)
                 || (needsEveryVote() && up.stream().anyMatch(this::awaitsInitdead))
                 || up.stream().anyMatch(it -> extendsDeadtime(it, up))
+                || up.stream().anyMatch(this::delaysFencingForOwnRestart)
                 || awaitsStartRetry(group, owners)
                 || up.stream().anyMatch(it -> failedWithin(it, Verb.STOP, RETRY))
                 || owners.stream().anyMatch(it -> awaitsMonitor(group, it));
@@ -70,6 +71,19 @@ final class DocumentedWaits {
             }
         }
         return false;
+    }
+
+    /**
+     * In a pair, the fence delay includes the time that the peer needs to declare this node dead.
+     */
+    private boolean delaysFencingForOwnRestart(Machine machine) {
+        if (world.cast().council() || world.fences().filter(it -> it.delay() > 0).isEmpty()) {
+            return false;
+        }
+        long silence = world.verifier().silence(machine, world.other(machine));
+        long deadtime = world.timing().deadtime().toNanos();
+        return silence > deadtime
+                && silence < 3 * restarts.announced(machine, world.now() - silence - deadtime);
     }
 
     private static double healthFactor(Machine machine) {

@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.policy.AddressLease;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ final class RestartChaos {
             int seconds = (int) (1 + random.nextInt(10) + random.nextInt(4) * deadtime);
             world.trace(machine.name(), "OPERATOR restarts it within " + seconds + " s");
             requests.computeIfAbsent(machine.index(), _ -> new ArrayList<>())
-                    .add(new Request(world.now(), seconds * Time.SECOND));
+                    .add(new Request(world.now(), AddressLease.expiredAfter(seconds).toNanos()));
             machine.restart(seconds);
             plan();
         }

@@ -14,7 +14,9 @@ import heartbeat4j.core.step.Outbox;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Decides how far this node may rely on the watchdogs of its peers. The ordinary wait for a silent
@@ -28,6 +30,10 @@ final class PeerWatchdogs {
     private final Outbox outbox;
     private final Moment started;
     private final Map<NodeName, Unconfigured> unconfigured = new TreeMap<>();
+
+    /** The peers whose vote timeout is advertised, not just assumed. */
+    private final Set<NodeName> reported = new TreeSet<>();
+
     private Duration inherited = Duration.ZERO;
     private Duration stored = Duration.ZERO;
 
@@ -62,12 +68,17 @@ final class PeerWatchdogs {
         Duration longest = ownWait;
         for (PeerOwnershipState member : electorate.members()) {
             if (state(member) != SelfFenceState.OFF) {
-                longest = Durations.longer(longest, member.voteTimeout());
                 unconfigured.remove(member.name());
             } else if (policy.quorum().selfFence() && member.peer().heard()) {
                 noteUnconfigured(now, member);
             }
-            if (policy.majorityDecides() && outlastsOwnTimeout(now, electorate, member)) {
+            member.ownershipReport().ifPresent(_ -> reported.add(member.name()));
+            boolean promised =
+                    state(member) != SelfFenceState.OFF
+                            || (policy.majorityDecides()
+                                    && outlastsOwnTimeout(now, electorate, member));
+            // A peer that has never reported has received no vote, so nothing was promised to it.
+            if (promised && reported.contains(member.name())) {
                 longest = Durations.longer(longest, member.voteTimeout());
             }
         }
