@@ -149,7 +149,7 @@ final class ModelClaims {
     }
 
     private Optional<NodeName> rival(List<GroupName> names) {
-        return names.stream().flatMap(it -> view.rival(it, view.self()).stream()).findFirst();
+        return names.stream().flatMap(it -> view.rival(it).stream()).findFirst();
     }
 
     /** The model's {@code ELECTED}; empty if the votes do not suffice. */

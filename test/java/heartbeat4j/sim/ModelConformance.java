@@ -3,6 +3,7 @@ package heartbeat4j.sim;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.ownership.RestartRules;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
@@ -76,7 +77,12 @@ final class ModelConformance {
         }
         for (Action action : actions) {
             if (action instanceof Action.LeaveRunning(Moment until)) {
-                daemon.restartDue = until.plus(daemon.node.policy().timing().keepalives(3));
+                daemon.restartDue =
+                        until.plus(
+                                daemon.node
+                                        .policy()
+                                        .timing()
+                                        .keepalives(RestartRules.UNACKED_BEATS));
             }
             daemon.rejoins |= action instanceof Action.Rejoin;
         }

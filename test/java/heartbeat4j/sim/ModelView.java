@@ -5,16 +5,19 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.VoteLease;
 import heartbeat4j.core.resource.GroupName;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One daemon generation's view of all its peers, with the conditions that several rules share. */
 final class ModelView {
     private final Generation generation;
+    private final Moment startedAt;
     private final Map<NodeName, ModelPeer> peers = new LinkedHashMap<>();
 
     /** The senders that ha.cf does not list; a former member may back this node. */
@@ -25,6 +28,7 @@ final class ModelView {
 
     ModelView(Moment now, Policy policy, Generation generation) {
         this.now = now;
+        this.startedAt = now;
         this.policy = policy;
         this.generation = generation;
         policy.peers().forEach(name -> peers.put(name, new ModelPeer(name, now)));
@@ -109,12 +113,30 @@ final class ModelView {
                 .findFirst();
     }
 
-    /** Rules 2 and 7: a peer other than the candidate that may run the group. */
-    Optional<NodeName> rival(GroupName group, NodeName candidate) {
-        return peers().stream()
-                .filter(it -> !it.name().equals(candidate) && it.occupies(group) && !isGone(it))
+    /** Rule 2: a peer that may run the group. */
+    Optional<NodeName> rival(GroupName group) {
+        return occupants(group).map(ModelPeer::name).findFirst();
+    }
+
+    /**
+     * Rule 7: a peer other than the candidate that may run the group. Not in the models: a voter
+     * disregards the claim of a peer that has restarted and not yet reported, once its own earlier
+     * votes have expired, unless it relies on fencing and a majority. Rule 1 still protects that
+     * peer's groups.
+     */
+    Optional<NodeName> rivalOfVoter(GroupName group, NodeName candidate) {
+        boolean disregardsRestarted =
+                now.reached(startedAt.plus(VoteLease.waitOf(policy)))
+                        && !(policy.fence().isPresent() && policy.majorityDecides());
+        return occupants(group)
+                .filter(it -> it.isReportCurrent() || !disregardsRestarted)
                 .map(ModelPeer::name)
+                .filter(it -> !it.equals(candidate))
                 .findFirst();
+    }
+
+    private Stream<ModelPeer> occupants(GroupName group) {
+        return peers().stream().filter(it -> it.occupies(group) && !isGone(it));
     }
 
     /** Rules M1 and M5: silence clears a foreign peer only where nothing would stop it. */

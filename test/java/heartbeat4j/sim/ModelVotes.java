@@ -122,7 +122,9 @@ final class ModelVotes {
 
     private void cast(GroupName group, ModelPeer peer, boolean settled) {
         votes.put(group, new Vote(peer));
-        if (peer.stance(group) != Stance.ASKING || peer.relayedStance(group) != Stance.ASKING) {
+        if (!peer.isReportCurrent()
+                || peer.stance(group) != Stance.ASKING
+                || peer.relayedStance(group) != Stance.ASKING) {
             return;
         }
         String vote = "votes for the candidate %s for %s".formatted(peer.name(), group);
@@ -131,7 +133,7 @@ final class ModelVotes {
             throw view.violation(
                     "6", "%s before %s has reported or is gone", vote, unreported.get());
         }
-        Optional<NodeName> rival = view.rival(group, peer.name());
+        Optional<NodeName> rival = view.rivalOfVoter(group, peer.name());
         if (rival.isPresent()) {
             throw view.violation("7", "%s while %s may run the group", vote, rival.get());
         }

@@ -94,6 +94,15 @@ final class Scenario {
 
     /** Plays the scenario with a rule broken on purpose. */
     static List<String> play(List<String> lines, Sabotage sabotage) {
+        return played(lines, sabotage).output;
+    }
+
+    /** Plays the scenario and returns what the verifier has checked. */
+    static Coverage coverage(List<String> lines) {
+        return played(lines, Sabotage.NONE).world().verifier().coverage();
+    }
+
+    private static Scenario played(List<String> lines, Sabotage sabotage) {
         Scenario scenario = new Scenario(sabotage);
         for (String line : lines) {
             if (line.startsWith("#") || line.isEmpty()) {
@@ -106,7 +115,7 @@ final class Scenario {
                 scenario.setting(line.split(" "));
             }
         }
-        return scenario.output;
+        return scenario;
     }
 
     private void setting(String... words) {

@@ -179,6 +179,10 @@ class SimulationTest {
         for (Row row : SAFE_ROWS) {
             assertTrue(coverage(campaign, row).checked() > 0, "no owner fell silent in row " + row);
         }
+        assertTrue(
+                campaign.coverage().values().stream()
+                        .anyMatch(it -> it.modelSteps().containsKey(ModelStep.VOTE_WITHHELD)),
+                "no vote was withheld");
         assertNothingExempt(campaign);
     }
 

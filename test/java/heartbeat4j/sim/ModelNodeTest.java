@@ -1,0 +1,497 @@
+package heartbeat4j.sim;
+
+import static heartbeat4j.core.message.OwnershipReport.Stance.ASKING;
+import static heartbeat4j.core.message.OwnershipReport.Stance.FOUND;
+import static heartbeat4j.core.message.OwnershipReport.Stance.IDLE;
+import static heartbeat4j.core.message.OwnershipReport.Stance.OWNING;
+import static heartbeat4j.core.message.OwnershipReport.Stance.RELEASING;
+import static heartbeat4j.core.message.OwnershipReport.Stance.UNFIT;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.LinkName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.FencingState;
+import heartbeat4j.core.message.MemberReport;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Echo;
+import heartbeat4j.core.message.OwnershipReport.Entry;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.core.step.StateChange;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** Tests that each precondition rejects a crafted trace of alice's daemon. */
+class ModelNodeTest {
+    private static final NodeName ALICE = NodeName.of("alice");
+    private static final NodeName BOB = NodeName.of("bob");
+    private static final NodeName CAROL = NodeName.of("carol");
+    private static final List<NodeName> TRIO = List.of(ALICE, BOB, CAROL);
+    private static final ClusterFile FENCED = new ClusterFile(TRIO, List.of(), true, true, false);
+    private static final ClusterFile UNFENCED =
+            new ClusterFile(TRIO, List.of(), true, false, false);
+    private static final ClusterFile PAIR = FENCED.withNodes(List.of(ALICE, BOB));
+    private static final Group WEB = World.group("alice", "web");
+    private static final Duration WAIT = Duration.ofSeconds(8);
+    private static final Generation FIRST = new Generation(1);
+    private static final FenceId ATTEMPT = new FenceId(FIRST, 1);
+
+    private final List<ModelStep> checked = new ArrayList<>();
+    private final List<ResourceSlot> active = new ArrayList<>();
+    private final Map<NodeName, Generation> generations = new TreeMap<>();
+    private Moment now = new Moment(0);
+    private long sent;
+    private long received;
+    private GroupName name = WEB.name();
+    private ModelNode alice = begin(FENCED);
+
+    // ---- rule 1 ----
+
+    @Test
+    void voteMovesOnlyAfterItsHolderReportsIdle() {
+        votesForOwnerBob();
+        receives(CAROL, ASKING);
+
+        rejects("rule 1: alice moves", () -> votesFor(CAROL));
+
+        receives(BOB, IDLE);
+        votesFor(CAROL);
+        assertEquals(
+                List.of(ModelStep.VOTE_FREED_BY_REPORT, ModelStep.VOTE_FOR_CANDIDATE), checked);
+    }
+
+    @Test
+    void voteForAnOwnerIsNotDropped() {
+        votesForOwnerBob();
+
+        rejects("rule 1: alice drops", () -> sends(IDLE));
+    }
+
+    @Test
+    void withheldVoteStaysWithItsCandidate() {
+        votesForOwnerBob();
+        receives(BOB, ASKING);
+        receives(CAROL, ASKING);
+        sends(IDLE);
+
+        rejects("rule 1: alice moves", () -> votesFor(CAROL));
+    }
+
+    @Test
+    void silenceFreesAVoteOnlyAfterTheFullWait() {
+        alice = begin(UNFENCED);
+        votesForOwnerBob();
+        now = now.plus(WAIT.minusMillis(1));
+
+        rejects("rule 1", () -> sends(IDLE));
+
+        now = now.plus(Duration.ofMillis(1));
+        sends(IDLE);
+        assertEquals(List.of(ModelStep.VOTE_FREED_BY_SILENCE), checked);
+    }
+
+    @Test
+    void silenceFreesNoVoteWithAFenceDevice() {
+        votesForOwnerBob();
+        now = now.plus(WAIT.multipliedBy(10));
+
+        rejects("rule 1", () -> sends(IDLE));
+    }
+
+    @Test
+    void ownerKeepsItsOwnVote() {
+        owns();
+        receives(BOB, OWNING);
+
+        rejects("rule 1: alice takes", () -> sends(heartbeat(OWNING, Optional.of(BOB), 0)));
+    }
+
+    // ---- rule 2 ----
+
+    @Test
+    void electionNeedsAMajority() {
+        requests();
+
+        rejects("rule 2: alice wins", this::wins);
+
+        grants(BOB, sent);
+        wins();
+        assertEquals(List.of(ModelStep.ELECTED_BY_MAJORITY), checked);
+    }
+
+    @Test
+    void voteForAnEarlierRequestDoesNotCount() {
+        requests();
+        long earlier = sent;
+        sends(IDLE);
+        sends(ASKING);
+        grants(BOB, earlier);
+
+        rejects("rule 2", this::wins);
+    }
+
+    @Test
+    void expiredVoteDoesNotCount() {
+        requests();
+        grants(BOB, sent);
+        now = now.plus(WAIT.dividedBy(2));
+
+        rejects("rule 2", this::wins);
+    }
+
+    @Test
+    void voteOfAPreviousGenerationDoesNotCount() {
+        requests();
+        grants(BOB, sent);
+        restarts(BOB);
+
+        rejects("rule 2", this::wins);
+    }
+
+    @Test
+    void ownVoteDoesNotCountWhileAPeerHasIt() {
+        votesForOwnerBob();
+        receives(BOB, ASKING);
+        sends(ASKING);
+        grants(CAROL, sent);
+
+        rejects("rule 2", this::wins);
+    }
+
+    @Test
+    void majorityDoesNotWinAgainstAKnownOwner() {
+        requests();
+        grants(BOB, sent);
+        receives(CAROL, RELEASING);
+
+        rejects("rule 2: alice wins [web] while carol may run it", this::wins);
+    }
+
+    @Test
+    void pairNeedsTheVoteOrAConfirmation() {
+        alice = begin(PAIR);
+        name = new GroupName("@alice");
+        requests();
+        now = now.plus(WAIT.multipliedBy(10));
+
+        rejects("rule 2", this::wins);
+
+        beginsFencingBob();
+        fencingEnds(FenceResult.Verdict.OK);
+        wins();
+        assertEquals(List.of(ModelStep.ELECTED_BY_ALL), checked);
+    }
+
+    @Test
+    void foundGroupIsNotAdoptedWithoutAMajority() {
+        sends(FOUND);
+
+        rejects("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+    }
+
+    @Test
+    void foundGroupIsNotAdoptedAgainstThePeerOfAPair() {
+        alice = begin(PAIR);
+        name = new GroupName("@alice");
+        sends(FOUND);
+        receives(BOB, OWNING);
+
+        rejects("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+    }
+
+    @Test
+    void ownershipIsNotReportedWithoutAnElection() {
+        for (Stance before : List.of(ASKING, RELEASING, UNFIT)) {
+            sends(before);
+
+            rejects("rule 2: alice reports that it owns", () -> sends(OWNING));
+        }
+    }
+
+    // ---- rule 3 ----
+
+    @Test
+    void idleIsNotReportedWhileAResourceIsActive() {
+        owns();
+        active.add(new ResourceSlot(WEB, 0));
+        sends(RELEASING);
+
+        rejects("rule 3", () -> sends(IDLE));
+    }
+
+    // ---- rule 5 ----
+
+    @Test
+    void confirmationCoversNoGenerationThatBeganAfterTheAttempt() {
+        votesForOwnerBob();
+        beginsFencingBob();
+        generations.put(BOB, new Generation(2));
+        receives(BOB, OWNING);
+        fencingEnds(FenceResult.Verdict.OK);
+        reportsBobOff(FIRST);
+
+        rejects("rule 5", () -> reportsBobOff(new Generation(2)));
+        rejects("rule 1", () -> sends(IDLE));
+    }
+
+    @Test
+    void failedAttemptConfirmsNothing() {
+        votesForOwnerBob();
+        beginsFencingBob();
+        fencingEnds(FenceResult.Verdict.BAD);
+
+        rejects("rule 5", () -> reportsBobOff(FIRST));
+    }
+
+    // ---- rules 6, 7 and M1 ----
+
+    @Test
+    void newGenerationElectsNoNodeBeforeEveryPeerHasReported() {
+        receives(CAROL, ASKING);
+
+        rejects("rule 6", () -> votesFor(CAROL));
+    }
+
+    @Test
+    void voteIsWithheldWhileAnotherNodeMayRunTheGroup() {
+        receives(BOB, FOUND);
+        receives(CAROL, ASKING);
+
+        rejects("rule 7", () -> votesFor(CAROL));
+    }
+
+    @Test
+    void restartedPeerKeepsItsClaimUntilEarlierVotesHaveExpired() {
+        alice = begin(UNFENCED);
+        now = now.plus(WAIT.dividedBy(2));
+        receives(BOB, OWNING);
+        restarts(BOB);
+        receives(CAROL, ASKING);
+
+        rejects("rule 7", () -> votesFor(CAROL));
+
+        now = now.plus(WAIT.dividedBy(2));
+        votesFor(CAROL);
+        assertEquals(List.of(ModelStep.VOTE_FOR_CANDIDATE), checked);
+    }
+
+    @Test
+    void restartedPeerKeepsItsClaimWithAFenceDevice() {
+        receives(BOB, OWNING);
+        restarts(BOB);
+        now = now.plus(WAIT.multipliedBy(10));
+        receives(CAROL, ASKING);
+
+        rejects("rule 7", () -> votesFor(CAROL));
+    }
+
+    @Test
+    void foreignPeerHoldsElectionsVotesAndRequests() {
+        requests();
+        grants(CAROL, sent);
+        name = new GroupName("@bob");
+        receives(
+                BOB,
+                heartbeat(OWNING, Optional.empty(), 0)
+                        .withMembers(MemberReport.settled(PAIR.members())));
+        name = WEB.name();
+
+        rejects("rule M1: alice wins", this::wins);
+        rejects("rule M1: alice requests", () -> sends(ASKING));
+        receives(CAROL, ASKING);
+        rejects("rule M1: alice votes", () -> votesFor(CAROL));
+    }
+
+    @Test
+    void requestDoesNotSurviveAChangeOfTheSettings() {
+        requests();
+        grants(BOB, sent);
+        step(new Event.PolicyChanged(policy(FENCED.withWitnessToggled(CAROL))));
+        step(new Event.PolicyChanged(policy(FENCED)));
+
+        rejects("rule 2", this::wins);
+    }
+
+    // ---- traces ----
+
+    private void votesForOwnerBob() {
+        receives(BOB, OWNING);
+        receives(CAROL, IDLE);
+        votesFor(BOB);
+    }
+
+    private void requests() {
+        receives(BOB, IDLE);
+        receives(CAROL, IDLE);
+        sends(ASKING);
+    }
+
+    private void owns() {
+        requests();
+        grants(BOB, sent);
+        wins();
+        sends(heartbeat(OWNING, Optional.of(ALICE), 0));
+    }
+
+    private void restarts(NodeName node) {
+        generations.put(node, new Generation(2));
+        receives(node, new Body.Status("init", OptionalLong.empty(), true, Optional.empty()));
+    }
+
+    private void wins() {
+        acquires(OwnershipReason.UNOWNED);
+    }
+
+    private void acquires(OwnershipReason reason) {
+        var change =
+                new StateChange.OwnerChanged(
+                        List.of(WEB.name()), true, Optional.empty(), reason, "");
+        alice.stepped(now, new Event.TimePassed(), List.of(change), List.of());
+    }
+
+    private void beginsFencingBob() {
+        step(new Event.TimePassed(), new Action.Fence(ATTEMPT, BOB, "dead", WAIT));
+    }
+
+    private void fencingEnds(FenceResult.Verdict verdict) {
+        step(new Event.FenceFinished(ATTEMPT, new FenceResult(verdict, "done")));
+    }
+
+    private void reportsBobOff(Generation generation) {
+        var off = new FencingState.Silent(BOB, generation, true);
+        sends(
+                heartbeat(IDLE, Optional.of(BOB), 0)
+                        .withFence(new FencingState(true, false, List.of(off))));
+    }
+
+    private void votesFor(NodeName node) {
+        sends(heartbeat(IDLE, Optional.of(node), 0));
+    }
+
+    private void sends(Stance stance) {
+        sends(heartbeat(stance, Optional.empty(), 0));
+    }
+
+    private void sends(Body.Status status) {
+        step(new Event.TimePassed(), new Action.Send(message(ALICE, ++sent, status)));
+    }
+
+    private void grants(NodeName voter, long acknowledged) {
+        receives(voter, heartbeat(IDLE, Optional.of(ALICE), acknowledged));
+    }
+
+    private void receives(NodeName from, Stance stance) {
+        receives(from, heartbeat(stance, Optional.empty(), sent));
+    }
+
+    private void receives(NodeName from, Body.Status status) {
+        step(new Event.MessageArrived(message(from, ++received, status), new LinkName("eth0")));
+    }
+
+    private void step(Event input, Action... actions) {
+        alice.stepped(now, input, List.of(), List.of(actions));
+    }
+
+    private Body.Status heartbeat(Stance stance, Optional<NodeName> vote, long acknowledged) {
+        var report =
+                new OwnershipReport(
+                        true,
+                        true,
+                        WAIT,
+                        List.of(new Echo(ALICE, FIRST, acknowledged)),
+                        List.of(new Entry(name, stance, vote, Optional.empty())));
+        return new Body.Status(
+                "active", OptionalLong.empty(), true, Optional.empty(), Optional.of(report));
+    }
+
+    private Message message(NodeName from, long sequence, Body body) {
+        var header =
+                new Message.Header(
+                        from,
+                        NodeUuid.UNKNOWN,
+                        sequence,
+                        generations.getOrDefault(from, FIRST),
+                        0,
+                        "",
+                        1,
+                        Optional.empty(),
+                        NodeUuid.UNKNOWN);
+        return new Message(header, body, List.of());
+    }
+
+    private static void rejects(String expected, Executable step) {
+        String message = assertThrows(Violation.class, step).getMessage();
+        assertTrue(message.contains(expected), message);
+    }
+
+    private ModelNode begin(ClusterFile file) {
+        return new ModelNode(now, policy(file), FIRST, new Host(), checked::add);
+    }
+
+    private static Policy policy(ClusterFile file) {
+        var cluster =
+                new EditedCluster(
+                        new Random(1),
+                        Faults.NONE,
+                        file,
+                        List.of(WEB),
+                        Sabotage.NONE,
+                        World.UNREAD);
+        return cluster.world().setup(0).policy();
+    }
+
+    /** The hosts as each test has set them up. */
+    private final class Host implements ModelNode.Host {
+        @Override
+        public Collection<ResourceSlot> active() {
+            return active;
+        }
+
+        @Override
+        public Group line(GroupName group) {
+            return WEB;
+        }
+
+        @Override
+        public Generation newestGeneration(NodeName node) {
+            return generations.getOrDefault(node, FIRST);
+        }
+
+        @Override
+        public List<MemberList> storedLists() {
+            return List.of();
+        }
+
+        @Override
+        public boolean votes() {
+            return true;
+        }
+    }
+}
