@@ -2,6 +2,10 @@ package heartbeat4j.sim;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.ConfigChecksums;
+import heartbeat4j.core.message.AdminReport;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.ConfigDigest;
 import heartbeat4j.core.message.OwnershipReport.Entry;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.policy.MemberList;
@@ -239,16 +243,15 @@ final class ModelClaims {
      * Checks the stances in a heartbeat.
      *
      * @param settled the heartbeat reports no change of the settings
-     * @param unprobed it reports that resources may run unnoticed, because of maintenance
      */
-    void sent(long sequence, List<Entry> reported, boolean settled, boolean unprobed) {
+    void sent(long sequence, List<Entry> reported, boolean settled, Body.Status status) {
         lastSettled = settled;
         Map<GroupName, Entry> before = entries;
         entries = new LinkedHashMap<>();
         reported.forEach(it -> entries.put(it.group(), it));
         for (Entry was : before.values()) {
             if (was.stance().occupies() && !stance(was.group()).occupies()) {
-                requireStopped(was.group(), unprobed);
+                requireStopped(was.group(), status);
             }
         }
         requestedFrom.keySet().removeIf(group -> !stance(group).holdsVotes());
@@ -319,9 +322,12 @@ final class ModelClaims {
                 .anyMatch(it -> resources.stream().anyMatch(it::same));
     }
 
-    /** A resource may stay active if another line, which the node still reports, has it too. */
-    private void requireStopped(GroupName group, boolean unprobed) {
-        if (unprobed) {
+    /**
+     * A resource may stay active if another line, which the node still reports, has it too. Not in
+     * the models: after a reload, the heartbeat may name the resource itself instead.
+     */
+    private void requireStopped(GroupName group, Body.Status status) {
+        if (status.admin().filter(AdminReport::unprobed).isPresent()) {
             checked.accept(ModelStep.STOP_REPORTED_UNPROBED);
             return;
         }
@@ -331,12 +337,21 @@ final class ModelClaims {
             view.policy().groups().stream()
                     .filter(line -> line.resources().stream().anyMatch(slot.resource()::same))
                     .forEach(line -> names.addAll(names(line)));
-            if (names.contains(group) && names.stream().noneMatch(it -> stance(it).occupies())) {
+            if (names.contains(group)
+                    && names.stream().noneMatch(it -> stance(it).occupies())
+                    && !isAdvertised(slot, status)) {
                 throw view.violation(
                         "3", "reports %s as stopped while %s is active", group, slot.resource());
             }
         }
         checked.accept(ModelStep.STOP_REPORTED);
+    }
+
+    private static boolean isAdvertised(ResourceSlot slot, Body.Status status) {
+        return status.files()
+                .held()
+                .filter(it -> ConfigDigest.Held.names(it.runs(), ConfigChecksums.sum(slot.id())))
+                .isPresent();
     }
 
     private Stance stance(GroupName group) {

@@ -3,7 +3,6 @@ package heartbeat4j.sim;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.AdminReport;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Connectivity;
 import heartbeat4j.core.message.FencingState;
@@ -226,11 +225,7 @@ final class ModelNode {
                 status.members().map(it -> it.stage() == MemberReport.Stage.SETTLED).orElse(true);
         if (changed || settled != lastSettled || !entries.equals(lastEntries)) {
             votes.sent(entries, settled);
-            claims.sent(
-                    sequence,
-                    entries,
-                    settled,
-                    status.admin().filter(AdminReport::unprobed).isPresent());
+            claims.sent(sequence, entries, settled, status);
             changed = false;
             lastSettled = settled;
             lastEntries = entries;
