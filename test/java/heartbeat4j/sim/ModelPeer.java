@@ -130,6 +130,11 @@ final class ModelPeer {
         return report.isPresent() || relayed.isPresent();
     }
 
+    /** Whether its heartbeats arrive, but carry no report yet. */
+    boolean isProbing() {
+        return heartbeat.isPresent() && !isReportCurrent();
+    }
+
     /** False between the first heartbeat of a generation and its first report. */
     boolean isReportCurrent() {
         return reportGeneration.equals(generation);

@@ -107,10 +107,25 @@ final class ModelView {
 
     /** Rule 6: a peer that has not reported to this generation, and is not gone. */
     Optional<NodeName> unreported() {
-        return peers().stream()
-                .filter(it -> !it.hasReported() && !isWitness(it) && !isGone(it))
+        return unreportedPeers().map(ModelPeer::name).findFirst();
+    }
+
+    /**
+     * Rule 6 for a vote. Without quorum, a peer that is still probing is protected by its own vote.
+     */
+    Optional<NodeName> unreportedToVoter() {
+        return unreportedPeers()
+                .filter(
+                        it ->
+                                policy.majorityDecides()
+                                        || !it.isProbing()
+                                        || !it.hasTimedOut(now, policy))
                 .map(ModelPeer::name)
                 .findFirst();
+    }
+
+    private Stream<ModelPeer> unreportedPeers() {
+        return peers().stream().filter(it -> !it.hasReported() && !isWitness(it) && !isGone(it));
     }
 
     /** Rule 2: a peer that may run the group. */

@@ -128,7 +128,7 @@ final class ModelVotes {
             return;
         }
         String vote = "votes for the candidate %s for %s".formatted(peer.name(), group);
-        Optional<NodeName> unreported = view.unreported();
+        Optional<NodeName> unreported = view.unreportedToVoter();
         if (unreported.isPresent()) {
             throw view.violation(
                     "6", "%s before %s has reported or is gone", vote, unreported.get());
