@@ -4,6 +4,7 @@ import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.policy.WatchdogTiming;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event.OperatorCommand;
@@ -28,8 +29,13 @@ final class RestartWithAbsentNode {
     private final Chaos chaos;
     private final Random random;
 
-    /** Set on removal if neither a shutdown, a fence device nor a watchdog proves the node idle. */
+    /** Set if neither a shutdown, a fence device nor a watchdog proves the node idle. */
     private boolean onlySilent;
+
+    /** Set on removal by a power cut. */
+    private boolean diedSilently;
+
+    private long removedAt;
 
     RestartWithAbsentNode(World world, long seed, Chaos chaos) {
         this.world = world;
@@ -49,6 +55,7 @@ final class RestartWithAbsentNode {
             return;
         }
         chaos.keepOff(List.of(absent));
+        removedAt = world.now();
         remove(absent, any(present));
         awaitLiveness.accept(present);
         restart(any(present));
@@ -71,6 +78,7 @@ final class RestartWithAbsentNode {
             absent.powerCut();
         } else {
             world.trace(absent.name(), "POWER CUT");
+            diedSilently = true;
             onlySilent = Row.of(world) == Row.PLAIN || Row.of(world) == Row.QUORUM;
             absent.powerCut();
         }
@@ -82,6 +90,9 @@ final class RestartWithAbsentNode {
         long attempts = world.verifier().fence().attempts();
         long life = machine.life();
         long voteTimeout = MajoritySafety.voteTimeout(world.timing());
+        // Only a node that runs groups must wait with its restart until a silent peer has timed
+        // out.
+        onlySilent |= machine.scripts().active().isEmpty() && !hasTimedOut();
         machine.whenLeft(until -> startInTime(machine, until));
 
         world.trace(machine.name(), "OPERATOR restarts it while a node is absent");
@@ -103,6 +114,16 @@ final class RestartWithAbsentNode {
                 machine.life() != life || !pair || world.timing().initdead().toSeconds() < 3,
                 "the restart of %s was refused, although its only peer runs nothing",
                 machine.name());
+    }
+
+    private boolean hasTimedOut() {
+        long wait =
+                Row.of(world) == Row.WATCHDOG
+                        ? WatchdogTiming.of(world.timing()).takeoverWait().toNanos()
+                        : MajoritySafety.voteTimeout(world.timing());
+        return !diedSilently
+                || world.now()
+                        > removedAt + Math.max(wait, world.longLease().orElse(0) * Time.SECOND);
     }
 
     private void startInTime(Machine machine, Moment until) {

@@ -21,7 +21,7 @@ final class SimulatedWatchdog {
     private boolean configured;
     private Timing timing;
     private boolean broken;
-    private boolean failedBefore;
+    private long repairedAt = Long.MIN_VALUE;
     private int fixedSeconds;
     private int seconds;
     private boolean open;
@@ -82,8 +82,8 @@ final class SimulatedWatchdog {
 
     /** A broken or missing device fails every call and resets nothing. */
     void setBroken(boolean isBroken) {
+        repairedAt = broken && !isBroken ? world.now() : repairedAt;
         broken = isBroken;
-        failedBefore |= isBroken;
         if (broken) {
             stop();
         }
@@ -92,7 +92,7 @@ final class SimulatedWatchdog {
     /** Every call fails from now on; the timer either expires or stops. */
     void failWhileArmed(boolean stillResets) {
         broken = true;
-        failedBefore = true;
+
         if (!stillResets) {
             stop();
             stoppedAt = OptionalLong.of(world.now());
@@ -109,9 +109,9 @@ final class SimulatedWatchdog {
         fixedSeconds = timeoutSeconds;
     }
 
-    /** Whether the device has failed at any time of the run. */
-    boolean hasFailedBefore() {
-        return failedBefore;
+    /** Whether the device was broken at that time or later. */
+    boolean wasBrokenSince(long time) {
+        return broken || repairedAt >= time;
     }
 
     boolean running() {

@@ -6,22 +6,21 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies the manual's remedy for an owner that has fallen silent without an armed watchdog: when
- * the status names such a node, the operator powers it off and runs {@code ha fence-confirm}.
+ * Applies the manual's remedy for an owner that has fallen silent without an armed watchdog: the
+ * operator powers it off and runs {@code ha fence-confirm}.
  */
 final class UnguardedNodes {
     private UnguardedNodes() {}
 
-    /** Watches the status of the present machines for as long as the others are absent. */
+    /** Looks for such a node for as long as some machines are absent. */
     static void confirmWhile(World world, List<Machine> present, BooleanSupplier stillAbsent) {
         if (Row.of(world) != Row.WATCHDOG || !stillAbsent.getAsBoolean()) {
             return;
         }
         for (Machine absent : world.machines()) {
-            // A status that names a node whose watchdog never failed is wrong, and gets no help.
-            if (!present.contains(absent) && absent.watchdog().hasFailedBefore()) {
+            if (!present.contains(absent)) {
                 present.stream()
-                        .filter(it -> waitsFor(it, absent))
+                        .filter(it -> lastHeardUnarmed(world, it, absent))
                         .forEach(it -> confirm(it, absent));
             }
         }
@@ -31,10 +30,13 @@ final class UnguardedNodes {
                         () -> confirmWhile(world, present, stillAbsent));
     }
 
-    private static boolean waitsFor(Machine machine, Machine absent) {
-        return machine.status().stream()
-                .flatMap(status -> status.fences().stream())
-                .anyMatch(fence -> fence.node().equals(absent.name()));
+    /** A daemon notices a repair at its next feed, which is due within a fraction of deadtime. */
+    private static boolean lastHeardUnarmed(World world, Machine machine, Machine absent) {
+        long deadtime = world.timing().deadtime().toNanos();
+        long silence = world.verifier().silence(machine, absent);
+        return silence > deadtime
+                && silence < world.now()
+                && absent.watchdog().wasBrokenSince(world.now() - silence - deadtime);
     }
 
     private static void confirm(Machine by, Machine absent) {
