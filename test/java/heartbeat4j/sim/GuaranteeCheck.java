@@ -143,7 +143,9 @@ final class GuaranteeCheck {
 
     private boolean mayBegin(Machine taker, Machine owner, ResourceSlot place) {
         // Either node may be the one that took over, while the other was still starting its line.
-        boolean ownerLost = reception.missed(taker, owner, world.now() - deadtime);
+        boolean ownerLost =
+                reception.missed(taker, owner, world.now() - deadtime)
+                        || isRemovedAndDead(taker, owner);
         boolean takerLost =
                 reception.missed(owner, taker, world.now() - deadtime)
                         && taker.startedAt() < attention.startedAt(owner, place);
@@ -155,6 +157,12 @@ final class GuaranteeCheck {
                             || ((ownerLost || takerLost) && bothReachTiebreaker());
             case PLAIN -> ownerLost || takerLost;
         };
+    }
+
+    /** A daemon does not wait deadtime for a node that its ha.cf no longer lists. */
+    private static boolean isRemovedAndDead(Machine taker, Machine owner) {
+        return !owner.daemonRuns()
+                && taker.loadedFile().filter(it -> !it.nodes().contains(owner.name())).isPresent();
     }
 
     /** An overlap may last as long as its cause, plus a stop that begins within twice deadtime. */

@@ -375,6 +375,19 @@ class MemberProcedureTest {
     }
 
     @Test
+    void pairThatOmitsTheOwnerDoesNotMakeItRejoin() {
+        start("alice bob carol fence", DISK);
+        cluster.machine("carol").shutdown();
+        cluster.run(10);
+        cluster.machine("carol").start();
+        cluster.run(20);
+
+        load("bob carol fence", "bob");
+
+        assertEquals(List.of(), operations);
+    }
+
+    @Test
     void mistypedListIsSimplyChangedBack() {
         start("alice bob carol fence", DISK);
         load("alice dave erin fence", "alice");

@@ -18,7 +18,9 @@ import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What one daemon has received about one peer: the model's {@code may_run}, {@code confirmed},
@@ -46,6 +48,9 @@ final class ModelPeer {
     private boolean released;
 
     private boolean inherited;
+
+    /** For each node that it has backed, the newest heartbeat that it answered so. */
+    private final Map<NodeName, Echo> backing = new TreeMap<>();
 
     ModelPeer(NodeName name, Moment start) {
         this.name = name;
@@ -86,6 +91,12 @@ final class ModelPeer {
         sequence = header.sequence();
         inherited = false;
         heartbeat = Optional.of(status);
+        status.members()
+                .ifPresent(
+                        members ->
+                                members.echoes().stream()
+                                        .filter(it -> members.unaccounted().contains(it.node()))
+                                        .forEach(it -> backing.put(it.node(), it)));
         if (reports) {
             silentSince = now;
             report = status.ownership();
@@ -211,13 +222,9 @@ final class ModelPeer {
         return report.map(it -> acknowledged(it.echoes(), node, of)).orElse(0L);
     }
 
-    /** M4: the same for its backing. */
+    /** M4: the same for its backing, which is stored and so outlasts later heartbeats. */
     long backed(NodeName node, Generation of) {
-        return heartbeat
-                .flatMap(Body.Status::members)
-                .filter(it -> it.unaccounted().contains(node))
-                .map(it -> acknowledged(it.echoes(), node, of))
-                .orElse(0L);
+        return acknowledged(List.copyOf(backing.values()), node, of);
     }
 
     static long acknowledged(List<Echo> echoes, NodeName node, Generation of) {

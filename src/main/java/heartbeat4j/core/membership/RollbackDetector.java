@@ -113,7 +113,12 @@ public final class RollbackDetector {
         List<OwnershipReport.Echo> all = new ArrayList<>();
         status.reception().ifPresent(it -> all.addAll(it.absent()));
         status.ownership().ifPresent(it -> all.addAll(it.echoes()));
+        // A claim names no node: it refers to the other node of the sender's pair.
         status.claim()
+                .filter(
+                        _ ->
+                                status.members().stream()
+                                        .allMatch(it -> it.members().nodes().contains(self)))
                 .ifPresent(
                         it ->
                                 all.add(

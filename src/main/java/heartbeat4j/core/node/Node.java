@@ -370,6 +370,10 @@ public final class Node implements ClusterView {
                             boolean toUs,
                             Membership.PeerChange change) -> {
                 if (toUs && rejoinsAfterRollback(now, peer, asSent)) {
+                    // Otherwise a shutdown of its former generation would be reported for this one.
+                    if (ownership.concerns(peer)) {
+                        ownership.peerGenerationChanged(peer, change);
+                    }
                     return;
                 }
                 Message message = compactor.decode(asSent);

@@ -118,6 +118,9 @@ final class DualOwnership {
                     "declared this node dead and took over; this node was paused, or its"
                             + " heartbeats were lost");
         }
+        if (electorate.memberChange().isIgnoredBy(other.name())) {
+            return Optional.of("is also an owner, and its ha.cf no longer lists this node");
+        }
         if (electorate.majority().decides()) {
             // Only one of them has its votes renewed.
             return Optional.empty();

@@ -371,6 +371,14 @@ public final class MemberChange {
                 || (activity == Activity.ACTIVE && ledger.isChanging() && !hasSameSettings(node));
     }
 
+    /** Whether that live node's ha.cf no longer lists this node, so that it ignores its claims. */
+    boolean isIgnoredBy(NodeName node) {
+        return view.live(node)
+                .flatMap(MemberHeartbeat::report)
+                .filter(it -> !it.members().nodes().contains(policy.self()))
+                .isPresent();
+    }
+
     boolean evictsGroups() {
         return evictsGroups;
     }
