@@ -388,6 +388,19 @@ class MemberProcedureTest {
     }
 
     @Test
+    void ownerThatAnOperatorAcceptsAsAWitnessStopsItsGroups() {
+        start("alice bob carol fence quorum_off", World.group("carol", "disk"));
+        cluster.machine("bob").powerCut();
+        load("alice bob witness:carol fence quorum_off", "alice", "carol");
+
+        cluster.machine("carol").order(new OperatorCommand.AcceptMembers());
+        cluster.machine("alice").order(new OperatorCommand.AcceptMembers());
+        cluster.run(30);
+
+        assertEquals(List.of("alice"), hosts(World.group("carol", "disk")));
+    }
+
+    @Test
     void mistypedListIsSimplyChangedBack() {
         start("alice bob carol fence", DISK);
         load("alice dave erin fence", "alice");

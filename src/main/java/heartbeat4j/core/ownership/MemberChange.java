@@ -62,6 +62,9 @@ public final class MemberChange {
      */
     private boolean evictsGroups;
 
+    /** Set by {@link #acceptByOperator}; cleared when the change completes or ha.cf is reloaded. */
+    private boolean acceptedByOperator;
+
     public MemberChange(Moment now, Policy policy, Transmitter transmitter, Outbox outbox) {
         this.now = now;
         this.policy = policy;
@@ -82,6 +85,7 @@ public final class MemberChange {
     public void setPolicy(Policy changed) {
         policy = changed;
         changedFrom = transmitter.lastSent() + 1;
+        acceptedByOperator = false;
         ledger.setPolicy(changed);
         view.setPolicy(changed);
     }
@@ -108,10 +112,12 @@ public final class MemberChange {
         if (!ledger.hasAccepted() && mayAccept()) {
             ledger.accept();
         }
-        boolean agreed = ledger.isChanging() && local != LocalState.IN_TRANSITION && isAgreed();
+        boolean agreed =
+                acceptedByOperator
+                        || (ledger.isChanging() && local != LocalState.IN_TRANSITION && isAgreed());
         evictsGroups = agreed && !ledger.configured().mayOwn(policy.self());
-        if (agreed && !(evictsGroups && local == LocalState.HOLDING_GROUPS)) {
-            complete("the other nodes have agreed or run nothing");
+        if (agreed && (!evictsGroups || local == LocalState.IDLE)) {
+            complete();
         }
         publish();
     }
@@ -208,7 +214,12 @@ public final class MemberChange {
         return nodes;
     }
 
-    private void complete(String reason) {
+    private void complete() {
+        String reason =
+                acceptedByOperator
+                        ? "an operator has accepted them without the agreement of the other nodes"
+                        : "the other nodes have agreed or run nothing";
+        acceptedByOperator = false;
         ledger.complete();
         view.setPolicy(policy);
         evictsGroups = false;
@@ -342,7 +353,7 @@ public final class MemberChange {
         unaccounted().stream()
                 .filter(node -> view.live(node).isEmpty())
                 .forEach(node -> ledger.record(node, ledger.peer(node).with(Activity.IDLE)));
-        complete("an operator has accepted them without the agreement of the other nodes");
+        acceptedByOperator = true;
         return Optional.empty();
     }
 
