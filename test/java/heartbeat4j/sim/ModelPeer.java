@@ -28,6 +28,10 @@ import java.util.TreeMap;
  */
 final class ModelPeer {
     private final NodeName name;
+
+    /** The wait for a first report is fixed when the generation begins. */
+    private final boolean selfFencedAtStart;
+
     private Generation generation = Generation.UNKNOWN;
     private long sequence;
     private Moment silentSince;
@@ -52,7 +56,8 @@ final class ModelPeer {
     /** For each node that it has backed, the newest heartbeat that it answered so. */
     private final Map<NodeName, Echo> backing = new TreeMap<>();
 
-    ModelPeer(NodeName name, Moment start) {
+    ModelPeer(NodeName name, Moment start, Policy policy) {
+        this.selfFencedAtStart = policy.quorum().selfFence();
         this.name = name;
         this.silentSince = start;
     }
@@ -166,7 +171,7 @@ final class ModelPeer {
         if (report.isPresent()) {
             return report.get().voteTimeout();
         }
-        return policy.quorum().selfFence()
+        return selfFencedAtStart && policy.quorum().selfFence()
                 ? WatchdogTiming.of(policy.timing()).takeoverWait()
                 : Duration.ofNanos(MajoritySafety.voteTimeout(policy.timing()));
     }

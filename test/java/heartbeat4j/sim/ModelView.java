@@ -31,7 +31,7 @@ final class ModelView {
         this.startedAt = now;
         this.policy = policy;
         this.generation = generation;
-        policy.peers().forEach(name -> peers.put(name, new ModelPeer(name, now)));
+        policy.peers().forEach(name -> peers.put(name, new ModelPeer(name, now, policy)));
     }
 
     /**
@@ -82,7 +82,9 @@ final class ModelView {
     /** The view of any node, whether or not ha.cf lists it. */
     ModelPeer sender(NodeName name) {
         ModelPeer peer = peers.get(name);
-        return peer != null ? peer : others.computeIfAbsent(name, _ -> new ModelPeer(name, now));
+        return peer != null
+                ? peer
+                : others.computeIfAbsent(name, _ -> new ModelPeer(name, now, policy));
     }
 
     /** The guard of the model's {@code release}. */

@@ -466,7 +466,7 @@ final class Candidacy {
             giveUp(now, OwnershipReason.CONFLICT, loss.get().because());
         } else if (majority && !occupied && objection(now).isEmpty()) {
             own(now, Transition.ADOPT, "already running on this node" + log.voters());
-        } else if (backed && !takenByOther(now) && objection(now).isEmpty()) {
+        } else if (backed && !contested && objection(now).isEmpty()) {
             own(
                     now,
                     Transition.ADOPT_BACKED,

@@ -115,8 +115,11 @@ final class Voter {
         return told || (over && !electorate.any(each -> unaccounted(now, each)));
     }
 
-    private static boolean unaccounted(Moment now, PeerOwnershipState member) {
+    private boolean unaccounted(Moment now, PeerOwnershipState member) {
+        // A node that changes its members joins before the startup wait for its peers has ended.
+        boolean awaited = !member.peer().heard() && !member.peer().dead();
         return member.awaitsFence()
+                || (awaited && electorate.reliesOnFences())
                 || (member.fenceable() && !member.believed() && !member.gone(now));
     }
 
