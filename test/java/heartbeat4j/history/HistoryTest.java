@@ -15,6 +15,7 @@ import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.StateChange;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 @Timeout(120)
+@Tag("slow")
 class HistoryTest {
     private static final String SECRET = "Db::hunter2";
 

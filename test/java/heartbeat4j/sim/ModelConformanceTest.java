@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.NodeName;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,6 +16,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** Tests that simulated daemons reach each kind of checked step, so that no check is vacuous. */
+@Tag("slow")
 class ModelConformanceTest {
     private static final String TRIO_RUNS =
             """

@@ -9,6 +9,7 @@ import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.step.Event;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import java.util.Optional;
  */
 @ParameterizedClass
 @CsvSource({"2, TOGETHER", "2, LINKED", "2, ALONE", "3, TOGETHER", "3, LINKED", "3, ALONE"})
+@Tag("slow")
 class SharedResourceTest {
     private static final String WEB = "alice 192.0.2.1 disk web";
     private static final String MAIL = "alice 192.0.2.2 disk mail spool filter";

@@ -14,6 +14,7 @@ import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.host.process.ScriptRunnerTest;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+@Tag("slow")
 class ResourceScriptsTest {
     private static final String AGENT =
             """

@@ -9,6 +9,7 @@ import heartbeat4j.host.process.RespawnedPrograms.Line;
 import heartbeat4j.host.process.RespawnedPrograms.State;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Real programs, kept running as the user of this test. */
+@Tag("slow")
 class RespawnedProgramsTest {
     private static final String ME = System.getProperty("user.name");
 
