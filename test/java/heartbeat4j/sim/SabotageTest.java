@@ -40,6 +40,7 @@ class SabotageTest {
                 "RESTART_FORGETS_WHAT_IT_PROMISED",
                 "REPLAYS_ARE_RENUMBERED",
                 "FENCING_IS_CONFIRMED_EARLY",
+                "START_BEFORE_FENCED",
                 "VOTE_IS_FREED_EARLY",
                 "WATCHDOG_IS_FED_WITHOUT_VOTES",
                 "VOTE_IS_FORGOTTEN_AT_RESTART",
@@ -77,6 +78,7 @@ class SabotageTest {
         "RESTART_FORGETS_WHAT_IT_PROMISED, crash-after-planned-restart",
         "REPLAYS_ARE_RENUMBERED, replayed-shutdown",
         "FENCING_IS_CONFIRMED_EARLY, fence-delay-after-a-restart",
+        "START_BEFORE_FENCED, renamed-group-waits-for-fencing",
         "VOTE_IS_FREED_EARLY, self-fence-hung-stop",
         "VOTE_IS_FORGOTTEN_AT_RESTART, voter-between-two-starts-again",
         "HEALTH_IS_NOT_TOLD, fence-delay-after-a-stall"

@@ -227,7 +227,9 @@ final class Candidacy {
     boolean settle(Moment now, boolean ownVote, boolean ends) {
         Stance before = stance;
         offer = Optional.empty();
-        boolean occupied = electorate.occupiedByOther(now, name());
+        // The report of a silent peer may precede the reload that has merged or renamed the parts.
+        boolean occupied =
+                bundle.parts().stream().anyMatch(it -> electorate.occupiedByOther(now, it));
         everOwned |= occupied;
         log.observeOwner(now, occupied);
         schedule.observe(now, occupied);
