@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -30,6 +31,10 @@ import java.util.regex.Pattern;
 final class AdminFields {
     private static final int ROW_WORDS = 8;
     private static final Pattern SUM = Pattern.compile("[A-Za-z0-9_-]{1,20}");
+    private static final Function<String, Optional<AdminSetting>> SETTING_PARSER =
+            AdminSetting::parse;
+    private static final Function<String, Optional<List<String>>> RESOURCES_PARSER =
+            AdminSetting::parseResources;
 
     private AdminFields() {}
 
@@ -79,13 +84,13 @@ final class AdminFields {
         List<AdminSetting> settings = new ArrayList<>();
         for (int i = 0; i < words.size(); i += ROW_WORDS) {
             Optional<List<String>> resources =
-                    AdminSetting.parseResources(
-                            follows.isEmpty() ? "-" : follows.get(i / ROW_WORDS));
+                    map.parse(
+                            RESOURCES_PARSER, follows.isEmpty() ? "-" : follows.get(i / ROW_WORDS));
             if (resources.isEmpty()) {
                 map.fail("h4j_follows is not a list of checksums");
             }
             // Skip kinds that a later release may add; its heartbeat must still be accepted.
-            AdminSetting.parse(String.join(" ", words.subList(i, i + ROW_WORDS)))
+            map.parse(SETTING_PARSER, String.join(" ", words.subList(i, i + ROW_WORDS)))
                     .flatMap(it -> resources.map(it::withResources))
                     .ifPresent(settings::add);
         }

@@ -3,14 +3,16 @@ package heartbeat4j.wire;
 import heartbeat4j.core.message.ConfigDigest;
 import heartbeat4j.core.message.ConfigDigest.Held;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The heartbeat fields that carry a {@link ConfigDigest}.
@@ -28,17 +30,20 @@ final class ConfigDigestFields {
 
     private static final Pattern KIND = Pattern.compile("[a-z_]{1,30}=[A-Za-z0-9_-]{1,20}");
     private static final Pattern SUM = Pattern.compile("[A-Za-z0-9_-]{1,20}|\\*");
+    private static final Function<String, Optional<ConfigDigest>> FILES_PARSER =
+            text -> words(text, KIND, KINDS_MAX).map(ConfigDigestFields::digest);
+    private static final Function<String, Optional<SortedSet<String>>> SUMS_PARSER =
+            text ->
+                    words(text, SUM, Held.SUMS_MAX)
+                            .map(sums -> Collections.unmodifiableSortedSet(new TreeSet<>(sums)));
 
     private ConfigDigestFields() {}
 
     static void write(ConfigDigest files, List<Field> fields) {
         if (!files.sums().isEmpty()) {
-            fields.add(
-                    Field.text(
-                            "h4j_files",
-                            files.sums().entrySet().stream()
-                                    .map(sum -> sum.getKey() + "=" + sum.getValue())
-                                    .collect(Collectors.joining(" "))));
+            StringJoiner text = new StringJoiner(" ");
+            files.sums().forEach((kind, sum) -> text.add(kind + "=" + sum));
+            fields.add(Field.text("h4j_files", text.toString()));
         }
         files.held()
                 .ifPresent(
@@ -53,18 +58,21 @@ final class ConfigDigestFields {
         if (!map.has("h4j_files")) {
             return ConfigDigest.NONE;
         }
-        List<String> words = words(map, "h4j_files", KIND, KINDS_MAX);
+        ConfigDigest files = parse(map, "h4j_files", FILES_PARSER).orElse(ConfigDigest.NONE);
+        if (!files.sums().containsKey(ConfigDigest.GROUPS)) {
+            map.fail("h4j_files does not name " + ConfigDigest.GROUPS);
+            return ConfigDigest.NONE;
+        }
+        return map.has("h4j_runs") ? new ConfigDigest(files.sums(), Optional.of(held(map))) : files;
+    }
+
+    private static ConfigDigest digest(List<String> words) {
         SortedMap<String, String> sums = new TreeMap<>();
         for (String word : words) {
             String[] parts = word.split("=", 2);
             sums.put(parts[0], parts[1]);
         }
-        if (!sums.containsKey(ConfigDigest.GROUPS)) {
-            map.fail("h4j_files does not name " + ConfigDigest.GROUPS);
-            return ConfigDigest.NONE;
-        }
-        return new ConfigDigest(
-                sums, map.has("h4j_runs") ? Optional.of(held(map)) : Optional.empty());
+        return new ConfigDigest(sums, Optional.empty());
     }
 
     private static Held held(FieldMap map) {
@@ -72,16 +80,22 @@ final class ConfigDigestFields {
     }
 
     private static SortedSet<String> sums(FieldMap map, String name) {
-        return new TreeSet<>(words(map, name, SUM, Held.SUMS_MAX));
+        return parse(map, name, SUMS_PARSER).orElseGet(TreeSet::new);
     }
 
-    private static List<String> words(FieldMap map, String name, Pattern word, int most) {
-        String text = map.required(name);
-        List<String> words = text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
-        if (words.size() > most || !words.stream().allMatch(w -> word.matcher(w).matches())) {
+    private static <T> Optional<T> parse(
+            FieldMap map, String name, Function<String, Optional<T>> parser) {
+        Optional<T> value = map.parse(parser, map.required(name));
+        if (value.isEmpty()) {
             map.fail(name + " is malformed");
-            return List.of();
         }
-        return words;
+        return value;
+    }
+
+    private static Optional<List<String>> words(String text, Pattern word, int wordsMax) {
+        List<String> words = text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
+        boolean valid =
+                words.size() <= wordsMax && words.stream().allMatch(word.asMatchPredicate());
+        return valid ? Optional.of(words) : Optional.empty();
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -25,24 +26,34 @@ final class FieldMap {
     private final List<Field> fields;
     private final Map<String, Field.Value> first;
     private final Set<String> taken;
+    private final ParsedTexts parsed;
     private String problem = "";
 
     FieldMap(List<Field> fields) {
-        this(fields, HashMap.newHashMap(fields.size()), HashSet.newHashSet(fields.size()));
+        this(fields, new ParsedTexts());
+    }
+
+    FieldMap(List<Field> fields, ParsedTexts parsed) {
+        this(fields, HashMap.newHashMap(fields.size()), HashSet.newHashSet(fields.size()), parsed);
         for (Field field : fields) {
             first.putIfAbsent(field.name(), field.value());
         }
     }
 
-    private FieldMap(List<Field> fields, Map<String, Field.Value> first, Set<String> taken) {
+    private FieldMap(
+            List<Field> fields,
+            Map<String, Field.Value> first,
+            Set<String> taken,
+            ParsedTexts parsed) {
         this.fields = fields;
         this.first = first;
         this.taken = taken;
+        this.parsed = parsed;
     }
 
     /** A view that shares the fields and their consumed state, but records its own errors. */
     FieldMap withOwnErrors() {
-        return new FieldMap(fields, first, taken);
+        return new FieldMap(fields, first, taken, parsed);
     }
 
     Optional<String> problem() {
@@ -101,6 +112,11 @@ final class FieldMap {
             fail(name + " is missing");
         }
         return text.orElse("");
+    }
+
+    /** Parses a text that rarely changes between messages; see {@link ParsedTexts#parse}. */
+    <T> T parse(Function<String, T> parser, String text) {
+        return parsed.parse(parser, text);
     }
 
     String nonEmpty(String name) {

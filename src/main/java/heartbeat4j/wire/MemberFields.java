@@ -17,6 +17,7 @@ import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * The heartbeat fields that carry a {@link MemberReport}.
@@ -33,6 +34,7 @@ final class MemberFields {
     private static final String MEMBERS = "h4j_members";
     private static final String CHANGE = "h4j_change";
     private static final int COLUMNS = 4;
+    private static final Function<String, Optional<MemberList>> LIST_PARSER = MemberList::parse;
 
     private MemberFields() {}
 
@@ -67,7 +69,7 @@ final class MemberFields {
         }
         Optional<String> change = map.text(CHANGE);
         Optional<MemberReport> report =
-                MemberList.parse(members.get())
+                map.parse(LIST_PARSER, members.get())
                         .flatMap(
                                 list ->
                                         change.isEmpty()

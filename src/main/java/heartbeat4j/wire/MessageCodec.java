@@ -51,7 +51,11 @@ public final class MessageCodec {
      * yield {@link Body.Unreadable}, so that the sequence number still counts as received.
      */
     public static Decoded<Message> decode(List<Field> fields) {
-        FieldMap map = new FieldMap(fields);
+        return decode(fields, new ParsedTexts());
+    }
+
+    static Decoded<Message> decode(List<Field> fields, ParsedTexts parsed) {
+        FieldMap map = new FieldMap(fields, parsed);
         Body body = body(map.nonEmpty("t"), map);
         Header header =
                 new Header(

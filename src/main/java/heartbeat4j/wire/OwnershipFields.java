@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * The heartbeat fields that carry an {@link OwnershipReport}. Lists are separated by spaces:
@@ -30,7 +29,11 @@ final class OwnershipFields {
     private static final int ECHO_WORDS = 3;
     private static final int GROUP_WORDS = 5;
     private static final int NODES_MAX = 1000;
-    private static final Pattern HEX = Pattern.compile("[0-9a-f]{1,13}");
+    private static final int HEX_DIGITS_MAX = 13;
+    private static final Function<String, Optional<List<OwnershipReport.Entry>>> GROUPS_PARSER =
+            text -> rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::word);
+    private static final Function<String, Optional<List<OwnershipReport.Run>>> RUNS_PARSER =
+            text -> rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::run);
 
     private OwnershipFields() {}
 
@@ -100,14 +103,13 @@ final class OwnershipFields {
         boolean ready = map.flag("h4j_ready").orElse(false);
         boolean quorate = map.flag("h4j_quorate").orElse(false);
         long voteTimeout = map.requiredHex("h4j_patience");
-        List<Optional<OwnershipReport.Echo>> echoes =
-                rows(map.required("h4j_echo"), ECHO_WORDS, OwnershipFields::echo);
-        List<Optional<OwnershipReport.Entry>> words =
+        Optional<List<OwnershipReport.Echo>> echoes =
+                rows(map.required("h4j_echo"), ECHO_WORDS, NODES_MAX, OwnershipFields::echo);
+        Optional<List<OwnershipReport.Entry>> entries =
                 compact
-                        ? List.of()
-                        : rows(map.required("h4j_groups"), GROUP_WORDS, OwnershipFields::word);
-        boolean bounded = echoes.size() <= NODES_MAX && words.size() <= OwnershipReport.ENTRIES_MAX;
-        if (voteTimeout <= 0 || !bounded || !whole(echoes) || !whole(words)) {
+                        ? Optional.of(List.of())
+                        : map.parse(GROUPS_PARSER, map.required("h4j_groups"));
+        if (voteTimeout <= 0 || echoes.isEmpty() || entries.isEmpty()) {
             map.fail("h4j_patience, h4j_echo or h4j_groups is malformed");
             return Optional.empty();
         }
@@ -116,23 +118,20 @@ final class OwnershipFields {
                         ready,
                         quorate,
                         Duration.ofMillis(voteTimeout),
-                        echoes.stream().flatMap(Optional::stream).toList(),
-                        words.stream().flatMap(Optional::stream).toList(),
+                        echoes.get(),
+                        entries.get(),
                         compact ? runs(map) : Optional.empty(),
                         ConnectivityFields.read(map)));
     }
 
     private static Optional<OwnershipReport.Runs> runs(FieldMap map) {
-        List<Optional<OwnershipReport.Run>> runs =
-                rows(map.required("h4j_short"), GROUP_WORDS, OwnershipFields::run);
-        if (runs.size() > OwnershipReport.ENTRIES_MAX || !whole(runs)) {
+        Optional<List<OwnershipReport.Run>> runs =
+                map.parse(RUNS_PARSER, map.required("h4j_short"));
+        if (runs.isEmpty()) {
             map.fail("h4j_short is malformed");
             return Optional.empty();
         }
-        return Optional.of(
-                new OwnershipReport.Runs(
-                        map.required("h4j_list"),
-                        runs.stream().flatMap(Optional::stream).toList()));
+        return Optional.of(new OwnershipReport.Runs(map.required("h4j_list"), runs.get()));
     }
 
     private static Optional<OwnershipReport.Run> run(List<String> words) {
@@ -145,20 +144,23 @@ final class OwnershipFields {
                                         (int) count, it.stance(), it.vote(), it.handover()));
     }
 
-    private static boolean whole(List<? extends Optional<?>> rows) {
-        return rows.stream().allMatch(Optional::isPresent);
-    }
-
-    /** Parses rows of tokens; a malformed or incomplete row is returned as empty. */
-    private static <T> List<Optional<T>> rows(
-            String text, int width, Function<List<String>, Optional<T>> reader) {
-        List<String> words = Arrays.stream(text.split(" ")).filter(w -> !w.isEmpty()).toList();
-        List<Optional<T>> rows = new ArrayList<>();
-        for (int i = 0; i < words.size(); i += width) {
-            boolean rest = i + width > words.size();
-            rows.add(rest ? Optional.empty() : reader.apply(words.subList(i, i + width)));
+    /** Parses rows of tokens; empty if one is malformed or incomplete, or if there are too many. */
+    private static <T> Optional<List<T>> rows(
+            String text, int width, int rowsMax, Function<List<String>, Optional<T>> reader) {
+        List<String> words = new ArrayList<>(Arrays.asList(text.split(" ", -1)));
+        words.removeIf(String::isEmpty);
+        if (words.size() % width != 0 || words.size() > width * rowsMax) {
+            return Optional.empty();
         }
-        return rows;
+        List<T> rows = new ArrayList<>();
+        for (int i = 0; i < words.size(); i += width) {
+            Optional<T> row = reader.apply(words.subList(i, i + width));
+            if (row.isEmpty()) {
+                return Optional.empty();
+            }
+            rows.add(row.get());
+        }
+        return Optional.of(List.copyOf(rows));
     }
 
     private static Optional<OwnershipReport.Echo> echo(List<String> words) {
@@ -211,7 +213,13 @@ final class OwnershipFields {
 
     /** Whether it is a hexadecimal number that fits a long even when multiplied by 1000. */
     static boolean isHex(String word) {
-        return HEX.matcher(word).matches();
+        for (int i = 0; i < word.length(); i++) {
+            char c = word.charAt(i);
+            if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) {
+                return false;
+            }
+        }
+        return !word.isEmpty() && word.length() <= HEX_DIGITS_MAX;
     }
 
     static long hex(String word) {

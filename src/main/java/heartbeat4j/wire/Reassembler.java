@@ -29,6 +29,7 @@ public final class Reassembler {
                     .thenComparingLong(Segment.Id::sequence);
 
     private final SequencedMap<NodeName, Map<Segment.Id, Buffer>> senders = new LinkedHashMap<>();
+    private final ParsedTexts parsed = new ParsedTexts();
 
     /**
      * Returns the message in a packet body. For a segment that is the heartbeat which it completes,
@@ -39,7 +40,7 @@ public final class Reassembler {
     }
 
     private Decoded<Message> decode(List<Field> fields) {
-        Decoded<Message> decoded = MessageCodec.decode(fields);
+        Decoded<Message> decoded = MessageCodec.decode(fields, parsed);
         if (decoded instanceof Decoded.Accepted<Message>(Message message)
                 && Segment.TYPE.equals(message.body())) {
             return Segment.read(fields).then(it -> buffer(it.id()).add(it).orElse(decoded));
@@ -66,7 +67,7 @@ public final class Reassembler {
     }
 
     /** The segments of one heartbeat, and then the heartbeat. */
-    private static final class Buffer {
+    private final class Buffer {
         private final SortedMap<Integer, Octets> parts = new TreeMap<>();
         private Optional<Decoded<Message>> complete = Optional.empty();
 
@@ -90,7 +91,7 @@ public final class Reassembler {
             return Compression.ZLIB
                     .inflate(joined.bytes())
                     .then(PacketCodec::decode)
-                    .then(packet -> MessageCodec.decode(packet.fields()));
+                    .then(packet -> MessageCodec.decode(packet.fields(), parsed));
         }
     }
 }
