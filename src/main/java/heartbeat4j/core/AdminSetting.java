@@ -100,7 +100,10 @@ public record AdminSetting(
         check(TOKEN.matcher(user).matches(), "user \"%s\"", user);
         check(version >= 0 && setAt >= 0, "version %d, set at %d", version, setAt);
         check(left.filter(Duration::isNegative).isEmpty(), "%s left", left);
-        resources = resources.stream().distinct().sorted().limit(RESOURCES_MAX).toList();
+        resources =
+                resources.size() <= 1
+                        ? List.copyOf(resources)
+                        : resources.stream().distinct().sorted().limit(RESOURCES_MAX).toList();
     }
 
     public AdminSetting withKey(SettingKey changed) {

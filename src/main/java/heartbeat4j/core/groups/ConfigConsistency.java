@@ -70,7 +70,7 @@ public final class ConfigConsistency {
     private final Collection<Peer> peers;
     private List<Peer> members = List.of();
     private final Generation ownGeneration;
-    private final Map<NodeName, PeerDigest> received = new TreeMap<>();
+    private final Map<NodeName, PeerDigest> received = new LinkedHashMap<>();
     private final Map<NodeName, Generation> before = new TreeMap<>();
     private final Set<String> formerlyForeign = new TreeSet<>();
     private final Map<String, Long> advertisedSince = new LinkedHashMap<>();
@@ -81,6 +81,9 @@ public final class ConfigConsistency {
     private long changedAfter;
     private Policy policy;
     private SortedMap<String, String> sums;
+
+    /** The digest of {@link #sums} alone; cached, because nearly every step reports it. */
+    private ConfigDigest plainDigest;
 
     public ConfigConsistency(Policy policy, Collection<Peer> peers, Generation ownGeneration) {
         this.policy = policy;
@@ -107,6 +110,7 @@ public final class ConfigConsistency {
     private void read(Policy changed) {
         members = peers.stream().filter(peer -> changed.nodes().contains(peer.name())).toList();
         sums = ConfigChecksums.of(changed);
+        plainDigest = new ConfigDigest(sums, Optional.empty());
         received.replaceAll((_, digest) -> digest.comparedWith(sums));
         lines.clear();
         changed.groups()
@@ -169,8 +173,10 @@ public final class ConfigConsistency {
     }
 
     private Optional<PeerDigest> lastDigest(Peer peer) {
-        return Optional.ofNullable(received.get(peer.name()))
-                .filter(digest -> digest.generation().equals(peer.generation()));
+        PeerDigest digest = received.get(peer.name());
+        return digest != null && digest.generation().equals(peer.generation())
+                ? Optional.of(digest)
+                : Optional.empty();
     }
 
     /** Whether the peer's last heartbeat reports a different haresources. */
@@ -213,9 +219,8 @@ public final class ConfigConsistency {
 
     /** Whether the peer advertises no checksums and has not restarted since the last reload. */
     private boolean lacksChecksums(Peer peer) {
-        boolean silent =
-                lastDigest(peer).filter(digest -> !digest.files().sums().isEmpty()).isEmpty();
-        return silent && peer.generation().equals(before.get(peer.name()));
+        return peer.generation().equals(before.get(peer.name()))
+                && lastDigest(peer).filter(digest -> !digest.files().sums().isEmpty()).isEmpty();
     }
 
     /** Whether any live peer advertises no checksums and has not restarted since the reload. */
@@ -225,10 +230,13 @@ public final class ConfigConsistency {
 
     /** Whether a live peer reports that it may run the group. */
     boolean occupied(GroupName group) {
-        return others().stream()
-                .flatMap(peer -> lastDigest(peer).stream())
-                .flatMap(digest -> digest.report().flatMap(report -> report.entry(group)).stream())
-                .anyMatch(digest -> digest.stance().occupies());
+        return any(
+                peer ->
+                        lastDigest(peer)
+                                .flatMap(PeerDigest::report)
+                                .flatMap(report -> report.entry(group))
+                                .filter(entry -> entry.stance().occupies())
+                                .isPresent());
     }
 
     /** The checksum of this node's haresources. */
@@ -400,9 +408,7 @@ public final class ConfigConsistency {
             return files(resources.running(), resources.wanted());
         }
         List<Resource> unconfirmed = resources.unconfirmed();
-        return unconfirmed.isEmpty()
-                ? new ConfigDigest(sums, Optional.empty())
-                : files(unconfirmed, List.of());
+        return unconfirmed.isEmpty() ? plainDigest : files(unconfirmed, List.of());
     }
 
     private ConfigDigest files(List<Resource> active, List<Resource> wanted) {

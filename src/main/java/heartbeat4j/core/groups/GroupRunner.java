@@ -524,6 +524,7 @@ public final class GroupRunner {
         }
     }
 
+    /** Skips the first probe of an unchanged line: the previous generation knows its state. */
     void continueFrom(GroupRunner previous) {
         if (previous.group().resources().equals(group().resources())) {
             runState.probed(leftRunning, previous.mayRun());

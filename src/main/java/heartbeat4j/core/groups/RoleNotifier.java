@@ -66,7 +66,9 @@ public final class RoleNotifier {
     public void settle(boolean ends) {
         Function<GroupName, Optional<String>> whyUnhealthy = unhealthy.get();
         for (Group group : policy.groups()) {
-            if (policy.candidates(group).contains(policy.self()) || resources.holds(group.name())) {
+            if (!involved.contains(group.name())
+                    && (policy.candidates(group).contains(policy.self())
+                            || resources.holds(group.name()))) {
                 involved.add(group.name());
             }
             if (involved.contains(group.name())) {

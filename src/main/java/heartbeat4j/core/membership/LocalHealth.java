@@ -136,7 +136,7 @@ public final class LocalHealth {
     }
 
     private static Duration extended(Duration limit, int steps) {
-        return Durations.part(Durations.times(limit, 2 + steps), 2);
+        return steps == 0 ? limit : Durations.part(Durations.times(limit, 2 + steps), 2);
     }
 
     /**

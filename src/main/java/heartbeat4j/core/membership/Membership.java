@@ -133,7 +133,12 @@ public final class Membership {
 
     /** Whether all peers have advertised that they probe for addresses before acquiring them. */
     public boolean allPeersProbe() {
-        return !peers().isEmpty() && peers().stream().allMatch(Peer::probesAddresses);
+        for (Peer peer : peers.values()) {
+            if (!peer.probesAddresses()) {
+                return false;
+            }
+        }
+        return !peers.isEmpty();
     }
 
     public List<Peer> peers() {

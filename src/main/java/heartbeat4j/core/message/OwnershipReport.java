@@ -141,11 +141,21 @@ public record OwnershipReport(
     }
 
     public Optional<Entry> entry(GroupName group) {
-        return entries.stream().filter(entry -> entry.group().equals(group)).findFirst();
+        for (Entry entry : entries) {
+            if (entry.group().equals(group)) {
+                return Optional.of(entry);
+            }
+        }
+        return Optional.empty();
     }
 
     public Optional<Echo> echo(NodeName node) {
-        return echoes.stream().filter(echo -> echo.node().equals(node)).findFirst();
+        for (Echo echo : echoes) {
+            if (echo.node().equals(node)) {
+                return Optional.of(echo);
+            }
+        }
+        return Optional.empty();
     }
 
     /** A copy whose vote timeout is at least this long. */

@@ -111,11 +111,13 @@ final class Bundles {
 
     /** The groups in the bundles with these names. */
     List<GroupName> groupsOf(List<GroupName> names) {
-        return names.stream()
-                .map(byName::get)
-                .filter(Objects::nonNull)
-                .flatMap(bundle -> bundle.names().stream())
-                .toList();
+        List<GroupName> groups = new ArrayList<>();
+        for (GroupName name : names) {
+            if (byName.containsKey(name)) {
+                groups.addAll(byName.get(name).names());
+            }
+        }
+        return groups;
     }
 
     /** The groups of the bundles whose reported stance matches the predicate. */

@@ -489,7 +489,11 @@ public final class Fences {
 
     /** The attempts that are delayed because this node has stalled. */
     List<Wait> waits(Moment now) {
-        return fences.values().stream().flatMap(it -> it.waits(now).stream()).toList();
+        List<Wait> waits = new ArrayList<>();
+        for (Fence fence : fences.values()) {
+            fence.waits(now).ifPresent(waits::add);
+        }
+        return waits;
     }
 
     Moment wakeAt() {

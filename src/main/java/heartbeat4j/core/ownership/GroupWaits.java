@@ -4,11 +4,11 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.step.Wait;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Explains what each group that this node should take over is waiting for. */
 final class GroupWaits {
@@ -21,23 +21,23 @@ final class GroupWaits {
     }
 
     static List<Wait> of(Moment now, Electorate electorate, Collection<Candidacy> candidacies) {
-        GroupWaits waits = new GroupWaits(electorate, now);
+        GroupWaits explainer = new GroupWaits(electorate, now);
+        List<Wait> waits = new ArrayList<>();
         // Skip settled groups unless a dead peer is awaited, which is rare.
-        boolean missed = electorate.members().stream().anyMatch(each -> each.missed(now));
-        Stream<Wait> groups =
-                candidacies.stream()
-                        .filter(each -> !each.bundle().empty() && (missed || !each.settled()))
-                        .flatMap(each -> waits.of(each).stream());
-        return Stream.concat(
-                        groups,
-                        electorate
-                                .relay()
-                                .unreachableHolder(now)
-                                .filter(_ -> !electorate.memberChange().holdsStarts())
-                                .filter(_ -> candidacies.stream().anyMatch(Candidacy::incomplete))
-                                .map(GroupWaits::otherFile)
-                                .stream())
-                .toList();
+        boolean missed = electorate.any(each -> each.missed(now));
+        for (Candidacy each : candidacies) {
+            if (!each.bundle().empty() && (missed || !each.settled())) {
+                explainer.of(each).ifPresent(waits::add);
+            }
+        }
+        electorate
+                .relay()
+                .unreachableHolder(now)
+                .filter(_ -> !electorate.memberChange().holdsStarts())
+                .filter(_ -> candidacies.stream().anyMatch(Candidacy::incomplete))
+                .map(GroupWaits::otherFile)
+                .ifPresent(waits::add);
+        return waits;
     }
 
     private static Wait otherFile(NodeName node) {

@@ -108,8 +108,7 @@ final class Voter {
      * to this generation or is gone.
      */
     boolean mayChoose(Moment now) {
-        boolean told =
-                electorate.members().stream().allMatch(each -> each.informed() || each.gone(now));
+        boolean told = !electorate.any(each -> !each.informed() && !each.gone(now));
         // An earlier vote for a node that may still run the group binds until that node is off.
         boolean over = now.reached(startedAt.plus(electorate.longestVoteTimeout()));
         return told || (over && !electorate.any(each -> unaccounted(now, each)));
