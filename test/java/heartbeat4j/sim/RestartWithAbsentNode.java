@@ -11,6 +11,7 @@ import heartbeat4j.core.step.Event.OperatorCommand;
 
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -29,13 +30,8 @@ final class RestartWithAbsentNode {
     private final Chaos chaos;
     private final Random random;
 
-    /** Set if neither a shutdown, a fence device nor a watchdog proves the node idle. */
-    private boolean onlySilent;
-
-    /** Set on removal by a power cut. */
-    private boolean diedSilently;
-
-    private long removedAt;
+    /** When the absent node lost its power; empty if it has shut down or was fenced. */
+    private OptionalLong powerCutAt = OptionalLong.empty();
 
     RestartWithAbsentNode(World world, long seed, Chaos chaos) {
         this.world = world;
@@ -55,7 +51,6 @@ final class RestartWithAbsentNode {
             return;
         }
         chaos.keepOff(List.of(absent));
-        removedAt = world.now();
         remove(absent, any(present));
         awaitLiveness.accept(present);
         restart(any(present));
@@ -78,22 +73,18 @@ final class RestartWithAbsentNode {
             absent.powerCut();
         } else {
             world.trace(absent.name(), "POWER CUT");
-            diedSilently = true;
-            onlySilent = Row.of(world) == Row.PLAIN || Row.of(world) == Row.QUORUM;
+            powerCutAt = OptionalLong.of(world.now());
             absent.powerCut();
         }
     }
 
     private void restart(Machine machine) {
-
         Map<String, Long> starts = starts();
         long attempts = world.verifier().fence().attempts();
         long life = machine.life();
         long voteTimeout = MajoritySafety.voteTimeout(world.timing());
-        // Only a node that runs groups must wait with its restart until a silent peer has timed
-        // out.
-        onlySilent |= machine.scripts().active().isEmpty() && !hasTimedOut();
-        machine.whenLeft(until -> startInTime(machine, until));
+        boolean mayWait = mayWaitForAbsentNode(machine);
+        machine.whenLeft(until -> startInTime(machine, until, mayWait));
 
         world.trace(machine.name(), "OPERATOR restarts it while a node is absent");
         machine.restart(RESTART_SECONDS);
@@ -116,26 +107,37 @@ final class RestartWithAbsentNode {
                 machine.name());
     }
 
+    /**
+     * Whether no shutdown, fence device or watchdog has proved the absent node idle. Only a node
+     * that runs groups must delay its restart until a silent peer has timed out.
+     */
+    private boolean mayWaitForAbsentNode(Machine machine) {
+        boolean unfenced = Row.of(world) == Row.PLAIN || Row.of(world) == Row.QUORUM;
+        return powerCutAt.isPresent()
+                && (unfenced || (machine.scripts().active().isEmpty() && !hasTimedOut()));
+    }
+
     private boolean hasTimedOut() {
         long wait =
                 Row.of(world) == Row.WATCHDOG
                         ? WatchdogTiming.of(world.timing()).takeoverWait().toNanos()
                         : MajoritySafety.voteTimeout(world.timing());
-        return !diedSilently
-                || world.now()
-                        > removedAt + Math.max(wait, world.longLease().orElse(0) * Time.SECOND);
+        return world.now()
+                > powerCutAt.orElseThrow()
+                        + Math.max(wait, world.longLease().orElse(0) * Time.SECOND);
     }
 
-    private void startInTime(Machine machine, Moment until) {
+    private void startInTime(Machine machine, Moment until, boolean mayWait) {
         long promised = Math.max(0, machine.worldTime(until) - world.now());
-        world.agenda().in((long) (promised * 0.5 * random.nextDouble()), () -> start(machine));
+        world.agenda()
+                .in((long) (promised * 0.5 * random.nextDouble()), () -> start(machine, mayWait));
     }
 
     /** A node that still waited for the absent one would not monitor its groups. */
-    private void start(Machine machine) {
+    private void start(Machine machine, boolean mayWait) {
         machine.start();
         require(
-                onlySilent
+                mayWait
                         || machine.status().orElseThrow().nodes().stream()
                                 .filter(it -> it.kind() == Status.Kind.NORMAL)
                                 .anyMatch(it -> it.state().equals(Peer.DEAD)),
