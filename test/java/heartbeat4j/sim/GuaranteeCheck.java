@@ -145,7 +145,7 @@ final class GuaranteeCheck {
         // Either node may be the one that took over, while the other was still starting its line.
         boolean ownerLost =
                 reception.missed(taker, owner, world.now() - deadtime)
-                        || isRemovedAndDead(taker, owner);
+                        || isRemovedAndSilent(taker, owner);
         boolean takerLost =
                 reception.missed(owner, taker, world.now() - deadtime)
                         && taker.startedAt() < attention.startedAt(owner, place);
@@ -159,9 +159,12 @@ final class GuaranteeCheck {
         };
     }
 
-    /** A daemon does not wait deadtime for a node that its ha.cf no longer lists. */
-    private static boolean isRemovedAndDead(Machine taker, Machine owner) {
-        return !owner.daemonRuns()
+    /**
+     * A new daemon does not wait deadtime again for a node that its ha.cf no longer lists. That
+     * node is lost if its daemon is dead, or has sent no heartbeat for deadtime.
+     */
+    private boolean isRemovedAndSilent(Machine taker, Machine owner) {
+        return !(owner.daemonRuns() && reception.sends(owner))
                 && taker.loadedFile().filter(it -> !it.nodes().contains(owner.name())).isPresent();
     }
 
