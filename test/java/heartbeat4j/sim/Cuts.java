@@ -47,6 +47,12 @@ final class Cuts {
         return "%s %s %s".formatted(a.name(), oneWay ? "to" : "and", b.name());
     }
 
+    /** Cuts the machine off from all others, on all links. */
+    void isolate(Machine machine, long until) {
+        String kind = isolate(machine, true, until);
+        world.trace("network", "CUT %s until %s".formatted(kind, Time.text(until)));
+    }
+
     private String isolate(Machine machine, boolean allLinks, long until) {
         deaf(machine, allLinks, until);
         mute(machine, allLinks, until);

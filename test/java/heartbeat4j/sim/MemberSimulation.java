@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * to the manual's assumptions. After healing, following {@code ha status} must restore the service.
  */
 final class MemberSimulation {
+    /** Marks a failure of liveness, as opposed to one of safety. */
+    static final String NOT_ALIVE = "not alive after healing: ";
+
     private static final List<NodeName> NAMES =
             ClusterSetup.all(5).stream().map(NodeName::of).toList();
     private static final List<Group> LINES =
@@ -34,6 +37,9 @@ final class MemberSimulation {
                     Row.WATCHDOG,
                     Row.QUORUM,
                     Row.PLAIN);
+
+    /** The mean time until an owner fails while it has yet to load a change. */
+    private static final int SECONDS_PER_OWNER_FAULT = 10;
 
     private final Random random;
     private final Row row;
@@ -116,11 +122,9 @@ final class MemberSimulation {
         stateDirectories.begin();
         fenceCommands.begin();
         for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
-            beginChange();
-            for (int i = 5 + random.nextInt(60); i > 0; i--) {
-                cluster.run(1);
-                act(chaos.any());
-            }
+            Machine owner = anyOwner().orElseGet(chaos::any);
+            beginChange(owner.name());
+            rollOut(owner);
         }
         heal();
         for (int round = 0; round < 40 && cluster.missing(target()).isPresent(); round++) {
@@ -130,7 +134,7 @@ final class MemberSimulation {
         cluster.missing(target())
                 .ifPresent(
                         why -> {
-                            throw new Violation("not alive after healing: " + why);
+                            throw new Violation(NOT_ALIVE + why);
                         });
     }
 
@@ -154,11 +158,11 @@ final class MemberSimulation {
         return file.isValid() && file.row().compareTo(row) <= 0;
     }
 
-    private ClusterFile mutate(ClusterFile file) {
+    private ClusterFile mutate(ClusterFile file, NodeName owner) {
         NodeName node = NAMES.get(random.nextInt(NAMES.size()));
         List<NodeName> toggled =
                 NAMES.stream().filter(it -> file.nodes().contains(it) != it.equals(node)).toList();
-        return switch (random.nextInt(9)) {
+        return switch (random.nextInt(11)) {
             case 0 -> files.get(random.nextInt(files.size()));
             case 1 -> file.withWitnessToggled(node);
             case 2 -> file.withNodes(toggled).withWitnessToggled(node);
@@ -176,11 +180,12 @@ final class MemberSimulation {
                             file.quorum(),
                             random.nextBoolean(),
                             random.nextBoolean());
+            case 5, 6 -> file.withWitnessToggled(owner);
             default -> file.withNodes(toggled);
         };
     }
 
-    private void beginChange() {
+    private void beginChange(NodeName owner) {
         if (cluster.missing(target()).isEmpty()) {
             established.addAll(target().nodes());
         }
@@ -188,8 +193,8 @@ final class MemberSimulation {
                 Stream.generate(
                                 () ->
                                         random.nextBoolean()
-                                                ? mutate(target())
-                                                : mutate(mutate(target())))
+                                                ? mutate(target(), owner)
+                                                : mutate(mutate(target(), owner), owner))
                         .filter(
                                 it ->
                                         keepsRow(it)
@@ -245,7 +250,53 @@ final class MemberSimulation {
         chaos.keepOff(off);
     }
 
+    // ---- faults that are aimed at a change ----
+
+    private Optional<Machine> anyOwner() {
+        return cluster.hosts(LINES.get(random.nextInt(LINES.size()))).stream().findFirst();
+    }
+
+    /** Whether another daemon has loaded the newest file before this machine's. */
+    private boolean isOutdated(Machine machine) {
+        Optional<ClusterFile> newest = Optional.of(target());
+        return machine.attentive()
+                && !machine.loadedFile().equals(newest)
+                && world.others(machine).stream().anyMatch(it -> it.loadedFile().equals(newest));
+    }
+
+    /** The owner's heartbeats end while its resources stay active. */
+    private void silence(Machine owner) {
+        long length = random.nextLong(5, 40) * Time.SECOND;
+        switch (random.nextInt(3)) {
+            case 0 -> {
+                world.trace(owner.name(), "DAEMON CRASH");
+                owner.crashDaemon();
+                world.agenda().in(length, () -> chaos.start(owner));
+            }
+            case 1 -> {
+                world.trace(owner.name(), "PAUSE for %s s".formatted(Time.text(length)));
+                owner.pause();
+                world.agenda().in(length, owner::resume);
+            }
+            default -> new Cuts(world, random).isolate(owner, world.now() + length);
+        }
+    }
+
     // ---- the operator ----
+
+    /**
+     * In a third of the changes, the operator hurries through the machines but forgets the owner.
+     */
+    private void rollOut(Machine owner) {
+        boolean forgetsOwner = random.nextInt(3) == 0;
+        for (int seconds = 5 + random.nextInt(60); seconds > 0; seconds--) {
+            cluster.run(1);
+            (forgetsOwner ? world.others(owner) : List.of(chaos.any())).forEach(this::act);
+            if (random.nextInt(SECONDS_PER_OWNER_FAULT) == 0 && isOutdated(owner)) {
+                silence(owner);
+            }
+        }
+    }
 
     private void act(Machine machine) {
         if (target().nodes().contains(machine.name())

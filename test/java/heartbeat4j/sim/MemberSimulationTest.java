@@ -8,9 +8,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
@@ -18,6 +21,7 @@ import java.util.stream.LongStream;
 @Tag("slow")
 class MemberSimulationTest {
     private static final int FIXED = 120;
+    private static final int SABOTAGED_MAX = 600;
 
     @Test
     @EnabledIfSystemProperty(named = "sim.seed", matches = "\\d+")
@@ -41,19 +45,24 @@ class MemberSimulationTest {
         assertEquals(List.of(), failures(first, Long.getLong("sim.count")));
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(names = {"MEMBER_LIST_IS_FORGOTTEN", "WITNESS_IS_NOT_FENCED"})
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void nodesThatForgetTheirMemberListStartAResourceTwice() {
-        assertTrue(
-                LongStream.range(0, 600)
-                        .mapToObj(
-                                seed ->
-                                        MemberSimulation.run(
-                                                seed,
-                                                Sabotage.MEMBER_LIST_IS_FORGOTTEN,
-                                                World.UNREAD))
-                        .flatMap(Optional::stream)
-                        .anyMatch(failure -> !failure.contains("not alive")));
+    void sabotageViolatesSafety(Sabotage sabotage) {
+        OptionalLong seed =
+                LongStream.range(0, SABOTAGED_MAX)
+                        .filter(it -> violatesSafety(it, sabotage))
+                        .findFirst();
+
+        assertTrue(seed.isPresent(), sabotage + " was not found");
+        System.out.printf("%s is found by seed %d%n", sabotage, seed.getAsLong());
+        assertEquals(List.of(), failures(seed.getAsLong(), 1));
+    }
+
+    private static boolean violatesSafety(long seed, Sabotage sabotage) {
+        return MemberSimulation.run(seed, sabotage, World.UNREAD)
+                .filter(failure -> !failure.contains(MemberSimulation.NOT_ALIVE))
+                .isPresent();
     }
 
     private static List<String> failures(long first, long count) {

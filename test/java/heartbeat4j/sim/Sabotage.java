@@ -69,6 +69,8 @@ enum Sabotage {
     OWNER_IGNORES_LOST_MAJORITY,
     /** A node forgets its former member list when its ha.cf changes. */
     MEMBER_LIST_IS_FORGOTTEN,
+    /** A node counts as off without being fenced, because the fencer's ha.cf calls it a witness. */
+    WITNESS_IS_NOT_FENCED,
     /** The watchdog of a self-fencing node is fed whenever its daemon sends something. */
     WATCHDOG_IS_FED_WITHOUT_VOTES,
     /** With more than two nodes, the fence device reports success long before the node is off. */

@@ -35,6 +35,7 @@ class SabotageTest {
             names = {
                 "NONE",
                 "MEMBER_LIST_IS_FORGOTTEN",
+                "WITNESS_IS_NOT_FENCED",
                 "LEASE_IS_NOT_AWAITED",
                 "RESTART_KEEPS_WITHOUT_ASKING",
                 "RESTART_FORGETS_WHAT_IT_PROMISED",

@@ -118,10 +118,17 @@ final class SimulatedFences {
             inform(key, attempt.limit().toNanos(), Verdict.BAD, "it hangs");
         } else if (fails) {
             inform(key, length, Verdict.BAD, "it fails");
+        } else if (sparesWitness(by, victim)) {
+            inform(key, length, Verdict.OK, "");
         } else {
             world.agenda().in(length / 2, () -> order(key, victim, length / 4));
             inform(key, length, Verdict.OK, "");
         }
+    }
+
+    private boolean sparesWitness(Machine by, Machine victim) {
+        return world.sabotage() == Sabotage.WITNESS_IS_NOT_FENCED
+                && by.loadedFile().filter(it -> it.witnesses().contains(victim.name())).isPresent();
     }
 
     private static String key(Machine by, FenceId attempt) {
