@@ -107,7 +107,9 @@ final class Maintenance {
         SortedSet<GroupName> groups = scopes.affected(List.of(id));
         groups.removeAll(scopes.affected(ids(it -> it == Stage.ON)));
         if (stages.get(id) == Stage.ENDED && resources.probed()) {
-            groups.stream().filter(resources::holds).forEach(resources::probe);
+            groups.stream()
+                    .filter(it -> resources.holds(it) || resources.receives(it))
+                    .forEach(resources::probe);
             stages.put(id, Stage.PROBING_OWNED);
         }
         if (stages.get(id) == Stage.PROBING_OWNED && probed(groups)) {

@@ -59,6 +59,11 @@ final class GroupProbe {
         return begun;
     }
 
+    /** Whether the request includes resources that this line lacks. */
+    boolean exceeds(Group line) {
+        return configured.stream().anyMatch(it -> !GroupLine.names(line, it));
+    }
+
     /** Returns false if there is nothing to call. */
     boolean begin(Group line, Duration limit) {
         begun = true;

@@ -342,10 +342,10 @@ public final class GroupRunner {
         }
     }
 
-    /** A stop comes first, and leaves nothing to find. */
+    /** A stop comes first. It leaves nothing to find, unless a reload has extended the line. */
     private void beginProbe() {
         boolean stopping = runState.is(GroupState.STOPPING) || (mayRun() && !wanted());
-        if (runState.is(GroupState.UNKNOWN) || (stopping && wanted())) {
+        if (runState.is(GroupState.UNKNOWN) || (stopping && (wanted() || probe.exceeds(group())))) {
             return;
         }
         if (stopping || !probe.begin(group(), limits.status())) {

@@ -363,6 +363,11 @@ public final class ResourceTable {
                                                 runner.change()::adopt));
     }
 
+    /** Whether a reload is about to move a running resource into the group. */
+    public boolean receives(GroupName name) {
+        return regrouping.receives(name);
+    }
+
     private boolean inUse(Resource resource) {
         return runners.values().stream()
                 .anyMatch(it -> it.mayRun() && GroupLine.names(it.group(), resource));
