@@ -3,6 +3,7 @@ package heartbeat4j.core.groups;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.Role;
@@ -29,6 +30,9 @@ public final class RoleNotifier {
     /** The groups that this process has been allowed to own, or has found running. */
     private final Set<GroupName> involved = new TreeSet<>();
 
+    /** The groups that the present configuration allows this node to own. */
+    private final Set<GroupName> ownable = new TreeSet<>();
+
     private Policy policy;
 
     /**
@@ -42,10 +46,10 @@ public final class RoleNotifier {
             ResourceTable resources,
             Supplier<Function<GroupName, Optional<String>>> unhealthy,
             Outbox outbox) {
-        this.policy = policy;
         this.resources = resources;
         this.unhealthy = unhealthy;
         this.outbox = outbox;
+        setPolicy(policy);
     }
 
     /** Continues from the previous generation of this process, so that every role is ended. */
@@ -56,6 +60,10 @@ public final class RoleNotifier {
 
     public void setPolicy(Policy changed) {
         policy = changed;
+        ownable.clear();
+        changed.groups().stream()
+                .filter(group -> changed.candidates(group).contains(changed.self()))
+                .forEach(group -> ownable.add(group.name()));
     }
 
     /**
@@ -66,9 +74,7 @@ public final class RoleNotifier {
     public void settle(boolean ends) {
         Function<GroupName, Optional<String>> whyUnhealthy = unhealthy.get();
         for (Group group : policy.groups()) {
-            if (!involved.contains(group.name())
-                    && (policy.candidates(group).contains(policy.self())
-                            || resources.holds(group.name()))) {
+            if (ownable.contains(group.name()) || resources.holds(group.name())) {
                 involved.add(group.name());
             }
             if (involved.contains(group.name())) {
@@ -97,6 +103,11 @@ public final class RoleNotifier {
         GroupName name = group.group().name();
         if (ends && resources.released(name)) {
             notifyRole(name, Role.STOP, "the daemon is shutting down");
+            return;
+        }
+        if (!ownable.contains(name) && group.state() == GroupState.STOPPED) {
+            // A later daemon would not end the role, because it has none for this group.
+            notifyRole(name, Role.STOP, "this node is not an allowed owner");
             return;
         }
         switch (group.state()) {
