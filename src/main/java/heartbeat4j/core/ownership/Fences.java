@@ -414,12 +414,19 @@ public final class Fences {
             if (fence.finished(now, attempt, result)) {
                 report(fence.victim(), result.verdict());
                 if (fence.confirmed()) {
-                    electorate
-                            .member(fence.victim())
-                            .orElseThrow()
-                            .confirmOff(fencedGenerations.get(fence.victim()));
+                    applyConfirmation(electorate.member(fence.victim()).orElseThrow());
                 }
             }
+        }
+    }
+
+    /**
+     * A generation that began during the attempt may have survived it, so its report stays valid.
+     */
+    private void applyConfirmation(PeerOwnershipState victim) {
+        Generation fenced = fencedGenerations.get(victim.name());
+        if (!newer(victim.peer().generation(), fenced)) {
+            victim.confirmOff(fenced);
         }
     }
 
