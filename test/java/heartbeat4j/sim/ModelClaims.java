@@ -302,6 +302,10 @@ final class ModelClaims {
             checked.accept(ModelStep.START_RETRIED);
         } else if (reloaded && joinsOwnedLine(group)) {
             checked.accept(ModelStep.LINE_JOINED);
+        } else if (reloaded && before == Stance.ASKING && policy.nodes().size() == 2) {
+            // A reassigned line stays in its former bundle until both nodes have reloaded. The
+            // daemon records no acquisition of the empty bundle, but must have won it all the same.
+            checked.accept(election(List.of(group), List.of(group)));
         } else {
             throw view.violation(
                     "2", "reports that it owns %s, and was %s without an election", group, before);
