@@ -27,6 +27,7 @@ final class BlackBoxMembers {
                     "members_differ",
                     "removed_node_alive",
                     "node_unaccounted",
+                    "omitted_by_peer",
                     "member_change_pending",
                     "peer_holds_starts");
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -398,6 +399,82 @@ class MemberProcedureTest {
         cluster.run(30);
 
         assertEquals(List.of("alice"), hosts(World.group("carol", "disk")));
+    }
+
+    /** Bob is removed from the pair, and then starts with its old ha.cf. */
+    private void startRemovedNodeOfAPair() {
+        start("alice bob fence", DISK);
+        cluster.machine("bob").shutdown();
+        cluster.run(10);
+        load("alice fence", "alice");
+        cluster.machine("bob").start();
+        cluster.run(10);
+    }
+
+    @Test
+    void removedNodeOfAPairTakesNothingWhileTheOtherReboots() {
+        startRemovedNodeOfAPair();
+
+        cluster.machine("alice").shutdown();
+        cluster.run(20);
+        cluster.machine("bob").powerCut();
+        cluster.machine("bob").start();
+        cluster.run(40);
+
+        assertEquals(List.of(), hosts(DISK));
+        assertEquals(List.of(Kind.OMITTED_BY_PEER), obstacles("bob"));
+        load("alice bob fence", "alice");
+        assertEquals(Optional.empty(), cluster.missing(parse("alice bob fence")));
+    }
+
+    @Test
+    void removedNodeOfAPairTakesOverOnceAnOperatorAcceptsItsList() {
+        startRemovedNodeOfAPair();
+        cluster.machine("alice").powerCut();
+        cluster.run(40);
+        assertEquals(List.of(), hosts(DISK));
+
+        cluster.machine("bob").order(new OperatorCommand.AcceptMembers());
+        cluster.run(20);
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void nothingStartsWhileARemovedNodeReportsALeftOverGroup() {
+        start("alice bob carol dave", DISK);
+        cluster.machine("alice").crashDaemon();
+        load("bob carol dave", "bob", "carol", "dave");
+        cluster.machine("bob").powerCut();
+        cluster.run(3);
+
+        cluster.machine("alice").start();
+        cluster.run(3);
+
+        assertEquals(List.of(Kind.REMOVED_NODE_ALIVE), obstacles("carol"));
+        cluster.run(40);
+        assertEquals(List.of("carol"), hosts(DISK));
+        assertEquals(List.of(), obstacles("carol"));
+    }
+
+    /** The restarts make both nodes forget that bob took over. */
+    @ParameterizedTest
+    @ValueSource(strings = {"alice bob", "bob dave"})
+    void oneOfTwoOwnersWithDifferentListsYields(String listOfBob) {
+        start("alice bob", DISK);
+        Machine bob = cluster.machine("bob");
+        Cuts.apart(cluster.world(), List.of(bob), cluster.world().others(bob));
+        load("alice bob carol", "alice", "carol");
+        load(listOfBob, "bob");
+        assertEquals(List.of("alice", "bob"), hosts(DISK));
+        List<Machine> owners = cluster.hosts(DISK);
+        owners.forEach(Machine::crashDaemon);
+
+        cluster.world().network().heal();
+        owners.forEach(Machine::start);
+        cluster.run(60);
+
+        assertEquals(1, hosts(DISK).size());
     }
 
     @Test

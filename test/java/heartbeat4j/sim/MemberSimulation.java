@@ -363,7 +363,7 @@ final class MemberSimulation {
                         .forEach(this::retire);
                 by.order(new OperatorCommand.AcceptMembers());
             }
-            case MEMBERS_DIFFER, PEER_HOLDS_STARTS -> {}
+            case MEMBERS_DIFFER, OMITTED_BY_PEER, PEER_HOLDS_STARTS -> {}
         }
     }
 

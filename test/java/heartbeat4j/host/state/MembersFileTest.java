@@ -22,11 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 class MembersFileTest {
     private static final String TEXT =
             "list 0 0 alice bob\nlist 1 1 carol alice "
-                    + "bob\nprotection fence_device\npeer bob foreign 17 1\n";
+                    + "bob\nprotection fence_device\npeer bob foreign 17 1\nomitted_by bob\n";
     private static final MemberState STATE =
             new MemberState(
                     List.of(
@@ -36,7 +37,8 @@ class MembersFileTest {
                     new TreeMap<>(
                             Map.of(
                                     NodeName.of("bob"),
-                                    new PeerRecord(Activity.FOREIGN, new Generation(17), true))));
+                                    new PeerRecord(Activity.FOREIGN, new Generation(17), true))),
+                    new TreeSet<>(List.of(NodeName.of("bob"))));
 
     @TempDir Path directory;
     private final List<String> errors = new ArrayList<>();

@@ -114,6 +114,11 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "no group starts, because %s may run groups under other cluster settings",
                 "reconnect %s, or power it off and run ha fence-confirm %s"),
+        OMITTED_BY_PEER(
+                SubjectType.NODE,
+                "no group starts, because the ha.cf of %s does not list this node",
+                "start %s with this node in its ha.cf, or disable heartbeat here; if that node"
+                        + " is gone for good, see ha accept-members --help"),
         MEMBER_CHANGE_PENDING(
                 SubjectType.NODE,
                 "no group starts, because too few nodes have the new cluster settings of %s",

@@ -166,6 +166,7 @@ public record StatusProblems(List<StatusProblem> list) {
                         case MEMBERS_DIFFER -> Code.MEMBERS_DIFFER;
                         case REMOVED_NODE_ALIVE -> Code.REMOVED_NODE_ALIVE;
                         case NODE_UNACCOUNTED -> Code.NODE_UNACCOUNTED;
+                        case OMITTED_BY_PEER -> Code.OMITTED_BY_PEER;
                         case MEMBER_CHANGE_PENDING -> Code.MEMBER_CHANGE_PENDING;
                         case PEER_HOLDS_STARTS -> Code.PEER_HOLDS_STARTS;
                     };

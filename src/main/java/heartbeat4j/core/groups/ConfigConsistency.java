@@ -405,10 +405,15 @@ public final class ConfigConsistency {
 
     public ConfigDigest report(ResourceTable resources) {
         if (resources.changing() || any(this::differs)) {
-            return files(resources.running(), resources.wanted());
+            return reportWithResources(resources);
         }
         List<Resource> unconfirmed = resources.unconfirmed();
         return unconfirmed.isEmpty() ? plainDigest : files(unconfirmed, List.of());
+    }
+
+    /** The digest for a receiver that may know the resources under other group names. */
+    public ConfigDigest reportWithResources(ResourceTable resources) {
+        return files(resources.running(), resources.wanted());
     }
 
     private ConfigDigest files(List<Resource> active, List<Resource> wanted) {

@@ -115,10 +115,7 @@ public final class RollbackDetector {
         status.ownership().ifPresent(it -> all.addAll(it.echoes()));
         // A claim names no node: it refers to the other node of the sender's pair.
         status.claim()
-                .filter(
-                        _ ->
-                                status.members().stream()
-                                        .allMatch(it -> it.members().nodes().contains(self)))
+                .filter(_ -> status.members().stream().noneMatch(it -> it.omits(self)))
                 .ifPresent(
                         it ->
                                 all.add(

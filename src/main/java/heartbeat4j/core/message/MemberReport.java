@@ -54,6 +54,11 @@ public record MemberReport(
                 members, Stage.SETTLED, new TreeSet<>(), List.of(), new TreeMap<>());
     }
 
+    /** Whether the sender's ha.cf does not list the node. */
+    public boolean omits(NodeName node) {
+        return !members.nodes().contains(node);
+    }
+
     /** Whether both differ at most in the sequence numbers that they acknowledge. */
     public boolean hasSameState(MemberReport other) {
         return stage == other.stage

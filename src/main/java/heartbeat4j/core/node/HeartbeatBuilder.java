@@ -9,6 +9,7 @@ import heartbeat4j.core.groups.StopFailures;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.message.AddressReport;
 import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.ConfigDigest;
 import heartbeat4j.core.message.FencingState;
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.ownership.LocalCondition;
@@ -73,7 +74,7 @@ final class HeartbeatBuilder {
                                                 stopFailures.wantsFence(),
                                                 ownership.fences().reportEntries(),
                                                 condition.selfFence().state()))
-                                .withFiles(consistency.report(resources)));
+                                .withFiles(files()));
         beat.deadtimeMillis()
                 .ifPresent(
                         millis ->
@@ -81,6 +82,13 @@ final class HeartbeatBuilder {
                                         .fences()
                                         .deadtimeAdvertised(now, Duration.ofMillis(millis)));
         return beat;
+    }
+
+    /** A removed node stops a resource when it learns that the resource also runs here. */
+    private ConfigDigest files() {
+        return condition.members().hasRemovedOwner()
+                ? consistency.reportWithResources(resources)
+                : consistency.report(resources);
     }
 
     private OptionalInt configuredLease(Policy policy) {

@@ -51,7 +51,8 @@ final class DualOwnership {
     }
 
     private List<Resource> sharedResources(PeerOwnershipState member, Candidacy candidacy) {
-        return member.informed() && consistency.differs(member.peer())
+        return consistency.differs(member.peer())
+                        && (member.informed() || ownerDuringChange(member).isPresent())
                 ? consistency.alsoActiveOn(member.peer(), candidacy.activeResources())
                 : List.of();
     }
@@ -74,14 +75,20 @@ final class DualOwnership {
 
     /**
      * Group names cannot show the conflict while the files differ. A service may run on both nodes
-     * by the peer's file, so it counts only after a takeover.
+     * by the peer's file, so it counts only after a takeover, or if it begins a line while the
+     * members change.
      */
     Optional<Loss> resourceLoss(Candidacy candidacy) {
         for (PeerOwnershipState member : electorate.members()) {
             for (Resource resource : sharedResources(member, candidacy)) {
                 boolean service =
                         ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.SERVICE;
-                if (tookOver(member) || (candidacy.leftOver() && !service)) {
+                boolean conflicts =
+                        !service
+                                || (electorate.memberChange().holdsStarts()
+                                        && beginsLine(resource, candidacy));
+                if (tookOver(member)
+                        || (conflicts && (candidacy.leftOver() || prevailsDuringChange(member)))) {
                     return Optional.of(
                             new Loss(
                                     member.name(),
@@ -91,6 +98,34 @@ final class DualOwnership {
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean beginsLine(Resource resource, Candidacy candidacy) {
+        return candidacy.bundle().groups().stream()
+                .anyMatch(line -> line.resources().getFirst().same(resource));
+    }
+
+    /** Unlike the peer's ordinary report, this is also readable if it has other members. */
+    private Optional<MemberHeartbeat> ownerDuringChange(PeerOwnershipState member) {
+        return electorate
+                .memberChange()
+                .currentHeartbeat(member.name())
+                .filter(beat -> member.present() && beat.ownsWhatItRuns());
+    }
+
+    /**
+     * While the members change, both owners may be backed. A node that the other does not list
+     * yields; otherwise the one that took over prevails, and else the lower name.
+     */
+    private boolean prevailsDuringChange(PeerOwnershipState other) {
+        Optional<MemberHeartbeat> beat = ownerDuringChange(other);
+        if (beat.isEmpty()) {
+            return false;
+        }
+        boolean missedThere = beat.get().hasDeclaredDead(electorate.self());
+        boolean tied = missedThere == declaredDead.contains(other.name());
+        return beat.get().omits(electorate.self())
+                || (tied ? other.name().compareTo(electorate.self()) < 0 : missedThere);
     }
 
     /** If each node declared the other dead, the one with the lower name keeps the resource. */
@@ -122,8 +157,9 @@ final class DualOwnership {
             return Optional.of("is also an owner, and its ha.cf no longer lists this node");
         }
         if (electorate.majority().decides()) {
-            // Only one of them has its votes renewed.
-            return Optional.empty();
+            // Unless the members change, only one of them has its votes renewed.
+            return Optional.of("is also an owner while the cluster settings change")
+                    .filter(_ -> prevailsDuringChange(other));
         }
         if ((missedThere || !missedHere) && electorate.preferred(now, other.name(), candidacy)) {
             return Optional.of("is also an owner and has priority");

@@ -41,7 +41,7 @@ import java.util.function.Predicate;
  * ACCEPTED --the former lists cannot start anything any more--> SETTLED
  * </pre>
  *
- * The rule names M1 to M5 are those of the manual's protocol page and of the model.
+ * The rule names M1 to M7 are those of the manual's protocol page and of the model.
  */
 public final class MemberChange {
     private final MemberLedger ledger;
@@ -283,7 +283,7 @@ public final class MemberChange {
             return ledger.hasAccepted() ? Stage.ACCEPTED : Stage.PROPOSED;
         }
         boolean holding =
-                ledger.hasForeignPeer() || view.live().stream().anyMatch(this::isDifferingMember);
+                knowsUnprotectedNode() || view.live().stream().anyMatch(this::isDifferingMember);
         return holding ? Stage.HOLDING : Stage.SETTLED;
     }
 
@@ -339,7 +339,7 @@ public final class MemberChange {
 
     /** Discards the stored lists and stops waiting for silent nodes; returns any refusal. */
     public Optional<String> acceptByOperator() {
-        if (!ledger.isChanging() && !ledger.hasForeignPeer()) {
+        if (!ledger.isChanging() && !ledger.hasForeignPeer() && ledger.omittingPeers().isEmpty()) {
             return Optional.of("this node remembers no other cluster settings than those in ha.cf");
         }
         for (NodeName node : unaccounted()) {
@@ -353,6 +353,7 @@ public final class MemberChange {
         unaccounted().stream()
                 .filter(node -> view.live(node).isEmpty())
                 .forEach(node -> ledger.record(node, ledger.peer(node).with(Activity.IDLE)));
+        List.copyOf(ledger.omittingPeers()).forEach(ledger::removeOmittingPeer);
         acceptedByOperator = true;
         return Optional.empty();
     }
@@ -365,7 +366,25 @@ public final class MemberChange {
     }
 
     private boolean isUnsettled() {
-        return ledger.isChanging() || ledger.hasForeignPeer() || view.hasUnsettledMember();
+        return ledger.isChanging() || knowsUnprotectedNode() || view.hasUnsettledMember();
+    }
+
+    /** M1, M6 and M7: whether some node may run groups without regard to this node's votes. */
+    private boolean knowsUnprotectedNode() {
+        return ledger.hasForeignPeer()
+                || !view.unlistedOwners().isEmpty()
+                || !ledger.omittingPeers().isEmpty();
+    }
+
+    /** Whether a live node that ha.cf does not list reports running groups. */
+    public boolean hasRemovedOwner() {
+        return report.stage() != Stage.SETTLED
+                && (!view.unlistedOwners().isEmpty()
+                        || view.live().stream()
+                                .anyMatch(
+                                        it ->
+                                                ledger.isRemoved(it.sender())
+                                                        && it.reportsRunningGroups()));
     }
 
     /** M1. Backing is no election, so nothing starts while a group may still rely on it. */
@@ -384,10 +403,12 @@ public final class MemberChange {
 
     /** Whether that live node's ha.cf no longer lists this node, so that it ignores its claims. */
     boolean isIgnoredBy(NodeName node) {
-        return view.live(node)
-                .flatMap(MemberHeartbeat::report)
-                .filter(it -> !it.members().nodes().contains(policy.self()))
-                .isPresent();
+        return view.live(node).filter(it -> it.omits(policy.self())).isPresent();
+    }
+
+    /** While starts are held, the node's newest heartbeat, unless it may be a replay. */
+    Optional<MemberHeartbeat> currentHeartbeat(NodeName node) {
+        return view.live(node).filter(it -> holdsStarts() && view.isCurrent(it));
     }
 
     boolean evictsGroups() {

@@ -10,6 +10,7 @@ import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.MemberReport;
 import heartbeat4j.core.message.MemberReport.Stage;
 import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.message.SelfFenceState;
 import heartbeat4j.core.policy.Protection;
 
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -68,13 +70,41 @@ record MemberHeartbeat(
             return stage().isChanging()
                     || report().map(it -> it.members().mayOwn(sender)).orElse(true);
         }
-        OwnershipReport ownership = status.ownership().get();
         return status.admin().filter(AdminReport::unprobed).isPresent()
                 || status.files().held().filter(held -> !held.runs().isEmpty()).isPresent()
-                || ownership.entries().stream().anyMatch(entry -> entry.stance().holdsVotes())
+                || reportsStance(Stance::holdsVotes);
+    }
+
+    boolean reportsRunningGroups() {
+        return reportsStance(Stance::occupies);
+    }
+
+    /** Whether the sender owns a group, and has none that it has merely found running. */
+    boolean ownsWhatItRuns() {
+        return reportsStance(Stance.OWNING::equals) && !reportsStance(Stance.FOUND::equals);
+    }
+
+    boolean hasDeclaredDead(NodeName node) {
+        return status.ownership()
+                .flatMap(OwnershipReport::connectivity)
+                .filter(it -> it.declaredDead().contains(node))
+                .isPresent();
+    }
+
+    private boolean reportsStance(Predicate<Stance> rule) {
+        if (status.ownership().isEmpty()) {
+            return false;
+        }
+        OwnershipReport ownership = status.ownership().get();
+        return ownership.entries().stream().anyMatch(entry -> rule.test(entry.stance()))
                 || ownership.runs().stream()
                         .flatMap(runs -> runs.all().stream())
-                        .anyMatch(run -> run.stance().holdsVotes());
+                        .anyMatch(run -> rule.test(run.stance()));
+    }
+
+    /** Whether the sender reports an ha.cf that does not list the node. */
+    boolean omits(NodeName node) {
+        return report().filter(it -> it.omits(node)).isPresent();
     }
 
     /** The newest heartbeat of that generation of a node that the sender has received, or 0. */

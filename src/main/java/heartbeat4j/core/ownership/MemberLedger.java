@@ -33,6 +33,7 @@ final class MemberLedger {
     private final List<MemberList> lists = new ArrayList<>();
     private final SortedSet<Protection> protections = new TreeSet<>();
     private final SortedMap<NodeName, PeerRecord> peers = new TreeMap<>();
+    private final SortedSet<NodeName> omittingPeers = new TreeSet<>();
     private MemberList configured;
     private SortedSet<Protection> configuredProtections;
 
@@ -61,7 +62,7 @@ final class MemberLedger {
             lists.addAll(state.lists());
             protections.addAll(state.protections());
             peers.putAll(state.peers());
-
+            omittingPeers.addAll(state.omittingPeers());
             compare();
         }
     }
@@ -134,6 +135,7 @@ final class MemberLedger {
         lists.clear();
         lists.add(configured);
         protections.retainAll(configuredProtections);
+        omittingPeers.removeIf(node -> !needsListingBy(node));
         // A member that has missed the change will ask whether the removed nodes have stopped.
         peers.entrySet().removeIf(it -> isRemoved(it.getKey()) && !isStopped(it.getValue()));
         peers.entrySet().stream()
@@ -195,6 +197,28 @@ final class MemberLedger {
         }
     }
 
+    /** See {@link MemberState#omittingPeers}. */
+    SortedSet<NodeName> omittingPeers() {
+        return Collections.unmodifiableSortedSet(omittingPeers);
+    }
+
+    void addOmittingPeer(NodeName node) {
+        if (needsListingBy(node) && omittingPeers.add(node)) {
+            modified(Unstored.PROMISE);
+        }
+    }
+
+    void removeOmittingPeer(NodeName node) {
+        if (omittingPeers.remove(node)) {
+            modified(Unstored.KNOWLEDGE);
+        }
+    }
+
+    /** With quorum, a node that was removed finds no majority; see rule M3. */
+    private boolean needsListingBy(NodeName node) {
+        return !configured.quorum() && !isRemoved(node);
+    }
+
     boolean hasForeignPeer() {
         for (PeerRecord peer : peers.values()) {
             if (peer.activity() == Activity.FOREIGN) {
@@ -231,7 +255,7 @@ final class MemberLedger {
         if (unstored != Unstored.NOTHING) {
             outbox.addBeforeEnd(
                     new Action.StoreMembers(
-                            new MemberState(lists, protections, peers),
+                            new MemberState(lists, protections, peers, omittingPeers),
                             unstored == Unstored.PROMISE));
             unstored = Unstored.NOTHING;
         }

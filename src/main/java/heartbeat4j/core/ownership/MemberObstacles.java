@@ -26,6 +26,7 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
         for (NodeName node : ledger.nodes()) {
             of(node, unaccounted.contains(node)).ifPresent(obstacles::add);
         }
+        view.unlistedOwners().forEach(node -> obstacles.add(removedButAlive(node)));
         if (obstacles.isEmpty()) {
             view.live().stream()
                     .filter(beat -> !ledger.isRemoved(beat.sender()) && isHolding(beat))
@@ -39,6 +40,13 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
 
     private Optional<MemberObstacle> of(NodeName node, boolean unaccounted) {
         Optional<MemberHeartbeat> live = view.live(node);
+        if (ledger.omittingPeers().contains(node)
+                && !ledger.isRemoved(node)
+                && live.filter(view::differs).isEmpty()) {
+            String text = "%s has reported an ha.cf that does not list this node";
+            return Optional.of(
+                    new MemberObstacle(Kind.OMITTED_BY_PEER, node, text.formatted(node)));
+        }
         if (live.isEmpty()) {
             String text = "%s is silent and may still run groups under other cluster settings";
             return Optional.of(
@@ -49,13 +57,17 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
             boolean needsNoMajority =
                     ledger.formerLists().stream()
                             .anyMatch(it -> !it.quorum() && it.nodes().contains(node));
-            String text = "%s was removed from ha.cf, but is alive and may run groups";
-            return Optional.of(
-                            new MemberObstacle(Kind.REMOVED_NODE_ALIVE, node, text.formatted(node)))
-                    .filter(_ -> unaccounted || needsNoMajority);
+            return Optional.of(removedButAlive(node)).filter(_ -> unaccounted || needsNoMajority);
         }
         return live.filter(view::differs)
                 .map(beat -> new MemberObstacle(Kind.MEMBERS_DIFFER, node, difference(beat)));
+    }
+
+    private static MemberObstacle removedButAlive(NodeName node) {
+        return new MemberObstacle(
+                Kind.REMOVED_NODE_ALIVE,
+                node,
+                node + " was removed from ha.cf, but is alive and may run groups");
     }
 
     private String difference(MemberHeartbeat beat) {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,6 +43,7 @@ final class MemberView {
     /** The live nodes that have other settings or report a difference; usually none. */
     private final SortedSet<NodeName> unsettled = new TreeSet<>();
 
+    private final UnlistedOwners unlisted = new UnlistedOwners();
     private Policy policy;
     private Moment listeningSince;
 
@@ -69,18 +71,23 @@ final class MemberView {
         Message.Header header = message.header();
         NodeName sender = header.source();
         MemberHeartbeat last = newest.get(sender);
-        if (header.sequence() == 0 || !ledger.concerns(sender)) {
+        if (header.sequence() == 0 || sender.equals(policy.self())) {
             return;
         }
         if (message.body() instanceof Body.Status status
                 && (last == null || last.precedes(header.generation(), header.sequence()))) {
             boolean continues = last != null && last.generation().equals(header.generation());
             Moment since = continues ? last.receivedSince() : now;
-            read(
+            MemberHeartbeat beat =
                     new MemberHeartbeat(
-                            sender, header.generation(), header.sequence(), now, since, status));
-        } else if (message.body() instanceof Body.ShutdownDone && ledger.isRemoved(sender)) {
-            recordStopped(sender, header.generation());
+                            sender, header.generation(), header.sequence(), now, since, status);
+            if (ledger.concerns(sender)) {
+                read(beat);
+            } else {
+                readUnlisted(beat);
+            }
+        } else if (message.body() instanceof Body.ShutdownDone) {
+            learnStopped(sender, header.generation());
         }
     }
 
@@ -88,11 +95,34 @@ final class MemberView {
         newest.put(beat.sender(), beat);
         live.put(beat.sender(), beat);
         classify(beat);
+        recordOmission(beat);
         recordActivity(beat);
         if (beat.unaccounted().contains(policy.self())) {
             backedAt.merge(beat.sender(), acknowledgedAt(beat), Moment::later);
         }
         beat.report().ifPresent(report -> report.stopped().forEach(this::learnStopped));
+    }
+
+    /** M6. A sender that does not list this node either may belong to another cluster. */
+    private void readUnlisted(MemberHeartbeat beat) {
+        boolean ended =
+                ledger.stoppedGeneration(beat.sender())
+                        .filter(it -> it.compareTo(beat.generation()) >= 0)
+                        .isPresent();
+        if (!ended && beat.report().isPresent() && !beat.omits(policy.self())) {
+            unlisted.received(beat, beat.receivedAt().plus(voteTimeout()));
+        }
+    }
+
+    /** M7. Other nodes in ha.cf mean a new generation, so an older one proves nothing. */
+    private void recordOmission(MemberHeartbeat beat) {
+        if (beat.omits(policy.self())) {
+            if (beat.generation().compareTo(ledger.peer(beat.sender()).generation()) >= 0) {
+                ledger.addOmittingPeer(beat.sender());
+            }
+        } else if (ledger.omittingPeers().contains(beat.sender()) && isCurrent(beat)) {
+            ledger.removeOmittingPeer(beat.sender());
+        }
     }
 
     private void classify(MemberHeartbeat beat) {
@@ -133,7 +163,7 @@ final class MemberView {
     }
 
     /** As for votes: it acknowledges this generation, or has reported for a vote timeout. */
-    private boolean isCurrent(MemberHeartbeat beat) {
+    boolean isCurrent(MemberHeartbeat beat) {
         return acknowledged(beat) > 0
                 || beat.receivedAt().reached(beat.receivedSince().plus(voteTimeout()));
     }
@@ -163,6 +193,7 @@ final class MemberView {
         listeningSince = stallFreeSince;
         live.values().removeIf(beat -> now.reached(expiresAt(beat)));
         unsettled.retainAll(live.keySet());
+        unlisted.expire(now);
     }
 
     /** A vote that came with the heartbeat stays valid after its sender has stopped. */
@@ -202,7 +233,7 @@ final class MemberView {
         for (MemberHeartbeat beat : live.values()) {
             wake = Moment.earlier(wake, expiresAt(beat));
         }
-        return wake;
+        return Moment.earlier(wake, unlisted.wakeAt());
     }
 
     // ---- queries ----
@@ -213,6 +244,11 @@ final class MemberView {
 
     Optional<MemberHeartbeat> live(NodeName node) {
         return Optional.ofNullable(live.get(node));
+    }
+
+    /** The nodes that report running groups although their removal is complete. */
+    Set<NodeName> unlistedOwners() {
+        return unlisted.nodes();
     }
 
     /** Whether a live member has other settings or reports a difference. */

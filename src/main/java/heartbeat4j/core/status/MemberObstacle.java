@@ -17,6 +17,8 @@ public record MemberObstacle(Kind kind, NodeName node, String text) {
         REMOVED_NODE_ALIVE,
         /** A silent node may run groups under other settings. */
         NODE_UNACCOUNTED,
+        /** A silent member did not list this node when it was last heard. */
+        OMITTED_BY_PEER,
         /** Too few nodes have agreed to this node's new settings. */
         MEMBER_CHANGE_PENDING,
         /** A peer with the same settings reports one of the other obstacles. */

@@ -18,13 +18,16 @@ import java.util.TreeSet;
  * @param lists the member lists under which groups may be started with this node's consent: one,
  *     several during a change, and none before the node has taken part in a cluster
  * @param protections those that this node has had since its last completed change
+ * @param omittingPeers without quorum, the peers whose ha.cf did not list this node when they were
+ *     last heard; they would ignore its groups, also after being fenced or shut down
  */
 public record MemberState(
         List<MemberList> lists,
         SortedSet<Protection> protections,
-        SortedMap<NodeName, PeerRecord> peers) {
+        SortedMap<NodeName, PeerRecord> peers,
+        SortedSet<NodeName> omittingPeers) {
     public static final MemberState NONE =
-            new MemberState(List.of(), new TreeSet<>(), new TreeMap<>());
+            new MemberState(List.of(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
 
     /** Whether a peer may run groups, as far as this node knows. */
     public enum Activity {
@@ -57,5 +60,6 @@ public record MemberState(
         lists = List.copyOf(lists);
         protections = Collections.unmodifiableSortedSet(new TreeSet<>(protections));
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+        omittingPeers = Collections.unmodifiableSortedSet(new TreeSet<>(omittingPeers));
     }
 }

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * list LIST                                 any number; see {@link MemberList#encoded}
  * protection fence_device|self_fence        any number
  * peer NODE ACTIVITY GENERATION GUARDED     any number; GUARDED is 0 or 1
+ * omitted_by NODE                           any number
  * </pre>
  */
 public final class MembersFile {
@@ -61,6 +62,7 @@ public final class MembersFile {
         List<MemberList> lists = new ArrayList<>();
         SortedSet<Protection> protections = new TreeSet<>();
         SortedMap<NodeName, PeerRecord> peers = new TreeMap<>();
+        SortedSet<NodeName> omittingPeers = new TreeSet<>();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             String value = line.substring(line.indexOf(' ') + 1);
@@ -73,11 +75,14 @@ public final class MembersFile {
                 protections.add(protection.get());
             } else if (line.startsWith("peer ") && peer.isPresent()) {
                 peers.put(NodeName.of(value.substring(0, value.indexOf(' '))), peer.get());
+            } else if (line.startsWith("omitted_by ") && NodeName.isValid(value)) {
+                omittingPeers.add(NodeName.of(value));
             } else {
                 file.reportDamaged(i, REMEDY);
             }
         }
-        return new MemberState(lists.stream().distinct().toList(), protections, peers);
+        return new MemberState(
+                lists.stream().distinct().toList(), protections, peers, omittingPeers);
     }
 
     private static Optional<PeerRecord> peer(String[] words) {
@@ -140,6 +145,7 @@ public final class MembersFile {
                                                         word(peer.activity()),
                                                         peer.generation(),
                                                         peer.guarded() ? "1" : "0")));
+        last.omittingPeers().forEach(node -> text.append("omitted_by " + node + "\n"));
         try {
             file.replace(text.toString());
             failed = false;
