@@ -48,10 +48,11 @@ final class SimulatedLeases {
                 .allMatch(resource -> resource.script().equals("IPaddr"));
     }
 
-    private static List<ResourceSlot> addresses(Group line) {
+    /** An address keeps its lease when a reload moves it behind another kind of resource. */
+    private List<ResourceSlot> addresses(Group line) {
         return IntStream.range(0, line.resources().size())
                 .mapToObj(i -> new ResourceSlot(line, i))
-                .filter(ResourceSlot::address)
+                .filter(it -> it.address() || endsAt.containsKey(it))
                 .toList();
     }
 

@@ -290,7 +290,7 @@ final class Simulation {
 
     private void requireServiceUnderOneWayCut() {
         bystander.awaitFailedStartsForgotten();
-        new RestartWithAbsentNode(world, seed, chaos).check(this::awaitLiveness);
+        new RestartWithAbsentNode(world, seed, chaos).check(this::awaitFinalPlacement);
         adminChaos.ifPresent(it -> it.settingsWork(this::awaitLiveness, livenessBound()));
         if (!world.cast().council() || !world.cast().quorum()) {
             // Without quorum, a fenced node that boots behind the cut would fence its peers in
@@ -299,6 +299,17 @@ final class Simulation {
         }
         OneWayFailure.cut(world, chance);
         OneWayFailure.requireService(world);
+    }
+
+    /**
+     * A failback that flap damping delays would otherwise be blamed on the next operator action.
+     */
+    private void awaitFinalPlacement(List<Machine> present) {
+        awaitLiveness(present);
+        long end = world.now() + livenessBound();
+        while (world.now() < end && present.stream().anyMatch(Simulation::holdsAMove)) {
+            awaitLiveness(present);
+        }
     }
 
     private void audit() {
