@@ -12,11 +12,12 @@ import java.util.function.Function;
 class ParsedTextsTest {
     private final ParsedTexts cache = new ParsedTexts();
     private final List<String> parsed = new ArrayList<>();
-    private final Function<String, Integer> length =
-            text -> {
-                parsed.add(text);
-                return text.length();
-            };
+    private final Function<String, Integer> length = this::recordLength;
+
+    private int recordLength(String text) {
+        parsed.add(text);
+        return text.length();
+    }
 
     @Test
     void repeatedTextIsParsedOnce() {

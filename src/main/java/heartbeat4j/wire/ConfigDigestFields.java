@@ -31,11 +31,9 @@ final class ConfigDigestFields {
     private static final Pattern KIND = Pattern.compile("[a-z_]{1,30}=[A-Za-z0-9_-]{1,20}");
     private static final Pattern SUM = Pattern.compile("[A-Za-z0-9_-]{1,20}|\\*");
     private static final Function<String, Optional<ConfigDigest>> FILES_PARSER =
-            text -> words(text, KIND, KINDS_MAX).map(ConfigDigestFields::digest);
+            ConfigDigestFields::parseFiles;
     private static final Function<String, Optional<SortedSet<String>>> SUMS_PARSER =
-            text ->
-                    words(text, SUM, Held.SUMS_MAX)
-                            .map(sums -> Collections.unmodifiableSortedSet(new TreeSet<>(sums)));
+            ConfigDigestFields::parseSums;
 
     private ConfigDigestFields() {}
 
@@ -66,6 +64,10 @@ final class ConfigDigestFields {
         return map.has("h4j_runs") ? new ConfigDigest(files.sums(), Optional.of(held(map))) : files;
     }
 
+    private static Optional<ConfigDigest> parseFiles(String text) {
+        return words(text, KIND, KINDS_MAX).map(ConfigDigestFields::digest);
+    }
+
     private static ConfigDigest digest(List<String> words) {
         SortedMap<String, String> sums = new TreeMap<>();
         for (String word : words) {
@@ -81,6 +83,11 @@ final class ConfigDigestFields {
 
     private static SortedSet<String> sums(FieldMap map, String name) {
         return parse(map, name, SUMS_PARSER).orElseGet(TreeSet::new);
+    }
+
+    private static Optional<SortedSet<String>> parseSums(String text) {
+        return words(text, SUM, Held.SUMS_MAX)
+                .map(sums -> Collections.unmodifiableSortedSet(new TreeSet<>(sums)));
     }
 
     private static <T> Optional<T> parse(

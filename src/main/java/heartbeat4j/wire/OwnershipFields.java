@@ -31,9 +31,9 @@ final class OwnershipFields {
     private static final int NODES_MAX = 1000;
     private static final int HEX_DIGITS_MAX = 13;
     private static final Function<String, Optional<List<OwnershipReport.Entry>>> GROUPS_PARSER =
-            text -> rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::word);
+            OwnershipFields::parseGroups;
     private static final Function<String, Optional<List<OwnershipReport.Run>>> RUNS_PARSER =
-            text -> rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::run);
+            OwnershipFields::parseRuns;
 
     private OwnershipFields() {}
 
@@ -132,6 +132,14 @@ final class OwnershipFields {
             return Optional.empty();
         }
         return Optional.of(new OwnershipReport.Runs(map.required("h4j_list"), runs.get()));
+    }
+
+    private static Optional<List<OwnershipReport.Entry>> parseGroups(String text) {
+        return rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::word);
+    }
+
+    private static Optional<List<OwnershipReport.Run>> parseRuns(String text) {
+        return rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::run);
     }
 
     private static Optional<OwnershipReport.Run> run(List<String> words) {

@@ -41,7 +41,7 @@ import java.util.function.Predicate;
  * ACCEPTED --the former lists cannot start anything any more--> SETTLED
  * </pre>
  *
- * The rule names M1 to M7 are those of the manual's protocol page and of the model.
+ * The rule names M1 to M7 are those of the manual's protocol page.
  */
 public final class MemberChange {
     private final MemberLedger ledger;
