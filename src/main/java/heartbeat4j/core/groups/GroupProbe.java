@@ -22,11 +22,12 @@ final class GroupProbe {
     private final GroupScripts scripts;
     private final Map<Resource, ResourceStatus> results = new LinkedHashMap<>();
     private Optional<Predicate<Resource>> requested = Optional.empty();
-    private final List<Resource> inconclusive = new ArrayList<>();
+    private final List<Resource> doubtful = new ArrayList<>();
     private List<Resource> configured = List.of();
     private Consumer<Resource> adopt = _ -> {};
     private boolean begun;
     private boolean found;
+    private boolean inconclusive;
 
     GroupProbe(GroupScripts scripts) {
         this.scripts = scripts;
@@ -61,15 +62,16 @@ final class GroupProbe {
 
     /** Whether the request includes resources that this line lacks. */
     boolean exceeds(Group line) {
-        return configured.stream().anyMatch(it -> !GroupLine.names(line, it));
+        return withConfigured(line).resources().size() > line.resources().size();
     }
 
     /** Returns false if there is nothing to call. */
     boolean begin(Group line, Duration limit) {
         begun = true;
         found = false;
+        inconclusive = false;
         results.clear();
-        inconclusive.clear();
+        doubtful.clear();
         return call(withConfigured(line), 0, limit);
     }
 
@@ -92,13 +94,23 @@ final class GroupProbe {
         if (StatusText.running(result)) {
             found = true;
         } else if (!absent) {
-            inconclusive.add(resource);
+            inconclusive = true;
+            if (is(resource, ResourceIdentity.Kind.STORAGE) || !dependencyIsStopped()) {
+                doubtful.add(resource);
+            }
         }
         if (call(line, at + 1, limit)) {
             return true;
         }
         results.keySet().stream().filter(it -> !GroupLine.names(current, it)).forEach(adopt);
         return false;
+    }
+
+    /** On a standby, a script often fails only because its files are on a disk to its left. */
+    private boolean dependencyIsStopped() {
+        return results.entrySet().stream()
+                .filter(it -> !is(it.getKey(), ResourceIdentity.Kind.ADDRESS))
+                .anyMatch(it -> it.getValue() == ResourceStatus.STOPPED);
     }
 
     private boolean call(Group line, int from, Duration limit) {
@@ -122,12 +134,12 @@ final class GroupProbe {
 
     /** Whether a status call reported neither running nor stopped. */
     boolean inconclusive() {
-        return !inconclusive.isEmpty();
+        return inconclusive;
     }
 
-    /** Storage with an inconclusive status, which counts as active until a stop succeeds. */
-    List<Resource> doubtfulStorage() {
-        return inconclusive.stream().filter(it -> is(it, ResourceIdentity.Kind.STORAGE)).toList();
+    /** The resources with an inconclusive status that count as active until a stop succeeds. */
+    List<Resource> doubtful() {
+        return List.copyOf(doubtful);
     }
 
     boolean allStopped() {

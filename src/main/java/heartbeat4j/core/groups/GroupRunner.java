@@ -379,7 +379,7 @@ public final class GroupRunner {
             runState.complete(false);
             runState.enter(GroupState.RUNNING, "it was found running after maintenance");
         } else if (probe.inconclusive()) {
-            probe.doubtfulStorage().forEach(scripts.states()::assumeActive);
+            probe.doubtful().forEach(scripts.states()::assumeActive);
             beginStopping(GroupState.STOPPED, "its status after maintenance is inconclusive");
         } else {
             runState.enter(GroupState.STOPPED, "it was not running after maintenance");
