@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.NodeName;
@@ -475,6 +476,42 @@ class MemberProcedureTest {
         cluster.run(60);
 
         assertEquals(1, hosts(DISK).size());
+    }
+
+    @Test
+    void silentNodeWithAnotherListIsUnaccountedForOnceSelfFencingIsAdded() {
+        start("alice bob carol", DISK);
+        load("witness:alice bob carol", "bob", "carol");
+        cluster.machine("alice").powerCut();
+        cluster.run(30);
+        assertEquals(List.of(), obstacles("bob"));
+
+        load("witness:alice bob carol self_fence", "bob", "carol");
+
+        assertTrue(obstacles("bob").contains(Kind.NODE_UNACCOUNTED));
+        assertEquals(List.of("bob"), hosts(DISK));
+        cluster.machine("bob").order(new OperatorCommand.ConfirmFence(name("alice")));
+        cluster.run(20);
+        assertEquals(List.of(), obstacles("bob"));
+        assertEquals(List.of(), obstacles("carol"));
+    }
+
+    /** Shows why the guarantees assume that a removed node of a pair stays stopped. */
+    @Test
+    void removedNodeOfAPairThatStartsAndNeverReceivesAHeartbeatSharesTheDisk() {
+        start("alice bob fence", DISK);
+        cluster.machine("bob").shutdown();
+        cluster.run(10);
+        load("alice fence", "alice");
+        cluster.machine("alice").powerCut();
+        cluster.machine("bob").start();
+        cluster.run(40);
+        assertEquals(List.of("bob"), hosts(DISK));
+        Cuts.oneWay(cluster.world(), cluster.machine("bob"), cluster.machine("alice"));
+
+        cluster.machine("alice").start();
+
+        assertThrows(Violation.class, () -> cluster.run(10));
     }
 
     @Test

@@ -134,7 +134,7 @@ public final class MemberChange {
     private void releaseSilentNodes() {
         for (NodeName node : unaccounted()) {
             if (ledger.trustsSilenceOf(node) && view.hasTimedOut(now, node)) {
-                ledger.record(node, ledger.peer(node).with(Activity.IDLE));
+                ledger.record(node, ledger.peer(node).with(Activity.SILENT));
             }
         }
     }

@@ -75,6 +75,12 @@ final class MemberLedger {
             modified(Unstored.KNOWLEDGE);
         }
         compare();
+        // M5: the timeout of a node that may only be hung does not meet the stronger guarantee.
+        for (NodeName node : nodes()) {
+            if (peer(node).activity() == Activity.SILENT && !trustsSilenceOf(node)) {
+                record(node, peer(node).with(Activity.FOREIGN));
+            }
+        }
     }
 
     private void compare() {
