@@ -18,8 +18,11 @@ public final class LoadLimit implements BeforeEachCallback, AfterEachCallback {
     /** This many tests may run at any load, which other programs may cause. */
     static final int TESTS_MIN = 4;
 
-    /** Runnable threads per CPU; enough to keep the CPUs busy while some tests wait. */
-    static final int LOAD_MAX = 3;
+    /**
+     * Runnable threads per CPU; enough to keep the CPUs busy while some tests wait. More would
+     * waste CPU time, because the daemons of a delayed test keep exchanging heartbeats.
+     */
+    static final int LOAD_MAX = 2;
 
     private static final int SAMPLES = 8;
     private static final int SAMPLE_GAP_MILLIS = 100;

@@ -2,8 +2,8 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +14,7 @@ import java.util.List;
  * Follows the manual's first pages, one after the other, on two hosts that are new to heartbeat.
  */
 @LabTest
-@Order(1)
+@Isolated("a daemon without an AOT cache must restart within the 17 s that the example allows")
 class ManualIT {
     private static final Path PAGES = Path.of("src/site/markdown");
     private static final String UNITS = "/usr/lib/systemd/system/";
