@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Optional;
@@ -45,12 +45,14 @@ class MemberSimulationTest {
         assertEquals(List.of(), failures(first, Long.getLong("sim.count")));
     }
 
+    /** The search begins with the seed that last found the sabotage, and wraps around. */
     @ParameterizedTest
-    @EnumSource(names = {"MEMBER_LIST_IS_FORGOTTEN", "WITNESS_IS_NOT_FENCED"})
+    @CsvSource({"MEMBER_LIST_IS_FORGOTTEN, 218", "WITNESS_IS_NOT_FENCED, 96"})
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void sabotageViolatesSafety(Sabotage sabotage) {
+    void sabotageViolatesSafety(Sabotage sabotage, long first) {
         OptionalLong seed =
                 LongStream.range(0, SABOTAGED_MAX)
+                        .map(it -> (first + it) % SABOTAGED_MAX)
                         .filter(it -> violatesSafety(it, sabotage))
                         .findFirst();
 

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
@@ -27,6 +28,18 @@ import java.util.stream.LongStream;
 @Tag("slow")
 class SabotageTest {
     private static final int SEEDS_MAX = 600;
+
+    /** A long search begins with the seed that last found the sabotage, and wraps around. */
+    private static final Map<Sabotage, Integer> FIRST_SEEDS =
+            Map.of(
+                    Sabotage.STOPS_ARE_REPORTED_EARLY, 13,
+                    Sabotage.SIGNATURE_IS_NOT_CHECKED, 8,
+                    Sabotage.FENCING_IS_CONFIRMED_LATE, 29,
+                    Sabotage.FENCE_WITHOUT_DELAY, 12,
+                    Sabotage.LATENESS_IS_NOT_NOTICED, 22,
+                    Sabotage.ADDRESSES_ARE_TAKEN_UNASKED, 10,
+                    Sabotage.VOTE_IS_GIVEN_TWICE, 6,
+                    Sabotage.OWNER_IGNORES_LOST_MAJORITY, 7);
 
     @ParameterizedTest
     @EnumSource(
@@ -65,7 +78,10 @@ class SabotageTest {
     }
 
     private static LongStream seeds(Sabotage sabotage) {
-        LongStream numbers = LongStream.rangeClosed(1, SEEDS_MAX);
+        int first = FIRST_SEEDS.getOrDefault(sabotage, 1);
+        LongStream numbers =
+                LongStream.concat(
+                        LongStream.rangeClosed(first, SEEDS_MAX), LongStream.range(1, first));
         return sabotage.breaksTheCouncil()
                 ? numbers.map(n -> ClusterSetup.COUNCIL_FROM + n)
                 : numbers;

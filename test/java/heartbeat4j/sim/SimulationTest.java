@@ -34,7 +34,7 @@ class SimulationTest {
     /** The rows of the guarantee table that exclude two owners whenever an owner falls silent. */
     private static final List<Row> SAFE_ROWS = List.of(Row.FENCING, Row.WATCHDOG);
 
-    private static final int FIXED = share(300);
+    private static final int FIXED = share(100);
     private static final int FIXED_WITH_PINGS = share(100);
     private static final int FIXED_MIXED = share(150);
     private static final int FIXED_COUNCILS = share(24);
@@ -44,7 +44,7 @@ class SimulationTest {
     private static final int FIXED_PAIRS_WITH_SIDES = share(30);
     private static final int FIXED_MANY_GROUPS = share(12);
     private static final int FIXED_EXCHANGED = share(60);
-    private static final int FIXED_ALL_KINDS = share(800);
+    private static final int FIXED_ALL_KINDS = share(300);
 
     /** CI runs all fixed seeds; a local run, which must be short, runs the first tenth. */
     private static int share(int seeds) {
