@@ -43,6 +43,33 @@ use_main_name() {
     interface=$main
 }
 
+# Sets master to the bridge, bond or team of which the interface is a port; fails if there is none.
+is_port() {
+    [ -n "$interface" ] || return 1
+    master=$(ip -d -o link show dev "$interface" 2>/dev/null)
+    case $master in
+        *" bridge_slave "* | *" bond_slave "* | *" team_slave "*) ;;
+        *) return 1 ;;
+    esac
+    master=${master#* master }
+    master=${master%% *}
+}
+
+# A port receives no IP traffic, and a route through it cuts the host off, so the address belongs on
+# its master. An address that is still on the port counts as running; start and stop remove it.
+follow_master() {
+    while is_port; do
+        case $action in
+            start | stop) stop ;;
+            *) [ -z "$(places)" ] || return 0 ;;
+        esac
+        interface=$master
+        [ -z "$label" ] || label=$master:${label#*:}
+        # The kernel's limit.
+        [ ${#label} -le 15 ] || label=
+    done
+}
+
 # fill_in HOST_PREFIX EXAMPLE_PREFIX: takes a missing interface or prefix from the routing table.
 fill_in() {
     if [ -n "$interface" ] && [ -n "$prefix" ]; then
@@ -56,6 +83,7 @@ fill_in() {
             say "no interface has a route to $address; specify the interface: $address/$2/eth0"
             exit 1
         fi
+        follow_master
     fi
     if [ -z "$prefix" ]; then
         prefix=${4:-0}
@@ -127,6 +155,7 @@ verify_removed() {
 
 run_action() {
     use_main_name
+    follow_master
     case $action in
         start) start ;;
         stop) stop ;;

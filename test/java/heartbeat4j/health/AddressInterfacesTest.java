@@ -53,7 +53,8 @@ class AddressInterfacesTest {
                 true,
                 carrier,
                 false,
-                kind);
+                kind,
+                0);
     }
 
     private static InterfaceState setDown(int index, String name) {

@@ -118,7 +118,7 @@ class InterfaceMonitorTest {
         watch.update(
                 now,
                 new InterfaceState(
-                        3, "eth1", List.of("enp3s0"), Optional.empty(), true, true, false, ""));
+                        3, "eth1", List.of("enp3s0"), Optional.empty(), true, true, false, "", 0));
 
         assertEquals(
                 new HealthProbe.Result(true, "enp3s0 has carrier"), watch.answer(now, "enp3s0"));

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A network interface that appears after the daemon has started, as at boot, or is renamed. */
+/** A network interface that appears after the daemon has started, is renamed, or joins a bridge. */
 @LabTest
 class LateInterfaceIT {
     private static final String SECONDS = "10";
@@ -99,6 +99,38 @@ class LateInterfaceIT {
             cluster.awaitOwner("p", cluster.secondary);
             cluster.assertAddressOn(cluster.secondary);
         }
+    }
+
+    @Test
+    void linkAndAddressFollowTheirInterfaceIntoABridgeAndBack() {
+        try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2, "track_interface off").started()) {
+            LabHost host = cluster.primary;
+            ip(host, "link", "add", "br0", "up", "type", "bridge");
+
+            ip(host, "link", "set", "eth0", "master", "br0");
+            moveHostAddress(cluster, "eth0", "br0");
+            assertTrue(log(host).contains("virtual IPs use br0"), cluster.lab::diagnostics);
+
+            ip(host, "link", "set", "eth0", "nomaster");
+            moveHostAddress(cluster, "br0", "eth0");
+        }
+    }
+
+    /** Leaves the virtual IP and the link for the daemon to move. */
+    private static void moveHostAddress(Cluster cluster, String from, String to) {
+        LabHost host = cluster.primary;
+        cluster.lab.await(
+                "the virtual IP is on " + to,
+                () -> host.run("ip", "addr", "show", to).text().contains(Cluster.FLOATING));
+        ip(host, "addr", "del", host.address() + "/24", "dev", from);
+        ip(host, "addr", "add", host.address() + "/24", "brd", "+", "dev", to);
+        cluster.lab.await(
+                "the link listens on " + to,
+                () -> host.run("ss", "-lnu").text().contains("%" + to + ":694"));
+        cluster.lab.await(
+                "the host reaches its router",
+                () -> host.run("ping", "-c1", "-W1", Lab.ROUTER).exit() == 0);
+        cluster.assertAddressOn(host);
     }
 
     private static String status(LabHost host) {

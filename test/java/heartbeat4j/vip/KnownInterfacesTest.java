@@ -21,7 +21,7 @@ class KnownInterfacesTest {
 
     private static InterfaceState state(boolean up) {
         return new InterfaceState(
-                3, "eth1", List.of("enp3s0"), Optional.empty(), up, up, false, "veth");
+                3, "eth1", List.of("enp3s0"), Optional.empty(), up, up, false, "veth", 0);
     }
 
     private static AddressResource address(String text) {

@@ -27,8 +27,9 @@ public final class LinkDevices implements Devices {
     @Override
     public Optional<Device> find(String name) throws IOException {
         try (Netlink netlink = Netlink.open()) {
+            List<InterfaceState> all = netlink.interfaces().orThrow();
             Optional<InterfaceState> found =
-                    InterfaceState.named(name, netlink.interfaces().orThrow());
+                    InterfaceState.named(name, all).map(it -> it.ipInterface(all));
             return found.isEmpty()
                     ? Optional.empty()
                     : Optional.of(device(found.get(), netlink.addresses().orThrow()));

@@ -11,10 +11,13 @@ import heartbeat4j.host.netlink.NetworkEvent;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.vip.KernelLeases;
 import heartbeat4j.vip.KnownInterfaces;
+import heartbeat4j.vip.StrandedAddresses;
 import heartbeat4j.vip.VipManager;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Distributes the kernel's address and interface events to the daemon's components. */
 final class NetworkEventDispatcher implements AutoCloseable {
@@ -23,6 +26,7 @@ final class NetworkEventDispatcher implements AutoCloseable {
     private final KernelLeases leases;
     private final VipManager vips;
     private final HealthManager health;
+    private final StrandedAddresses stranded;
     private Optional<NetlinkMonitor> monitor = Optional.empty();
 
     NetworkEventDispatcher(
@@ -36,6 +40,7 @@ final class NetworkEventDispatcher implements AutoCloseable {
         this.leases = leases;
         this.vips = vips;
         this.health = health;
+        this.stranded = new StrandedAddresses(context, vips);
     }
 
     void start() {
@@ -58,8 +63,12 @@ final class NetworkEventDispatcher implements AutoCloseable {
 
     private void dispatch(Engine engine, NetworkEvent event) {
         switch (event) {
-            case NetworkEvent.AddressAdded(InterfaceAddress address) ->
-                    leases.added(engine, address, known().name(address), known().all());
+            case NetworkEvent.AddressAdded(InterfaceAddress address) -> added(engine, address);
+            case NetworkEvent.MasterChanged(InterfaceState state) -> {
+                logMaster(state);
+                stranded.remove(engine.managedAddresses(), known().all());
+                known().update(state);
+            }
             case NetworkEvent.AddressRemoved(InterfaceAddress address) ->
                     leases.removed(engine, address, known().name(address), known().all());
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
@@ -74,7 +83,7 @@ final class NetworkEventDispatcher implements AutoCloseable {
                 carrier(engine, state, state.carrier());
             }
             case NetworkEvent.Resync(String _, var all, var addresses) -> {
-                known().replaceAll(all);
+                replaceInterfaces(engine, all);
                 all.forEach(state -> carrier(engine, state, state.carrier()));
                 leases.reconcile(engine, addresses, all);
             }
@@ -94,6 +103,41 @@ final class NetworkEventDispatcher implements AutoCloseable {
         }
         vips.handle(event);
         health.handle(event);
+    }
+
+    private void added(Engine engine, InterfaceAddress address) {
+        List<InterfaceState> all = known().all();
+        leases.added(engine, address, known().name(address), all);
+        // A start may have chosen the interface just before it became a port.
+        if (context.isVirtualIp(address.address())
+                && all.stream().anyMatch(it -> it.index() == address.index() && it.isPort())) {
+            stranded.remove(engine.managedAddresses(), all);
+        }
+    }
+
+    private void replaceInterfaces(Engine engine, List<InterfaceState> all) {
+        List<InterfaceState> before = known().all().isEmpty() ? all : known().all();
+        known().replaceAll(all);
+        all.stream().filter(InterfaceState::isPort).forEach(this::logMaster);
+        if (Stream.concat(before.stream(), all.stream()).anyMatch(InterfaceState::isPort)) {
+            stranded.remove(engine.managedAddresses(), before);
+        }
+    }
+
+    private void logMaster(InterfaceState state) {
+        boolean carriesLink =
+                context.configuration().media().stream()
+                        .flatMap(medium -> medium.link().stream())
+                        .anyMatch(link -> state.isCalled(link.text()));
+        if (carriesLink || vips.names(state)) {
+            context.log(
+                    Notice.Level.WARN,
+                    "Interface %s is %s bridge or bond port; its links and virtual IPs use %s"
+                            .formatted(
+                                    state,
+                                    state.isPort() ? "a" : "no longer a",
+                                    state.ipInterface(known().all())));
+        }
     }
 
     /** Reports the carrier under every name of the interface, since ha.cf may use any. */

@@ -84,6 +84,7 @@ final class AddressInterfaces {
         for (Group group : config.addressInterfaces() ? groups : List.<Group>of()) {
             for (AddressResource address : addresses(group)) {
                 place(address)
+                        .map(this::uplink)
                         .filter(at -> !at.loopback())
                         .map(at -> configuredName(at, config))
                         .filter(CheckName::isValid)
@@ -111,6 +112,11 @@ final class AddressInterfaces {
         return address.interfaceName().isPresent()
                 ? InterfaceState.named(address.interfaceName().get(), known.all())
                 : known(places.get(address));
+    }
+
+    /** A bond survives the loss of a port, whereas guests keep the carrier of a bridge up. */
+    private InterfaceState uplink(InterfaceState at) {
+        return known(at.master()).filter(master -> !master.kind().equals("bridge")).orElse(at);
     }
 
     /** The name that ha.cf uses for the interface, or else its primary name. */

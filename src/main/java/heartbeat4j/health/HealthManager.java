@@ -221,6 +221,7 @@ public final class HealthManager implements AutoCloseable {
                 update(state);
                 scheduleLookup();
             }
+            case NetworkEvent.MasterChanged _ -> arrange();
             case NetworkEvent.InterfaceDown(InterfaceState state) -> update(state);
             case NetworkEvent.InterfaceRemoved(InterfaceState state) -> gone(state);
             case NetworkEvent.InterfaceRenamed(InterfaceState before, InterfaceState state) -> {

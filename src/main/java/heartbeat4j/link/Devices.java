@@ -10,7 +10,10 @@ import java.util.Optional;
  * so the caller supplies them.
  */
 public interface Devices {
-    /** Finds an interface by any of its kernel names; empty if it does not exist. */
+    /**
+     * Finds an interface by any of its kernel names, or its master if it is a bridge or bond port;
+     * empty if it does not exist.
+     */
     Optional<Device> find(String name) throws IOException;
 
     /**

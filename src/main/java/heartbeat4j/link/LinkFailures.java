@@ -35,7 +35,7 @@ final class LinkFailures {
                                     + " CAP_NET_BIND_SERVICE and CAP_NET_RAW");
             case NO_INTERFACE -> noInterface(medium.interfaceName());
             case INTERFACE_DOWN -> interfaceDown(medium.interfaceName());
-            case NO_ADDRESS -> noAddress(medium);
+            case NO_ADDRESS -> noAddress(medium, medium.interfaceName());
             case NO_BROADCAST_ADDRESS, UNKNOWN_HOST, SENDING_FAILS, OTHER ->
                     new LinkFailure(Kind.OTHER, where, "retrying");
         };
@@ -104,12 +104,12 @@ final class LinkFailures {
                 "check the cable and the switch, or run: ip link set " + name + " up");
     }
 
-    static LinkFailure noAddress(Medium medium) {
+    static LinkFailure noAddress(Medium medium, String name) {
         String version = medium.family() == StandardProtocolFamily.INET6 ? "6" : "4";
         return new LinkFailure(
                 Kind.NO_ADDRESS,
-                "interface " + medium.interfaceName() + " has no IPv" + version + " address",
-                "add one (ip addr add ADDRESS/BITS brd + dev " + medium.interfaceName() + ")");
+                "interface " + name + " has no IPv" + version + " address",
+                "add one (ip addr add ADDRESS/BITS brd + dev " + name + ")");
     }
 
     private static Kind kind(String errorText) {

@@ -85,7 +85,7 @@ final class Routing {
                         .filter(a -> a.address().getAddress().length == bytes)
                         .toList();
         if (ofFamily.isEmpty()) {
-            throw new LinkException(LinkFailures.noAddress(medium));
+            throw new LinkException(LinkFailures.noAddress(medium, device.name()));
         }
         return new Device(device.index(), device.name(), device.carrier(), ofFamily);
     }

@@ -62,6 +62,7 @@ public final class KnownInterfaces {
     public Optional<String> setDown(AddressResource address) {
         return address.interfaceName()
                 .flatMap(name -> InterfaceState.named(name, states.values()))
+                .map(state -> state.ipInterface(states.values()))
                 .filter(state -> !state.up() && wasUp(state))
                 .map("%s was set down (ip link set %1$s up)"::formatted);
     }

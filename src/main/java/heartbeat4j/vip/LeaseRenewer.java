@@ -266,6 +266,19 @@ public final class LeaseRenewer {
             Set<AddressResource> there,
             boolean ends,
             Supplier<Optional<Lifetime>> lifetime) {
+        Result first = refreshLocated(netlink, addresses, there, ends, lifetime);
+        // A missing address may have been restored on another interface, so locate it again.
+        return first.missing().isEmpty()
+                ? first
+                : refreshLocated(netlink, addresses, there, ends, lifetime);
+    }
+
+    private Result refreshLocated(
+            Netlink netlink,
+            List<AddressResource> addresses,
+            Set<AddressResource> there,
+            boolean ends,
+            Supplier<Optional<Lifetime>> lifetime) {
         List<String> errors = new ArrayList<>();
         places.keySet().retainAll(new HashSet<>(addresses));
         Optional<String> lookupError = locate(netlink, addresses, ends);

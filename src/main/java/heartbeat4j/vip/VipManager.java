@@ -21,6 +21,7 @@ import heartbeat4j.host.address.AddressScripts;
 import heartbeat4j.host.address.Announcer;
 import heartbeat4j.host.address.ConflictSearch;
 import heartbeat4j.host.address.ScriptLocator;
+import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.NetworkEvent;
 import heartbeat4j.runtime.DaemonContext;
 
@@ -133,6 +134,7 @@ public final class VipManager implements AutoCloseable {
         switch (event) {
             case NetworkEvent.Resync _,
                     NetworkEvent.MacChanged _,
+                    NetworkEvent.MasterChanged _,
                     NetworkEvent.InterfaceUp _,
                     NetworkEvent.InterfaceRenamed _ -> {
                 refreshMacs();
@@ -187,6 +189,13 @@ public final class VipManager implements AutoCloseable {
 
     public static Vip vip(AddressResource address) {
         return Vip.of(address.resource(), address.toString());
+    }
+
+    /** Whether an address in haresources names this interface. */
+    public boolean names(InterfaceState state) {
+        return configured.stream()
+                .flatMap(it -> it.interfaceName().stream())
+                .anyMatch(state::isCalled);
     }
 
     /** The resources of haresources that name this IP address. */

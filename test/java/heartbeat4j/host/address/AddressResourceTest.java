@@ -156,7 +156,7 @@ class AddressResourceTest {
     void anInterfaceIsMeantByAnyOfItsNames() {
         InterfaceState both =
                 new InterfaceState(
-                        2, "eth0", List.of("enp3s0", "lan"), ETH0.mac(), true, true, false, "");
+                        2, "eth0", List.of("enp3s0", "lan"), ETH0.mac(), true, true, false, "", 0);
         AddressResource web = read("198.51.100.10/24/lan");
         InterfaceAddress there = InterfaceAddress.of(2, web.address(), 24, Lifetime.FOREVER);
 

@@ -239,4 +239,22 @@ class AddressScriptsIT extends ScriptNetwork {
             return List.of();
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"198.51.100.10,/24/eth0:1,-4", "2001:db8::10,/64/eth0,-6"})
+    void theAddressOfABridgePortMovesToTheBridge(String address, String rest, String family)
+            throws Exception {
+        script("IPaddr2", address + rest, "start");
+        ip("-n", namespace, "link", "add", "br0", "type", "bridge");
+        ip("-n", namespace, "link", "set", "eth0", "master", "br0");
+        assertEquals(0, script("IPaddr2", address + rest, "status").exitCode());
+
+        assertEquals(0, script("IPaddr2", address + rest, "start").exitCode());
+
+        List<String> places = shown(family).lines().filter(it -> it.contains(address)).toList();
+        assertTrue(places.size() == 1 && places.getFirst().contains(" br0 "), places::toString);
+        assertEquals(0, script("IPaddr2", address + rest, "status").exitCode());
+        script("IPaddr2", address + rest, "stop");
+        assertFalse(shown(family).contains(address));
+    }
 }

@@ -90,7 +90,7 @@ class NetworkStateTrackerTest {
     void anotherNameIsTold() {
         InterfaceState named =
                 new InterfaceState(
-                        2, "eth0", List.of("enp3s0"), Optional.empty(), false, false, false, "");
+                        2, "eth0", List.of("enp3s0"), Optional.empty(), false, false, false, "", 0);
         InterfaceState down =
                 new InterfaceState(2, "eth0", Optional.empty(), false, false, false, "");
         picture.update(about(InterfaceMessage.NEW));

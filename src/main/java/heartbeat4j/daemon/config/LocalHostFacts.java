@@ -65,17 +65,18 @@ public final class LocalHostFacts implements HostFacts {
         try (Netlink netlink = Netlink.open()) {
             NetworkSnapshot here = NetworkSnapshot.read(netlink);
             return InterfaceState.named(name, here.interfaces())
-                    .map(state -> described(state, here.addresses()));
+                    .map(state -> described(state, here));
         } catch (IOException _) {
             return Optional.empty();
         }
     }
 
-    private static NetworkInterface described(InterfaceState there, List<InterfaceAddress> all) {
+    private static NetworkInterface described(InterfaceState there, NetworkSnapshot network) {
+        int index = there.ipInterface(network.interfaces()).index();
         List<NetworkInterface.V4> v4 = new ArrayList<>();
         List<Inet6Address> v6 = new ArrayList<>();
-        for (InterfaceAddress own : all) {
-            if (own.index() != there.index()) {
+        for (InterfaceAddress own : network.addresses()) {
+            if (own.index() != index) {
                 continue;
             }
             switch (own.address()) {

@@ -132,7 +132,7 @@ public final class AddressActions {
         return switch (task.verb()) {
             case STATUS -> odd ? forScript() : done(places.isEmpty() ? STOPPED : RUNNING);
             case STOP -> stop(places);
-            case START -> odd ? forScript() : places.isEmpty() ? start(task) : done(DONE);
+            case START -> odd ? forScript() : ensureStarted(task, places);
         };
     }
 
@@ -145,6 +145,18 @@ public final class AddressActions {
     }
 
     // --- start --------------------------------------------------------------------------------
+
+    private Answer ensureStarted(Task task, List<InterfaceAddress> places) {
+        List<InterfaceAddress> onPorts = places.stream().filter(this::isOnPort).toList();
+        if (stop(onPorts) instanceof Answer.ForScript refused) {
+            return refused;
+        }
+        return onPorts.size() == places.size() ? start(task) : done(DONE);
+    }
+
+    private boolean isOnPort(InterfaceAddress place) {
+        return interfaces.stream().anyMatch(it -> it.index() == place.index() && it.isPort());
+    }
 
     private Answer start(Task task) {
         AddressResource address = task.address();

@@ -138,14 +138,16 @@ public record AddressResource(
     private Predicate<InterfaceState> mayBeOn(List<InterfaceState> interfaces) {
         return interfaceName
                 .flatMap(name -> InterfaceState.named(name, interfaces))
-                .<Predicate<InterfaceState>>map(there -> there::equals)
+                .<Predicate<InterfaceState>>map(there -> there.withMasters(interfaces)::contains)
                 .orElse(i -> !i.loopback());
     }
 
     /** Selects the interface and prefix length that the script would use. */
     public InterfaceSelector place(List<InterfaceState> interfaces, List<Route> routes) {
         Optional<InterfaceState> on =
-                interfaceName.flatMap(name -> InterfaceState.named(name, interfaces));
+                interfaceName
+                        .flatMap(name -> InterfaceState.named(name, interfaces))
+                        .map(named -> named.ipInterface(interfaces));
         if (interfaceName.isPresent() && on.isEmpty()) {
             return new InterfaceSelector.Unknown();
         }
@@ -156,7 +158,14 @@ public record AddressResource(
                 routes.stream()
                         .filter(r -> on.isPresent() || !loopback.contains(r.index()))
                         .toList();
-        return InterfaceSelector.find(address, index, prefix, usable);
+        InterfaceSelector routed = InterfaceSelector.find(address, index, prefix, usable);
+        // A new port keeps its routes until its addresses are removed.
+        for (InterfaceState port : interfaces) {
+            if (routed instanceof InterfaceSelector.Found(int at, int bits) && at == port.index()) {
+                return new InterfaceSelector.Found(port.ipInterface(interfaces).index(), bits);
+            }
+        }
+        return routed;
     }
 
     /** Explains why {@link #place} found no interface. */

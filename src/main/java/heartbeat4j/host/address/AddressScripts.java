@@ -51,6 +51,10 @@ public record AddressScripts(Optional<Path> bundled) {
                     "IPaddr2", "aa387bc2ed55d31dd0a5073bc977b66366b9a057e630301161ae7420f2d20a8c",
                     "IPv6addr", "a6a90c1a1cc044dee269f8e6acca33e6796e27db2706a41ad61c7f2febd454d0");
 
+    /** The fingerprint of the functions of release e0c9c8b8; a copy of them is unmodified too. */
+    private static final String FORMER_FUNCTIONS =
+            "1876c6af7f3ee0ed289c3baf304c82c8f8b9876ef1ef206c724480515e0a0696";
+
     private static final Map<String, String> SHIPPED =
             Stream.concat(SUPERSEDED.keySet().stream(), Stream.of(FUNCTIONS))
                     .collect(
@@ -110,7 +114,14 @@ public record AddressScripts(Optional<Path> bundled) {
         }
         return matches(script, name)
                 && (name.equals("IPaddr")
-                        || functionsOf(script).filter(it -> matches(it, FUNCTIONS)).isPresent());
+                        || functionsOf(script)
+                                .filter(AddressScripts::areBundledFunctions)
+                                .isPresent());
+    }
+
+    private static boolean areBundledFunctions(Path file) {
+        return matches(file, FUNCTIONS)
+                || ScriptFingerprint.of(file).fingerprint().equals(FORMER_FUNCTIONS);
     }
 
     private static boolean matches(Path file, String name) {

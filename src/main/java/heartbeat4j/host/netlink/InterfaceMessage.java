@@ -1,9 +1,11 @@
 package heartbeat4j.host.netlink;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Encodes and decodes netlink link messages. */
 final class InterfaceMessage {
@@ -15,8 +17,10 @@ final class InterfaceMessage {
     private static final int FIXED_BYTES = 16;
     private static final int MAC = 1;
     private static final int NAME = 3;
+    private static final int MASTER = 10;
     private static final int LINK_INFO = 18;
     private static final int KIND = 1;
+    private static final int MASTER_KIND = 4;
     private static final int PER_FAMILY = 26;
     private static final int PROPERTIES = 52;
     private static final int OTHER_NAME = 53;
@@ -28,6 +32,9 @@ final class InterfaceMessage {
     private static final int UP = 0x1;
     private static final int LOOPBACK = 0x8;
     private static final int LOWER_UP = 0x10000;
+
+    /** The masters that take over the traffic of their ports; a VRF, for example, does not. */
+    private static final Set<String> PORT_MASTERS = Set.of("bridge", "bond", "team");
 
     private InterfaceMessage() {}
 
@@ -77,7 +84,8 @@ final class InterfaceMessage {
                         up,
                         up && (flags & LOWER_UP) != 0,
                         (flags & LOOPBACK) != 0,
-                        kind(attributes)));
+                        linkInfo(attributes, KIND),
+                        master(attributes)));
     }
 
     private static List<String> otherNames(Map<Integer, byte[]> attributes) {
@@ -87,9 +95,17 @@ final class InterfaceMessage {
                 .toList();
     }
 
-    private static String kind(Map<Integer, byte[]> attributes) {
+    private static int master(Map<Integer, byte[]> attributes) {
+        byte[] index = attributes.getOrDefault(MASTER, new byte[0]);
+        return index.length == Integer.BYTES
+                        && PORT_MASTERS.contains(linkInfo(attributes, MASTER_KIND))
+                ? ByteBuffer.wrap(index).order(ByteOrder.nativeOrder()).getInt()
+                : 0;
+    }
+
+    private static String linkInfo(Map<Integer, byte[]> attributes, int type) {
         byte[] info = attributes.getOrDefault(LINK_INFO, new byte[0]);
-        byte[] kind = NetlinkMessage.attributes(info, 0).getOrDefault(KIND, new byte[0]);
+        byte[] kind = NetlinkMessage.attributes(info, 0).getOrDefault(type, new byte[0]);
         return NetlinkMessage.text(kind);
     }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.host.netlink;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * @param up the administrative state
  * @param carrier whether the interface is up and has a carrier
  * @param kind "veth", "bond", "vlan" and so on; empty for a physical interface
+ * @param master the index of the bridge, bond or team of which this is a port; 0 for none
  */
 public record InterfaceState(
         int index,
@@ -23,13 +25,14 @@ public record InterfaceState(
         boolean up,
         boolean carrier,
         boolean loopback,
-        String kind) {
+        String kind,
+        int master) {
 
     public InterfaceState {
         otherNames = List.copyOf(otherNames);
     }
 
-    /** Creates the state of an interface without alternative names. */
+    /** Creates the state of an interface without alternative names or a master. */
     public InterfaceState(
             int index,
             String name,
@@ -38,7 +41,7 @@ public record InterfaceState(
             boolean carrier,
             boolean loopback,
             String kind) {
-        this(index, name, List.of(), mac, up, carrier, loopback, kind);
+        this(index, name, List.of(), mac, up, carrier, loopback, kind, 0);
     }
 
     /**
@@ -46,6 +49,30 @@ public record InterfaceState(
      */
     public static Optional<InterfaceState> named(String name, Collection<InterfaceState> all) {
         return all.stream().filter(state -> state.isCalled(name)).findFirst();
+    }
+
+    /** Returns this interface and its masters in ascending order, such as eth0, bond0, br0. */
+    public List<InterfaceState> withMasters(Collection<InterfaceState> all) {
+        List<InterfaceState> chain = new ArrayList<>();
+        Optional<InterfaceState> next = Optional.of(this);
+        while (next.isPresent() && !chain.contains(next.get())) {
+            InterfaceState port = next.get();
+            chain.add(port);
+            next = all.stream().filter(it -> it.index == port.master).findFirst();
+        }
+        return chain;
+    }
+
+    /**
+     * Returns the interface on which this one's IP traffic arrives. A port receives none, so a
+     * route through it makes the host unreachable.
+     */
+    public InterfaceState ipInterface(Collection<InterfaceState> all) {
+        return withMasters(all).getLast();
+    }
+
+    public boolean isPort() {
+        return master != 0;
     }
 
     public boolean isCalled(String wanted) {

@@ -26,6 +26,9 @@ public sealed interface NetworkEvent {
     /** The MAC address changed, so the interface's addresses must be announced again. */
     record MacChanged(InterfaceState before, InterfaceState after) implements NetworkEvent {}
 
+    /** The interface became a port of a bridge or bond, or ceased to be one. */
+    record MasterChanged(InterfaceState state) implements NetworkEvent {}
+
     record InterfaceRemoved(InterfaceState state) implements NetworkEvent {}
 
     /**

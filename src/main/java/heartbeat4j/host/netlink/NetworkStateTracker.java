@@ -77,6 +77,9 @@ final class NetworkStateTracker {
         if (before == null) {
             events.add(new NetworkEvent.InterfaceAdded(now));
         } else {
+            if (before.master() != now.master()) {
+                events.add(new NetworkEvent.MasterChanged(now));
+            }
             if (!before.names().equals(now.names())) {
                 events.add(new NetworkEvent.InterfaceRenamed(before, now));
             }

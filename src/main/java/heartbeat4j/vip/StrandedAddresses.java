@@ -1,0 +1,93 @@
+package heartbeat4j.vip;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.address.AddressEvent;
+import heartbeat4j.core.address.Vip;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.address.NetworkSnapshot;
+import heartbeat4j.host.netlink.AddressChange;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Removes virtual IPs from a bridge or bond port, and from the master that their interface has
+ * left, where their subnet route would cut the host off. The core then restores them as it does any
+ * lost address. Called on the event loop's thread.
+ */
+public final class StrandedAddresses {
+    private final DaemonContext context;
+    private final VipManager vips;
+
+    public StrandedAddresses(DaemonContext context, VipManager vips) {
+        this.context = context;
+        this.vips = vips;
+    }
+
+    /**
+     * Starts the removal on another thread.
+     *
+     * @param before the interfaces before the change
+     */
+    public void remove(List<Vip> managed, List<InterfaceState> before) {
+        List<AddressResource> addresses = vips.of(managed);
+        if (!addresses.isEmpty()) {
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("stranded addresses")
+                    .start(() -> removeAll(addresses, before));
+        }
+    }
+
+    private void removeAll(List<AddressResource> addresses, List<InterfaceState> before) {
+        try (Netlink netlink = Netlink.open()) {
+            NetworkSnapshot network = NetworkSnapshot.read(netlink);
+            for (AddressResource address : addresses) {
+                List<InterfaceAddress> current = network.occurrences(address);
+                for (InterfaceAddress place : address.occurrences(before, network.addresses())) {
+                    if (!current.contains(place)
+                            || network.on(place).filter(InterfaceState::isPort).isPresent()) {
+                        delete(netlink, place);
+                    }
+                }
+                // The kernel's notification from a former master matches no resource.
+                if (current.isEmpty() && hadMaster(address, before)) {
+                    var event =
+                            new AddressEvent.Removed(
+                                    List.of(VipManager.vip(address)), "its former bridge or bond");
+                    context.loop().post(engine -> engine.addressEvent(context.now(), event));
+                }
+            }
+        } catch (IOException e) {
+            context.log(ERROR, "Cannot check for virtual IPs on bridge ports: " + e.getMessage());
+        }
+    }
+
+    private void delete(Netlink netlink, InterfaceAddress place) {
+        if (place.ipv4()) {
+            netlink.promoteSecondaries(place.index());
+        }
+        switch (netlink.delete(place)) {
+            case AddressChange.Made _ ->
+                    context.log(
+                            WARN,
+                            "Moving %s: its interface joined or left a bridge or bond"
+                                    .formatted(place));
+            case AddressChange.Refused(String reason) -> context.log(ERROR, reason);
+            case AddressChange.NotThere _, AddressChange.AlreadyThere _ -> {}
+        }
+    }
+
+    private static boolean hadMaster(AddressResource address, List<InterfaceState> before) {
+        return address.interfaceName()
+                .flatMap(name -> InterfaceState.named(name, before))
+                .filter(InterfaceState::isPort)
+                .isPresent();
+    }
+}
