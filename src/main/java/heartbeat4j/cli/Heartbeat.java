@@ -66,6 +66,9 @@ final class Heartbeat {
 
     /** The one place where the daemon is bound to its command. */
     private static int startDaemon(DaemonArguments arguments) {
+        // The JVM would hide a peer's new address for 30 s, and a new name for 10 s.
+        System.setProperty("sun.net.inetaddr.ttl", "1");
+        System.setProperty("sun.net.inetaddr.negative.ttl", "1");
         return Daemon.run(options(arguments));
     }
 

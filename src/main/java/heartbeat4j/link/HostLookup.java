@@ -7,7 +7,9 @@ import java.net.ProtocolFamily;
 import java.net.StandardProtocolFamily;
 import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Resolves one host name without blocking the caller. Lookups run on their own thread, one at a
@@ -23,14 +25,23 @@ final class HostLookup {
         record Unknown(String reason) implements Answer {}
     }
 
+    private record Query(String host, ProtocolFamily family) {}
+
+    /**
+     * Keeps the addresses when a reload replaces the links while the name service is down. Bounded
+     * by the names that ha.cf has contained.
+     */
+    private static final Map<Query, Answer> LAST_ANSWERS = new ConcurrentHashMap<>();
+
     private final String host;
     private final ProtocolFamily family;
-    private volatile Answer answer = new Answer.Pending();
+    private volatile Answer answer;
     private boolean resolving;
 
     HostLookup(String host, ProtocolFamily family) {
         this.host = host;
         this.family = family;
+        this.answer = LAST_ANSWERS.getOrDefault(new Query(host, family), new Answer.Pending());
     }
 
     Answer answer() {
@@ -66,6 +77,9 @@ final class HostLookup {
             if (!(result instanceof Answer.Unknown && answer instanceof Answer.Found)) {
                 answer = result;
             }
+            if (answer instanceof Answer.Found) {
+                LAST_ANSWERS.put(new Query(host, family), answer);
+            }
             resolving = false;
         }
     }
@@ -76,7 +90,8 @@ final class HostLookup {
         try {
             return Arrays.stream(InetAddress.getAllByName(host))
                     .filter(wanted::isInstance)
-                    .findFirst()
+                    // Keep the current address if the name server rotates several.
+                    .reduce((first, next) -> answer.equals(new Answer.Found(next)) ? next : first)
                     .<Answer>map(Answer.Found::new)
                     .orElseGet(
                             () ->

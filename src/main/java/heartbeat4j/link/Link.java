@@ -27,6 +27,9 @@ public final class Link {
 
     private static final long WATCH_MILLIS = 1_000;
 
+    /** A peer that returns with another address must get heartbeats before its initdead ends. */
+    private static final long LOOKUP_NANOS = 2_000_000_000L;
+
     /** Larger than any datagram, so none is ever cut off unnoticed. */
     private static final int RECEIVE_BYTES = 65_536;
 
@@ -45,6 +48,7 @@ public final class Link {
     private final Semaphore wake = new Semaphore(0);
     private final Thread monitor;
     private final Thread sender;
+    private long nextLookupNanos = Long.MIN_VALUE;
     private volatile LinkSockets sockets;
     private volatile boolean closed;
 
@@ -88,7 +92,6 @@ public final class Link {
 
     /** Tries to open the link once and starts its threads; returns the failure, if any. */
     Optional<LinkFailure> start() {
-        routing.refreshNames();
         Optional<LinkFailure> failure = checkLink();
         monitor.start();
         sender.start();
@@ -139,6 +142,7 @@ public final class Link {
     }
 
     private Optional<LinkFailure> checkLink() {
+        refreshNames();
         Optional<LinkFailure> failure;
         try {
             Routing.View view = routing.inspect();
@@ -157,12 +161,16 @@ public final class Link {
         return failure;
     }
 
-    private void reopen(Routing.View view) throws IOException {
-        boolean again = sockets != null;
-        closeSockets();
-        if (again) {
+    private void refreshNames() {
+        long now = clock.getAsLong();
+        if (now >= nextLookupNanos) {
+            nextLookupNanos = now + LOOKUP_NANOS;
             routing.refreshNames();
         }
+    }
+
+    private void reopen(Routing.View view) throws IOException {
+        closeSockets();
         LinkSockets opened = LinkSockets.open(medium, view.device(), view.route(), devices);
         sockets = opened;
         Thread.ofPlatform().daemon().name("receive " + this).start(() -> receive(opened));

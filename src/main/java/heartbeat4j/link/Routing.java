@@ -136,10 +136,8 @@ final class Routing {
                     }
                 }
                 case HostLookup.Answer.Pending() -> {}
-                case HostLookup.Answer.Unknown(String reason) -> {
-                    partialFailure = Optional.of(unknownHost(peer.medium(), reason));
-                    peer.lookup().refresh();
-                }
+                case HostLookup.Answer.Unknown(String reason) ->
+                        partialFailure = Optional.of(unknownHost(peer.medium(), reason));
             }
         }
         List<LinkDestinations.Destination> ways =

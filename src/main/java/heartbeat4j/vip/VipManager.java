@@ -336,7 +336,7 @@ public final class VipManager implements AutoCloseable {
         Set<InetAddress> all = new LinkedHashSet<>();
         for (MediumConfig medium : now.media()) {
             switch (medium) {
-                case MediumConfig.Ping ping -> all.add(ping.address());
+                case MediumConfig.Ping ping -> ping.address().ifPresent(all::add);
                 case MediumConfig.Ping6 ping -> all.add(ping.address());
                 case MediumConfig.Bcast _,
                         MediumConfig.Ucast _,

@@ -340,4 +340,14 @@ class HaCfTest {
         assertEquals(List.of("root", "0"), configuration.apiauth().get("ipfail").users());
         assertEquals(List.of("haclient"), configuration.apiauth().get("ping").groups());
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ucast eth0", "ping"})
+    void anUnresolvedNameIsAWarningButAMistypedAddressIsAnError(String directive) {
+        ConfigResult checked = haCfWith(directive + " peer.invalid\n");
+
+        assertEquals(2, accepted(checked).media().size());
+        assertTrue(warnings(checked).toString().contains("does not resolve now"));
+        assertEquals(1, errors(haCfWith(directive + " 198.51.100.6x\n")).size());
+    }
 }

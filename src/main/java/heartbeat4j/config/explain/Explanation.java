@@ -118,7 +118,7 @@ public final class Explanation {
     }
 
     private static String host(MediumConfig.Ucast ucast) {
-        String address = ucast.address().getHostAddress();
+        String address = ucast.address().map(it -> it.getHostAddress()).orElse("not resolved");
         return ucast.host().equals(address) ? address : ucast.host() + " (" + address + ")";
     }
 

@@ -115,11 +115,12 @@ public final class CrossChecks {
         }
         for (MediumConfig medium : draft.media) {
             if (medium instanceof MediumConfig.Ucast(_, _, var address, _)
-                    && draft.tiebreakers.contains(NodeName.of(address.getHostAddress()))) {
+                    && address.isPresent()
+                    && draft.tiebreakers.contains(NodeName.of(address.get().getHostAddress()))) {
                 place.error(
                         "tiebreaker ping %s is a cluster node; name a host that both nodes need,"
                                 + " such as a router",
-                        address.getHostAddress());
+                        address.get().getHostAddress());
             }
         }
     }

@@ -56,18 +56,18 @@ final class LineMedia {
             return;
         }
         Optional<Inet4Address> peer = IpParser.v4(words.get(1), draft.hostFacts);
-        if (peer.isEmpty()) {
+        if (peer.isEmpty() && !ListMedia.acceptUnresolved(place, "ucast", words.get(1))) {
             place.error(
                     "ucast %s: unknown host %s; write its address, or add it to /etc/hosts",
                     ConfigText.quoted(device), ConfigText.quoted(words.get(1)));
             return;
         }
-        warnOfShortAddress(place, words.get(1), peer.get());
+        peer.ifPresent(address -> warnOfShortAddress(place, words.get(1), address));
         if (words.size() > 2) {
             place.warn("ucast: only one peer per line; further arguments are ignored");
         }
         if (InterfaceValidator.validate(draft, place, "ucast", device)) {
-            draft.addMedium(place, new MediumConfig.Ucast(device, words.get(1), peer.get(), port));
+            draft.addMedium(place, new MediumConfig.Ucast(device, words.get(1), peer, port));
         }
     }
 

@@ -68,14 +68,26 @@ final class ListMedia {
 
     private void ping(Place place, String host) {
         Optional<Inet4Address> address = IpParser.v4(host, draft.hostFacts);
-        if (address.isEmpty()) {
+        if (address.isEmpty() && !acceptUnresolved(place, "ping", host)) {
             place.error(
                     "ping %s: unknown host%s",
                     ConfigText.quoted(host),
                     host.contains(":") ? "; use ping6 for IPv6 addresses" : "");
         } else if (countPingNode(draft, place, host)) {
-            draft.addMedium(place, new MediumConfig.Ping(host, address.get()));
+            draft.addMedium(place, new MediumConfig.Ping(host, address));
         }
+    }
+
+    /** Warns of a name that may resolve later; returns false if the text is not a name. */
+    static boolean acceptUnresolved(Place place, String directive, String host) {
+        if (!IpParser.isHostName(host)) {
+            return false;
+        }
+        place.warn(
+                "%s: host %s does not resolve now, and gets no packets until it does; write its"
+                        + " address, or add it to /etc/hosts",
+                directive, ConfigText.quoted(host));
+        return true;
     }
 
     private void ping6(Place place, String text) {

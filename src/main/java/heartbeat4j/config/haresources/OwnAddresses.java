@@ -55,9 +55,10 @@ final class OwnAddresses {
         this.settings = NetworkSettings.read(draft.hostFacts);
         for (MediumConfig medium : draft.media) {
             switch (medium) {
-                case MediumConfig.Ucast m -> add(m.networkInterface(), m.address());
+                case MediumConfig.Ucast m ->
+                        m.address().ifPresent(it -> add(m.networkInterface(), it));
                 case MediumConfig.Ucast6 m -> add(m.networkInterface(), m.address());
-                case MediumConfig.Ping m -> pinged.add(m.address());
+                case MediumConfig.Ping m -> m.address().ifPresent(pinged::add);
                 case MediumConfig.Ping6 m -> pinged.add(m.address());
                 default -> {}
             }

@@ -28,9 +28,9 @@ public sealed interface MediumConfig {
      * UDP to one host.
      *
      * @param host as written
-     * @param address the host's address when the file was read
+     * @param address the host's address when the file was read; empty if the name did not resolve
      */
-    record Ucast(String networkInterface, String host, Inet4Address address, int port)
+    record Ucast(String networkInterface, String host, Optional<Inet4Address> address, int port)
             implements MediumConfig {
         public Ucast {
             checkPort(port);
@@ -66,7 +66,7 @@ public sealed interface MediumConfig {
     record Serial(String device, int baud) implements MediumConfig {}
 
     /** A ping node: a host that is pinged to test connectivity. */
-    record Ping(String host, Inet4Address address) implements MediumConfig {}
+    record Ping(String host, Optional<Inet4Address> address) implements MediumConfig {}
 
     /** A ping node that is reachable if any of its hosts replies. */
     record PingGroup(String name, List<String> hosts) implements MediumConfig {

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 
 /** Parses IP addresses without a DNS lookup. */
 public final class IpParser {
+    private static final String NAME = "[A-Za-z0-9_.\\-]*[A-Za-z][A-Za-z0-9_.\\-]*";
     private static final String DOTTED_QUAD = "\\d{1,3}(\\.\\d{1,3}){3}";
 
     /** More digits than 32 bits need; the JDK would accept any number of leading zeros. */
@@ -20,8 +21,13 @@ public final class IpParser {
     /** A name or an address, the classic short and octal forms included. */
     public static Optional<Inet4Address> v4(String host, HostFacts hostFacts) {
         Optional<Inet4Address> literal = classic(host);
-        boolean name = host.matches("[A-Za-z0-9_.\\-]*[A-Za-z][A-Za-z0-9_.\\-]*");
+        boolean name = host.matches(NAME);
         return literal.isPresent() || !name ? literal : hostFacts.resolve(host);
+    }
+
+    /** Whether a name service could know the text; false for a mistyped address. */
+    public static boolean isHostName(String text) {
+        return text.matches(NAME) && !text.matches("(\\d+\\.){3}[^.]*");
     }
 
     /** Four decimal parts and nothing else. */
