@@ -11,8 +11,12 @@ import heartbeat4j.core.step.Event;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -60,5 +64,37 @@ class WatchdogFeederTest {
         assertEquals(
                 Optional.of(new Event.WatchdogFailed(device + " is not a watchdog device")),
                 feed(device, 99));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0x8180, 0, WatchdogFed",
+        "0x8080, 0, lacks magic close",
+        "0x8080, 1, WatchdogFed",
+        "0x8580, 1, never resets the host"
+    })
+    void deviceIsAlwaysFedButArmedOnlyIfItResetsAfterACrash(
+            int flags, String nowayout, String expected) throws Exception {
+        String device = directory.resolve("watchdog").toString();
+        assertEquals(0, new ProcessBuilder("mkfifo", device).start().waitFor());
+        Path sysfsEntry = Files.createDirectories(directory.resolve("dev/char/0:0"));
+        Files.writeString(sysfsEntry.resolve("nowayout"), nowayout + "\n");
+        try (RandomAccessFile pipe = new RandomAccessFile(device, "rw")) {
+            var opened = (Watchdog.Opened.Armed) Watchdog.open(device, _ -> flags, directory);
+
+            String report =
+                    new WatchdogFeeder(() -> new Moment(0), Optional.of(opened.watchdog()))
+                            .feed(device, new Action.FeedWatchdog(8, new Moment(1)))
+                            .orElseThrow()
+                            .toString();
+            opened.watchdog().close();
+
+            assertTrue(report.contains(expected), report);
+            pipe.write('.');
+            byte[] written = new byte[16];
+            assertEquals(
+                    "T8\n\0.",
+                    new String(written, 0, pipe.read(written), StandardCharsets.US_ASCII));
+        }
     }
 }

@@ -21,6 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The kernel's watchdog device: once it is open, the host reboots unless it is fed in time. Used by
@@ -35,6 +37,16 @@ public final class Watchdog {
     private static final int O_CLOEXEC = 0x80000;
     private static final long WDIOC_SETTIMEOUT = 0xC0045706L;
     private static final long WDIOC_GETTIMEOUT = 0x80045707L;
+    private static final long WDIOC_GETSUPPORT = 0x80285700L;
+    private static final int WDIOF_MAGICCLOSE = 0x100;
+    private static final int WDIOF_ALARMONLY = 0x400;
+
+    /** The size of struct watchdog_info, which begins with the WDIOF flags. */
+    private static final int INFO_INTS = 10;
+
+    /** The device number of /dev/watchdog, which is a second name for watchdog0. */
+    private static final String LEGACY_DEVICE = "10:130";
+
     private static final int S_IFMT = 0xF000;
     private static final int S_IFIFO = 0x1000;
     private static final byte KEEPALIVE = '\0';
@@ -60,10 +72,12 @@ public final class Watchdog {
 
     private final String device;
     private final int descriptor;
+    private final Optional<String> defect;
 
-    private Watchdog(String device, int descriptor) {
+    private Watchdog(String device, int descriptor, Optional<String> defect) {
         this.device = device;
         this.descriptor = descriptor;
+        this.defect = defect;
     }
 
     /** The result of opening the device. */
@@ -93,6 +107,11 @@ public final class Watchdog {
     }
 
     public static Opened open(String device) {
+        return open(device, Watchdog::flags, Path.of("/sys"));
+    }
+
+    /** As above, with the sources of the driver's properties, which tests replace. */
+    static Opened open(String device, IntUnaryOperator flagsOfDescriptor, Path sysfs) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment path = arena.allocateFrom(device);
             long descriptor =
@@ -103,10 +122,57 @@ public final class Watchdog {
                                                     errno,
                                                     path,
                                                     O_WRONLY | O_NONBLOCK | O_CLOEXEC));
-            return new Opened.Armed(new Watchdog(device, (int) descriptor));
+            int flags = flagsOfDescriptor.applyAsInt((int) descriptor);
+            return new Opened.Armed(
+                    new Watchdog(device, (int) descriptor, findDefect(device, flags, sysfs)));
         } catch (NativeCallException e) {
             return new Opened.Failed(notOpened(e));
         }
+    }
+
+    /** This query does not restart the timer. */
+    private static int flags(int descriptor) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment info = arena.allocate(JAVA_INT, INFO_INTS);
+            NativeCalls.checked(
+                    errno -> (int) IOCTL.invokeExact(errno, descriptor, WDIOC_GETSUPPORT, info));
+            return info.get(JAVA_INT, 0);
+        } catch (NativeCallException e) {
+            // ENOTTY: a rehearsal's pipe, or another file, which limit() reports.
+            return e.errno() == NativeCallException.ENOTTY ? WDIOF_MAGICCLOSE : 0;
+        }
+    }
+
+    private static Optional<String> findDefect(String device, int flags, Path sysfs) {
+        String fix = "; use another device, for example softdog";
+        if ((flags & WDIOF_ALARMONLY) != 0) {
+            return Optional.of(device + " only raises an alarm and never resets the host" + fix);
+        }
+        if ((flags & WDIOF_MAGICCLOSE) == 0 && !hasNowayout(device, sysfs)) {
+            return Optional.of(device + " lacks magic close, so a daemon crash disarms it" + fix);
+        }
+        return Optional.empty();
+    }
+
+    /** With nowayout, closing never stops the timer. */
+    private static boolean hasNowayout(String device, Path sysfs) {
+        try {
+            long rdev = (long) Files.getAttribute(Path.of(device), "unix:rdev");
+            // Watchdogs have minor numbers below 256.
+            String number = (rdev >> 8) + ":" + (rdev & 0xff);
+            String entry =
+                    number.equals(LEGACY_DEVICE)
+                            ? "class/watchdog/watchdog0"
+                            : "dev/char/" + number;
+            return Files.readString(sysfs.resolve(entry, "nowayout")).strip().equals("1");
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Why the device may not reset the host when the daemon fails. It must still be fed. */
+    Optional<String> defect() {
+        return defect;
     }
 
     private static String notOpened(NativeCallException cause) {

@@ -58,6 +58,10 @@ final class WatchdogFeeder {
             close();
             return failed(why);
         }
+        Optional<String> defect = watchdog.get().defect();
+        if (defect.isPresent()) {
+            return failed(defect.get());
+        }
         return Optional.of(new Event.WatchdogFed(seconds, actualSeconds));
     }
 

@@ -63,6 +63,7 @@ public final class WatchdogManager {
             case Watchdog.Opened.Armed(Watchdog armed) -> {
                 watchdog = Optional.of(armed);
                 context.log(Level.INFO, "Using watchdog device: " + device);
+                armed.defect().ifPresent(why -> context.log(Level.ERROR, "The watchdog " + why));
                 // The rest of the start gets more time; the first heartbeat sets the real timeout.
                 armed.limit(Watchdog.secondsAbove(configuration.timing().deadtime()));
                 timeoutDue = true;
@@ -220,6 +221,10 @@ public final class WatchdogManager {
     public Optional<StatusDocument.Helper> view(Optional<String> unarmed) {
         if (device.isEmpty()) {
             return Optional.empty();
+        }
+        Optional<String> defect = watchdog.flatMap(Watchdog::defect);
+        if (defect.isPresent()) {
+            return line("not armed", defect.get(), true);
         }
         if (feeder.isEmpty()) {
             return line(watchdog.isPresent() ? "armed" : "not used", reason, watchdog.isEmpty());
