@@ -8,6 +8,7 @@ import static heartbeat4j.core.Notice.Level.WARN;
 import heartbeat4j.control.OpenResult;
 import heartbeat4j.control.Readiness;
 import heartbeat4j.core.Notice;
+import heartbeat4j.host.Architecture;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.Signals;
 import heartbeat4j.host.state.PidFile;
@@ -20,6 +21,7 @@ import heartbeat4j.runtime.SystemdNotifier;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 
 /** The log and the open resources of a daemon or observer process, closed when it ends. */
 public final class DaemonProcess {
@@ -44,6 +46,12 @@ public final class DaemonProcess {
 
     /** Runs the work, closes its resources in reverse order and returns the exit code. */
     public static int run(DaemonOptions options, Work work) {
+        // Before the log is opened, which already makes native calls.
+        Optional<String> unsupported = Architecture.refusal(System.getProperty("os.arch"));
+        if (unsupported.isPresent()) {
+            System.err.println("heartbeat: " + unsupported.get());
+            return Daemon.EXIT_CONFIGURATION;
+        }
         DaemonProcess process = new DaemonProcess(options);
         // Log any other thread that dies.
         Thread.setDefaultUncaughtExceptionHandler(

@@ -18,7 +18,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Wraps the system calls for which Java has no API. Supports Linux on any 64-bit CPU. */
+/** Wraps the system calls for which Java has no API, on a checked {@link Architecture}. */
 public final class Libc {
     public static final int SIGNAL_NONE = 0;
     public static final int SIGTERM = 15;
