@@ -56,6 +56,13 @@ class InheritanceIT {
             noThreadOfTheDaemonWaitsForBusyPrograms(cluster, cluster.primary);
             scriptsInheritNothingOfTheDaemonsStart(cluster, cluster.primary);
             onlyTheDaemonIsProtectedFromTheOomKiller(cluster, cluster.secondary);
+            cluster.lab.hosts().forEach(InheritanceIT::theDaemonIsFoundByHeartbeatsName);
+        }
+    }
+
+    private static void theDaemonIsFoundByHeartbeatsName(LabHost host) {
+        for (String search : List.of("pgrep -x heartbeat", "pidof heartbeat")) {
+            host.run("sh", "-c", search + " | grep -w $(cat /run/heartbeat.pid)").mustSucceed();
         }
     }
 

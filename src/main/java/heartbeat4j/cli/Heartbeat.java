@@ -14,8 +14,10 @@ import heartbeat4j.daemon.config.HostName;
 import heartbeat4j.daemon.observer.ObserverDaemon;
 import heartbeat4j.runtime.DaemonOptions;
 
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -69,7 +71,18 @@ final class Heartbeat {
         // The JVM would hide a peer's new address for 30 s, and a new name for 10 s.
         System.setProperty("sun.net.inetaddr.ttl", "1");
         System.setProperty("sun.net.inetaddr.negative.ttl", "1");
+        setProcessName();
         return Daemon.run(options(arguments));
+    }
+
+    /** For pgrep and killall. An observer keeps the JVM's name, so it never passes for a daemon. */
+    private static void setProcessName() {
+        try {
+            // Unlike prctl, this names the process's first thread instead of the calling one.
+            Files.writeString(Path.of("/proc/self/comm"), "heartbeat");
+        } catch (IOException e) {
+            System.err.println("heartbeat: cannot set the process name: " + e);
+        }
     }
 
     private static int startObserver(DaemonArguments arguments) {
