@@ -196,6 +196,15 @@ class IdentityFilesTest {
     }
 
     @Test
+    void stalePidThatIsNowAThreadOfThisProcessIsNoDaemon() throws Exception {
+        Path thread = Path.of("/proc/thread-self").toRealPath();
+        Path file = Files.writeString(folder.resolve("heartbeat.pid"), thread.getFileName() + "\n");
+        String ownArgument = Files.readString(thread.resolve("cmdline")).split("\0", -1)[1];
+
+        assertEquals(OptionalLong.empty(), PidFile.running(file, ownArgument));
+    }
+
+    @Test
     void daemonIsKnownByItsCommandLine() {
         assertTrue(isDaemon("heartbeat: master control process"));
         assertTrue(isDaemon("/usr/libexec/heartbeat/heartbeat"));

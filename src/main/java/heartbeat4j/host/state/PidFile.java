@@ -139,7 +139,8 @@ public final class PidFile implements AutoCloseable {
             return OptionalLong.empty();
         }
         long pid = Long.parseLong(number);
-        boolean live = pid != ProcessHandle.current().pid() && isDaemon(pid, mainClass);
+        // In a restarted container, the old pid is likely to be this process or one of its threads.
+        boolean live = !Files.exists(Path.of("/proc/self/task/" + pid)) && isDaemon(pid, mainClass);
         return live ? OptionalLong.of(pid) : OptionalLong.empty();
     }
 
