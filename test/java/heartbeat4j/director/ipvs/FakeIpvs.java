@@ -31,6 +31,7 @@ final class FakeIpvs implements IpvsKernel {
                             new Address("eth1", InetAddress.ofLiteral("192.0.2.5"), 24)));
 
     Predicate<String> rejects = _ -> false;
+    int interfaceIndex = 2;
     int processes;
     int connections;
     boolean ftp;
@@ -143,5 +144,10 @@ final class FakeIpvs implements IpvsKernel {
     @Override
     public List<Address> addresses() {
         return addresses;
+    }
+
+    @Override
+    public int interfaceIndex(String device) {
+        return interfaceIndex;
     }
 }

@@ -237,6 +237,21 @@ class IpvsDataPlaneTest {
     }
 
     @Test
+    void syncDaemonsAreRestartedOnceWhenTheirInterfaceIsRecreated() {
+        use(MAIL);
+        Map<String, String> before = Map.copyOf(kernel.daemons);
+        kernel.changes.clear();
+
+        kernel.interfaceIndex++;
+        pass(20_000);
+
+        assertEquals(
+                List.of("--stop-daemon backup", "--stop-daemon master"),
+                kernel.changes.stream().filter(it -> it.startsWith("--stop")).toList());
+        assertEquals(before, kernel.daemons);
+    }
+
+    @Test
     void anotherProgramsServiceAndSyncDaemonAreLeftAlone() {
         kernel.execute("-A -t 198.51.100.100:443 -s rr");
         kernel.execute("-a -t 198.51.100.100:443 -r 192.0.2.7:25 -m -w 1 -x 0 -y 0");

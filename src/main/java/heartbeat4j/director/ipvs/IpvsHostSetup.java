@@ -47,6 +47,9 @@ public final class IpvsHostSetup {
     private List<String> warnings = List.of();
     private List<String> notes = List.of();
 
+    /** The index of the synchronisation interface at the last successful update; 0 if unknown. */
+    private int syncIndex;
+
     /**
      * @param state the prefix of the files that outlive the daemon
      * @param sysctls normally /proc/sys
@@ -115,7 +118,12 @@ public final class IpvsHostSetup {
             IpvsSync sync, Map<String, IpvsSync.Channel> running, List<String> problems)
             throws IOException {
         Optional<IpvsSync.Channel> foreign = IpvsSync.foreign(running, channels.all());
-        List<String> commands = sync.changes(running, channels.all());
+        int index =
+                sync.channel().isPresent()
+                        ? kernel.interfaceIndex(sync.channel().get().device())
+                        : 0;
+        boolean rebind = syncIndex != 0 && index != syncIndex;
+        List<String> commands = sync.changes(running, channels.all(), rebind);
         Optional<String> own = sync.channel().map(IpvsSync.Channel::toString);
         if (own.isPresent() && foreign.isEmpty()) {
             problems.addAll(ipvsSysctls.enforce(SYNC));
@@ -123,6 +131,9 @@ public final class IpvsHostSetup {
         }
         if (!commands.isEmpty()) {
             kernel.ipvsadm(commands, _ -> {});
+        }
+        if (index != 0) {
+            syncIndex = index;
         }
         channels.retain(own.map(Set::of).orElse(Set.of()));
         if (foreign.isPresent() && used) {

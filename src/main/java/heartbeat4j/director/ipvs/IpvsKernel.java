@@ -27,6 +27,9 @@ interface IpvsKernel {
     /** The addresses of all interfaces except loopback. */
     List<Address> addresses() throws IOException;
 
+    /** The index of an interface, which changes when it is recreated; 0 if there is none. */
+    int interfaceIndex(String device) throws IOException;
+
     /** An address of a network interface. */
     record Address(String device, InetAddress address, int prefixLength) {
         boolean isOnLink(InetAddress other) {

@@ -133,13 +133,14 @@ record IpvsSync(Optional<Channel> channel, boolean ipv6, List<String> warnings) 
      *
      * @param running by role
      * @param owned the channels of daemons that were started here
+     * @param rebind the interface was recreated, and the kernel binds daemons to its index
      */
-    List<String> changes(Map<String, Channel> running, Collection<String> owned) {
+    List<String> changes(Map<String, Channel> running, Collection<String> owned, boolean rebind) {
         boolean foreign = foreign(running, owned).isPresent();
         List<String> commands = new ArrayList<>();
         for (String role : ROLES) {
             Optional<Channel> now = Optional.ofNullable(running.get(role));
-            if (now.equals(channel)) {
+            if (now.equals(channel) && !rebind) {
                 continue;
             }
             if (now.filter(it -> owned.contains(it.toString())).isPresent()) {

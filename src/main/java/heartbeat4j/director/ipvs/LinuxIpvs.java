@@ -109,6 +109,12 @@ public final class LinuxIpvs implements IpvsKernel {
         return all;
     }
 
+    @Override
+    public int interfaceIndex(String device) throws IOException {
+        NetworkInterface found = NetworkInterface.getByName(device);
+        return found == null ? 0 : found.getIndex();
+    }
+
     /** Any error output is a failure: ipvsadm's exit code only reflects the last command. */
     private void run(
             String program, List<String> arguments, List<String> input, Consumer<String> output)
