@@ -118,4 +118,25 @@ class DirectorTest {
             director.shutDown(true);
         }
     }
+
+    @Test
+    void requestsDuringAndAfterTheShutdownAreAnswered() throws Exception {
+        Director director =
+                new Director(
+                        Map.of(NAME, ServerHealthTrackerTest.file("")),
+                        List.of(),
+                        host(),
+                        new NftProcess(List.of("false")));
+
+        Thread reload = Thread.ofPlatform().start(director::close);
+        while (reload.isAlive()) {
+            assertEquals(Optional.empty(), director.deactivate(NAME).get(1, TimeUnit.MINUTES));
+        }
+
+        assertEquals(Optional.empty(), director.deactivate(NAME).get(1, TimeUnit.MINUTES));
+        assertEquals(false, director.owns(NAME).get(1, TimeUnit.MINUTES));
+        assertEquals(
+                Optional.of("the load balancer has shut down"),
+                director.activate(NAME).get(1, TimeUnit.MINUTES));
+    }
 }

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -120,6 +121,12 @@ public final class Director implements AutoCloseable {
     private boolean maintenanceScanned;
 
     private boolean stopping;
+
+    /** Set at the end of {@link #shutDown}; read on other threads. */
+    private volatile boolean closed;
+
+    /** For each pending request, the action that answers it after a shutdown. */
+    private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
 
     /**
      * Starts health checks immediately.
@@ -363,34 +370,42 @@ public final class Director implements AutoCloseable {
 
     // --- requests from other threads -----------------------------------------------------------
 
-    private <T> CompletableFuture<T> submit(Supplier<T> work) {
+    private <T> CompletableFuture<T> submit(T afterShutdown, Supplier<T> work) {
+        return submitAsync(afterShutdown, () -> CompletableFuture.completedFuture(work.get()));
+    }
+
+    /**
+     * Starts work on the director thread, which does not wait for its result.
+     *
+     * @param afterShutdown the answer if the load balancer shuts down first
+     */
+    private <T> CompletableFuture<T> submitAsync(
+            T afterShutdown, Supplier<CompletableFuture<T>> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        events.add(
-                () -> {
-                    try {
-                        answer.complete(work.get());
-                    } catch (RuntimeException e) {
-                        answer.completeExceptionally(e);
-                    }
-                });
+        Runnable abandon = () -> answer.complete(afterShutdown);
+        unanswered.add(abandon);
+        var _ = answer.whenComplete((_, _) -> unanswered.remove(abandon));
+        if (closed) {
+            abandon.run();
+        } else {
+            events.add(() -> perform(work, answer));
+        }
         return answer;
     }
 
-    /** Starts data plane work without blocking the director thread. */
-    private <T> CompletableFuture<T> submitToKernel(Supplier<CompletableFuture<T>> work) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        events.add(
-                () -> {
-                    var _ =
-                            work.get()
-                                    .thenAccept(answer::complete)
-                                    .exceptionally(
-                                            e -> {
-                                                answer.completeExceptionally(e);
-                                                return null;
-                                            });
-                });
-        return answer;
+    private <T> void perform(Supplier<CompletableFuture<T>> work, CompletableFuture<T> answer) {
+        if (stopping) {
+            // An activation would restore the rules that the shutdown removes.
+            return;
+        }
+        try {
+            var _ =
+                    work.get()
+                            .thenApply(answer::complete)
+                            .exceptionally(answer::completeExceptionally);
+        } catch (RuntimeException e) {
+            answer.completeExceptionally(e);
+        }
     }
 
     /** Switches to this configuration. */
@@ -412,12 +427,15 @@ public final class Director implements AutoCloseable {
      * @return the error, or empty on success
      */
     public CompletableFuture<Optional<String>> activate(String name) {
-        return submitToKernel(() -> kernel.activate(name, files, tracker.shares()));
+        return submitAsync(
+                Optional.of("the load balancer has shut down"),
+                () -> kernel.activate(name, files, tracker.shares()));
     }
 
     /** Deactivates a file whose virtual IPs are leaving this node. */
     public CompletableFuture<Optional<String>> deactivate(String name) {
-        return submitToKernel(
+        return submitAsync(
+                Optional.empty(),
                 () -> {
                     if (owned(name) && files.containsKey(name)) {
                         emailAlerts.stopped(context.name(), files.get(name).services());
@@ -427,7 +445,7 @@ public final class Director implements AutoCloseable {
     }
 
     public CompletableFuture<Boolean> owns(String name) {
-        return submit(() -> owned(name));
+        return submit(false, () -> owned(name));
     }
 
     private boolean owned(String name) {
@@ -444,6 +462,7 @@ public final class Director implements AutoCloseable {
     public CompletableFuture<List<String>> override(
             String server, Optional<WeightOverride> override) {
         return submit(
+                List.of(),
                 () -> {
                     List<Endpoint> matching =
                             servers().stream()
@@ -523,6 +542,7 @@ public final class Director implements AutoCloseable {
 
     public CompletableFuture<DirectorView> view() {
         return submit(
+                new DirectorView("", false, "", List.of(), List.of(), List.of(), List.of()),
                 () -> {
                     List<DirectorView.File> all =
                             files.keySet().stream()
@@ -618,6 +638,8 @@ public final class Director implements AutoCloseable {
         checks.close();
         kernel.close();
         disk.close();
+        closed = true;
+        unanswered.forEach(Runnable::run);
     }
 
     @Override

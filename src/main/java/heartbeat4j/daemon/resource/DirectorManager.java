@@ -470,7 +470,6 @@ public final class DirectorManager implements AutoCloseable {
     public CompletableFuture<List<DirectorView.Service>> services() {
         return running.map(it -> it.view().thenApply(DirectorView::services))
                 .orElseGet(() -> completedFuture(List.of()))
-                // A load balancer that a reload is removing never answers.
                 .completeOnTimeout(List.of(), OPERATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
