@@ -1,10 +1,15 @@
 # Alert rules for heartbeat4j. Add this file to rule_files in prometheus.yml.
 # Scrape every node, and give each cluster its own job.
+# If a target has a label "group" or "node", Prometheus renames the metric's label to "exported_group"
+# or "exported_node"; label_replace restores it.
 groups:
   - name: heartbeat4j
     rules:
       - alert: HeartbeatUnreachable
-        expr: up == 0 and on (job) max_over_time(heartbeat_up[1d])
+        # A job is a cluster if it has had the metric or this alert recently, so an outage never expires.
+        expr: >-
+          up == 0 and on (job)
+          (max_over_time(heartbeat_up[1d]) or max_over_time(ALERTS{alertname="HeartbeatUnreachable"}[1d]))
         for: 1m
         labels:
           severity: warning
@@ -13,7 +18,9 @@ groups:
           description: Check that the host is up, and run ha status there.
 
       - alert: HeartbeatClusterUnreachable
-        expr: max by (job) (up) == 0 and on (job) max_over_time(heartbeat_up[1d])
+        expr: >-
+          max by (job) (up) == 0 and on (job)
+          (max_over_time(heartbeat_up[1d]) or max_over_time(ALERTS{alertname="HeartbeatUnreachable"}[1d]))
         for: 1m
         labels:
           severity: critical
@@ -32,10 +39,16 @@ groups:
       - alert: HeartbeatFailover
         # The present owner of a group that has had several owners recently.
         expr: >-
-          max by (job, group, node) (heartbeat_group_owner) == 1
+          max by (job, group, node) (
+            label_replace(label_replace(heartbeat_group_owner,
+              "group", "$1", "exported_group", "(.+)"), "node", "$1", "exported_node", "(.+)")
+          ) == 1
           and on (job, group)
           count by (job, group) (
-            max by (job, group, node) (max_over_time(heartbeat_group_owner[10m])) == 1
+            max by (job, group, node) (
+              label_replace(label_replace(max_over_time(heartbeat_group_owner[10m]),
+                "group", "$1", "exported_group", "(.+)"), "node", "$1", "exported_node", "(.+)")
+            ) == 1
           ) > 1
         labels:
           severity: warning
@@ -44,7 +57,10 @@ groups:
           description: Planned moves also cause this alert. ha explain gives the reason.
 
       - alert: HeartbeatNodeDead
-        expr: max by (job, node) (heartbeat_node_state{state="dead"}) == 1
+        expr: >-
+          max by (job, node) (
+            label_replace(heartbeat_node_state{state="dead"}, "node", "$1", "exported_node", "(.+)")
+          ) == 1
         labels:
           severity: warning
         annotations:
@@ -53,7 +69,10 @@ groups:
 
       - alert: HeartbeatSplitBrain
         # Each node's own state counts, so this works when the nodes have lost contact.
-        expr: sum by (job, group) (heartbeat_group_state{state="running"}) > 1
+        expr: >-
+          sum by (job, group) (
+            label_replace(heartbeat_group_state{state="running"}, "group", "$1", "exported_group", "(.+)")
+          ) > 1
         for: 1m
         labels:
           severity: critical
@@ -63,8 +82,10 @@ groups:
 
       - alert: HeartbeatGroupDown
         expr: >-
-          max by (job, group) (heartbeat_group_owner) == 0
-          unless on (job, group) (heartbeat_group_disabled == 1 or heartbeat_group_maintenance == 1)
+          max by (job, group) (label_replace(heartbeat_group_owner, "group", "$1", "exported_group", "(.+)")) == 0
+          unless on (job, group)
+          label_replace(heartbeat_group_disabled == 1 or heartbeat_group_maintenance == 1,
+            "group", "$1", "exported_group", "(.+)")
         for: 2m
         labels:
           severity: critical
@@ -74,7 +95,8 @@ groups:
 
       - alert: HeartbeatProblem
         # Everything else that ha status reports; the alert inherits the label severity.
-        expr: heartbeat_problems{code!~"node_dead|ping_node_dead|group_not_running|group_multiple_owners"} > 0
+        # It includes group_multiple_owners, because HeartbeatSplitBrain misses an owner without metrics.
+        expr: heartbeat_problems{code!~"node_dead|ping_node_dead|group_not_running"} > 0
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} reports the problem {{ $labels.code }}"

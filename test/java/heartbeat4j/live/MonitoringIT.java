@@ -66,6 +66,14 @@ class MonitoringIT {
     }
 
     @Test
+    void alertRulesHoldForLongOutagesMixedPairsAndTargetLabels() {
+        LabCondition.need("promtool", "prometheus");
+        String cases = "test/resources/prometheus-alerts-test.yml";
+
+        Shell.run(List.of("promtool", "test", "rules", cases)).mustSucceed();
+    }
+
+    @Test
     void prometheusFillsTheDashboardAndAlertsOnAFailover() throws IOException {
         LabCondition.need("prometheus", "prometheus");
         try (Cluster cluster =

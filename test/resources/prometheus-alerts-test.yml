@@ -1,0 +1,60 @@
+# Input for "promtool test rules".
+rule_files: [../../src/main/monitoring/prometheus-alerts.yml]
+evaluation_interval: 4m
+tests:
+  - name: an outage of two days still alerts, but only for a cluster
+    interval: 4m
+    input_series:
+      - series: 'up{job="c"}'
+        values: 1 0x800
+      - series: 'heartbeat_up{job="c"}'
+        values: 1 stale
+      - series: 'up{job="other"}'
+        values: 1 0x800
+    promql_expr_test:
+      - eval_time: 50h
+        expr: count by (alertname, job, group, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="HeartbeatUnreachable",job="c"}', value: 1}
+          - {labels: '{alertname="HeartbeatClusterUnreachable",job="c"}', value: 1}
+
+  - name: a second owner without metrics alerts
+    interval: 4m
+    input_series:
+      - series: 'heartbeat_problems{job="c",code="group_multiple_owners"}'
+        values: 1x3
+    promql_expr_test:
+      - eval_time: 8m
+        expr: count by (alertname, job, group, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="HeartbeatProblem",job="c"}', value: 1}
+
+  - name: target labels do not hide the names of groups and nodes
+    interval: 4m
+    input_series:
+      - series: 'heartbeat_group_state{job="c",group="prod",node="a",exported_group="web",state="running"}'
+        values: 1x3
+      - series: 'heartbeat_group_state{job="c",group="prod",node="a",exported_group="db",state="running"}'
+        values: 1x3
+      - series: 'heartbeat_group_state{job="c",group="prod",node="b",exported_group="db",state="running"}'
+        values: 1x3
+      - series: 'heartbeat_group_owner{job="c",group="prod",node="a",exported_group="web",exported_node="alice"}'
+        values: 0 0 1
+      - series: 'heartbeat_group_owner{job="c",group="prod",node="a",exported_group="web",exported_node="bob"}'
+        values: 1 1 0
+      - series: 'heartbeat_group_owner{job="c",group="prod",node="a",exported_group="mail",exported_node="bob"}'
+        values: 0x3
+      - series: 'heartbeat_group_owner{job="c",group="prod",node="a",exported_group="old",exported_node="bob"}'
+        values: 0x3
+      - series: 'heartbeat_group_disabled{job="c",group="prod",node="a",exported_group="old"}'
+        values: 1x3
+      - series: 'heartbeat_node_state{job="c",group="prod",node="a",exported_node="bob",state="dead"}'
+        values: 1x3
+    promql_expr_test:
+      - eval_time: 8m
+        expr: count by (alertname, job, group, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="HeartbeatSplitBrain",job="c",group="db"}', value: 1}
+          - {labels: '{alertname="HeartbeatFailover",job="c",group="web",node="alice"}', value: 1}
+          - {labels: '{alertname="HeartbeatGroupDown",job="c",group="mail"}', value: 1}
+          - {labels: '{alertname="HeartbeatNodeDead",job="c",node="bob"}', value: 1}
