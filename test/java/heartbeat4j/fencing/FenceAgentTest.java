@@ -3,14 +3,19 @@ package heartbeat4j.fencing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import heartbeat4j.config.model.FenceMethod.AgentCall;
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
+import heartbeat4j.daemon.config.AgentMetadata;
 import heartbeat4j.host.address.ScriptCall;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,26 +25,48 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 class FenceAgentTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final FenceId ATTEMPT = new FenceId(Generation.UNKNOWN, 1);
 
     @TempDir private Path folder;
 
+    private final CompletableFuture<FenceResult> outcome = new CompletableFuture<>();
+
+    /** What the agent does when its metadata is requested. */
+    private String onMetadata = "exit 1";
+
+    private String name = "agent";
+
+    private void declare(String elements) {
+        onMetadata = "echo '<resource-agent>" + elements + "</resource-agent>'";
+    }
+
+    private FenceAgent agent() {
+        return new FenceAgent(folder, folder.resolve("run"), AgentMetadata::readFile);
+    }
+
+    private FenceAgent.Request request(String script, Map<String, String> options, Duration limit)
+            throws Exception {
+        Path path = folder.resolve(name);
+        ScriptCall.executable(
+                path, "[ \"$2\" != metadata ] || { %s; exit; }; %s".formatted(onMetadata, script));
+        return new FenceAgent.Request(
+                new NodeName("bob"),
+                new AgentCall(path.toString(), new TreeMap<>(options)),
+                Map.of("PATH", "/usr/bin:/bin", "HA_DEBUGLOG", folder + "/debug"),
+                limit);
+    }
+
     private FenceResult run(String script, Map<String, String> options, boolean fence)
             throws Exception {
-        Path path = folder.resolve("agent");
-        ScriptCall.executable(path, script);
-        FenceAgent agent = new FenceAgent(folder, folder.resolve("run"));
-        var device = new FenceAgent.Device(path, new TreeMap<>(options), List.of("s3cret"));
-        Map<String, String> environment =
-                Map.of("PATH", "/usr/bin:/bin", "HA_DEBUGLOG", folder + "/debug");
         CompletableFuture<FenceResult> result = new CompletableFuture<>();
         if (fence) {
-            FenceId attempt = new FenceId(Generation.UNKNOWN, 1);
-            agent.fence(attempt, device, environment, LIMIT, result::complete);
+            agent().fence(ATTEMPT, request(script, options, LIMIT), result::complete);
         } else {
-            agent.monitor(device, environment, LIMIT, result::complete);
+            agent().test(request(script, options, LIMIT), result::complete);
         }
         return result.get(1, TimeUnit.MINUTES);
     }
@@ -55,16 +82,18 @@ class FenceAgentTest {
         FenceResult result = run(script, Map.of("ip", "192.0.2.60", "password", "s3cret"), true);
 
         assertEquals(new FenceResult(Verdict.OK, ""), result);
-        assertEquals(List.of("ip=192.0.2.60", "password=s3cret", "action=reboot"), input());
+        assertEquals(
+                List.of("nodename=bob", "ip=192.0.2.60", "password=s3cret", "action=reboot"),
+                input());
     }
 
     @Test
     void theConfiguredActionAppliesToFencingAndNeverToMonitoring() throws Exception {
         run("cat >input", Map.of("action", "off"), true);
-        assertEquals(List.of("action=off"), input());
+        assertEquals(List.of("nodename=bob", "action=off"), input());
 
         run("cat >input", Map.of("action", "off"), false);
-        assertEquals(List.of("action=monitor"), input());
+        assertEquals(List.of("nodename=bob", "action=monitor"), input());
     }
 
     @Test
@@ -75,5 +104,89 @@ class FenceAgentTest {
                 new FenceResult(Verdict.BAD, folder + "/agent exited with code 1: password=***"),
                 result);
         assertFalse(Files.exists(folder.resolve("debug")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "plug, 1, ip, nodename=bob plug=bob ip=7",
+        "port, 1, ip, nodename=bob port=bob ip=7",
+        "port, 0, ip, nodename=bob ip=7",
+        "plug, 1, port, nodename=bob port=7",
+        "nodename, 0, plug, plug=7",
+        "nodename, 0, nodename, nodename=7"
+    })
+    void statusGetsTheNodeNameWhereItOverridesNoOption(
+            String parameter, int required, String option, String expected) throws Exception {
+        declare(
+                "<parameter name=\"%s\" required=\"%d\"/><action name=\"status\"/>"
+                        .formatted(parameter, required));
+
+        run("cat >input", Map.of(option, "7"), false);
+
+        assertEquals(expected + " action=status", String.join(" ", input()));
+    }
+
+    @Test
+    void exitCodeTwoPassesATestButConfirmsNoFencing() throws Exception {
+        assertEquals(
+                new FenceResult(Verdict.OK, "reports bob as off"), run("exit 2", Map.of(), false));
+        assertEquals(Verdict.BAD, run("exit 2", Map.of(), true).verdict());
+    }
+
+    @Test
+    void theCauseIsReportedInsteadOfTheUsageHint() throws Exception {
+        String script =
+                """
+                exec >&2
+                echo "DeprecationWarning: 'pipes' is deprecated"
+                echo "2026-01-01 10:00:00,123 ERROR: Failed: no such plug"
+                echo "2026-01-01 10:00:00,124 ERROR: Please use '-h' for usage"
+                exit 1
+                """;
+
+        assertEquals(
+                folder + "/agent exited with code 1: Failed: no such plug",
+                run(script, Map.of(), false).reason());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fence_scsi, 1, BAD", "fence_brocade, 1, OK", "fence_ipmilan, 0, OK"})
+    void anAgentThatDependsOnUnfencingNeverConfirms(String agent, int automatic, Verdict expected)
+            throws Exception {
+        name = agent;
+        declare("<action name=\"on\" automatic=\"%d\"/>".formatted(automatic));
+
+        assertEquals(expected, run("exit 0", Map.of(), true).verdict());
+        assertEquals(expected, run("exit 0", Map.of(), false).verdict());
+    }
+
+    @Test
+    void anAgentWhoseMetadataTimesOutDoesNotConfirm() throws Exception {
+        onMetadata = "sleep 600";
+
+        agent().fence(
+                        ATTEMPT,
+                        request("exit 0", Map.of(), Duration.ofMillis(200)),
+                        outcome::complete);
+
+        assertEquals(Verdict.BAD, outcome.get(1, TimeUnit.MINUTES).verdict());
+    }
+
+    @Test
+    void anAttemptThatIsCancelledJustAfterTheMetadataDoesNotFence() throws Exception {
+        AtomicReference<FenceAgent> agent = new AtomicReference<>();
+        agent.set(
+                new FenceAgent(
+                        folder,
+                        folder.resolve("run"),
+                        file -> {
+                            agent.get().end(ATTEMPT);
+                            return AgentMetadata.readFile(file);
+                        }));
+
+        agent.get().fence(ATTEMPT, request("cat >input", Map.of(), LIMIT), outcome::complete);
+
+        assertEquals(Verdict.BAD, outcome.get(1, TimeUnit.MINUTES).verdict());
+        assertFalse(Files.exists(folder.resolve("input")));
     }
 }

@@ -110,18 +110,24 @@ class FenceAgentIT {
             cluster.started();
 
             aDryRunWaitsForADeviceThatIsSlowerThanOtherCommandsMayBe(cluster);
+            aDeviceThatReportsARunningNodeAsOffIsCritical(cluster);
             aHungOwnerIsPoweredOffAndOnAndThenTakenOver(cluster);
+            anAgentThatNeedsUnfencingIsLoadedButCritical(cluster);
         }
     }
 
     private static void haCheckFindsAMisspelledOption(LabHost host) {
         String config = host.read("ha.d/ha.cf");
-        host.write("ha.d/ha.cf", "rw-r--r--", config.replace(PASSWORD, PASSWORD + " lanpuls=1"));
+        host.write(
+                "ha.d/ha.cf",
+                "rw-r--r--",
+                config.replace(PASSWORD, PASSWORD + " lanpuls=1 privlvl=boss"));
 
         String findings = host.command("ha", "check").text();
 
         assertTrue(findings.contains("no option \"lanpuls\""), findings);
         assertEquals(2, findings.split("has no option", -1).length - 1, findings);
+        assertTrue(findings.contains("valid choice for --privlvl"), findings);
         assertFalse(findings.contains(PASSWORD), findings);
         host.write("ha.d/ha.cf", "rw-r--r--", config);
     }
@@ -135,6 +141,45 @@ class FenceAgentIT {
         assertTrue(cluster.secondary.has("log/delayed"), "the dry run has used the slow device");
         assertEquals(List.of(), requests(cluster));
         cluster.secondary.remove("ha.d/slow");
+    }
+
+    private static void setPower(Cluster cluster, String state) {
+        String power = cluster.lab.folder().resolve("bmc/power").toString();
+        cluster.lab.client().run("sh", "-c", "echo $1 >\"$0\"", power, state).mustSucceed();
+    }
+
+    private static void awaitUnsafe(Cluster cluster, String reason) {
+        cluster.lab.await(
+                reason,
+                () ->
+                        cluster.secondary
+                                .command("ha", "status", "--json")
+                                .text()
+                                .contains("is unsafe: " + reason));
+    }
+
+    private static void aDeviceThatReportsARunningNodeAsOffIsCritical(Cluster cluster) {
+        setPower(cluster, "0");
+
+        String answer = cluster.secondary.command("ha", "fence", "--dry-run", "primary").text();
+
+        assertTrue(answer.contains("responds, but reports primary as off"), answer);
+        awaitUnsafe(cluster, "it reports primary as off");
+        setPower(cluster, "1");
+    }
+
+    private static void anAgentThatNeedsUnfencingIsLoadedButCritical(Cluster cluster) {
+        LabHost host = cluster.secondary;
+        String config =
+                host.read("ha.d/ha.cf")
+                        .replaceAll("(\\w+) fence_ipmilan.*", "$1 fence_scsi action=off plug=$1");
+        host.write("ha.d/ha.cf", "rw-r--r--", config);
+
+        Shell.Output check = host.command("ha", "check");
+        host.command("heartbeat", "-r").mustSucceed();
+
+        assertTrue(check.exit() != 0 && check.text().contains("needs unfencing"), check.text());
+        awaitUnsafe(cluster, "/usr/sbin/fence_scsi needs unfencing");
     }
 
     private static void aHungOwnerIsPoweredOffAndOnAndThenTakenOver(Cluster cluster) {
@@ -174,8 +219,7 @@ class FenceAgentIT {
     }
 
     private static void anOwnerThatIsOffAlreadyIsTakenOver(Cluster cluster) {
-        String power = cluster.lab.folder().resolve("bmc/power").toString();
-        cluster.lab.client().run("sh", "-c", "echo 0 >\"$0\"", power).mustSucceed();
+        setPower(cluster, "0");
         LabHost survivor = cluster.secondary;
         String config = survivor.read("ha.d/ha.cf").replace(WRONG_PASSWORD, PASSWORD);
         survivor.write("ha.d/ha.cf", "rw-r--r--", config);

@@ -4,6 +4,7 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice.Level;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.daemon.config.AgentMetadata;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.resource.TakeoverCheck;
 import heartbeat4j.fencing.Fencer;
@@ -43,7 +44,7 @@ final class AuxiliaryServices {
         this.context = context;
         this.systemd = systemd;
         this.watchdog = new WatchdogManager(context, systemd);
-        this.fencer = new Fencer(context, state, run);
+        this.fencer = new Fencer(context, state, run, AgentMetadata::readFile);
         this.reboot = new Reboot(System.getenv().getOrDefault("HA_REBOOT", ""));
         this.programs =
                 new RespawnedPrograms(
@@ -136,7 +137,7 @@ final class AuxiliaryServices {
     List<StatusDocument.Helper> view(Status status, Optional<String> unarmed) {
         List<StatusDocument.Helper> all = new ArrayList<>();
         watchdog.view(unarmed).ifPresent(all::add);
-        fencer.view(status.fences()).ifPresent(all::add);
+        fencer.view(status).ifPresent(all::add);
         programs.view().forEach(program -> all.add(view(program)));
         all.addAll(takeover.view());
         return all;

@@ -1,113 +1,210 @@
 package heartbeat4j.fencing;
 
+import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.FenceAgentApi;
+import heartbeat4j.config.model.FenceMethod.AgentCall;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
+import heartbeat4j.host.Libc;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Runs a standard fence agent, such as fence_ipmilan, with its options on standard input. */
-public final class FenceAgent {
+final class FenceAgent {
     private static final Path SHELL = Path.of("/bin/sh");
 
     /** The file is removed first, so it does not outlive a daemon that is killed. */
-    private static final String WITH_INPUT = "exec <\"$1\" && rm -f \"$1\" && exec \"$0\"";
-
-    private final FenceRunner runner;
+    private static final String WITH_INPUT = "exec <\"$1\" 2>&1 && rm -f \"$1\" && exec \"$0\"";
 
     /**
-     * One agent with the options for one node.
-     *
-     * @param secrets values that are removed from what the agent prints
+     * The request is also on standard input, so that an agent that ignores arguments does not run
+     * its default action. The answer goes to a file, because a result has only the end of the
+     * output.
      */
-    public record Device(Path agent, Map<String, String> options, List<String> secrets) {
-        @Override
-        public String toString() {
-            return "Device[" + agent + "]";
-        }
-    }
+    private static final String METADATA = "echo action=metadata | \"$0\" -o metadata >\"$1\"";
+
+    /** The exit code of status and monitor when the device responds and the node is off. */
+    private static final int OFF = 2;
+
+    private static final int KILLED = 128 + Libc.SIGKILL;
+
+    private final FenceRunner runner;
+    private final Path folder;
+    private final Function<Path, Optional<AgentInterface>> metadataParser;
+
+    /** By the agent's path. Each test refreshes it, so fencing rarely has to wait for it. */
+    private final Map<String, AgentInterface> metadata = new ConcurrentHashMap<>();
+
+    /** The attempts that may still run the agent; guarded by this object's lock. */
+    private final Set<FenceId> wanted = new HashSet<>();
+
+    /** One use of the agent for a node; the limit includes reading the metadata. */
+    record Request(
+            NodeName node, AgentCall call, Map<String, String> environment, Duration limit) {}
 
     /**
      * First kills any agents that a killed daemon left running in this directory.
      *
      * @param folder a private directory for options and output
      */
-    public FenceAgent(Path workingDirectory, Path folder) {
+    FenceAgent(
+            Path workingDirectory,
+            Path folder,
+            Function<Path, Optional<AgentInterface>> metadataParser) {
         this.runner = new FenceRunner(workingDirectory, folder);
+        this.folder = folder;
+        this.metadataParser = metadataParser;
     }
 
-    /** Returns at once; the result comes exactly once, on another thread. */
-    public void fence(
-            FenceId attempt,
-            Device device,
-            Map<String, String> environment,
-            Duration limit,
-            Consumer<FenceResult> whenDone) {
-        String action = device.options().getOrDefault("action", "reboot");
-        JobId job = runner.begin(attempt);
-        run(job, device, action, environment, limit, runner.ended(attempt, whenDone));
+    /** Returns at once; the result comes exactly once, on any thread. */
+    synchronized void fence(FenceId attempt, Request request, Consumer<FenceResult> whenDone) {
+        wanted.add(attempt);
+        Consumer<FenceResult> done = runner.ended(attempt, whenDone);
+        if (metadata.containsKey(request.call().agent())) {
+            fenceIfWanted(attempt, request, done);
+            return;
+        }
+        readMetadata(
+                runner.begin(attempt),
+                request,
+                rest -> fenceIfWanted(attempt, rest, done),
+                done.andThen(_ -> end(attempt)));
     }
 
-    /** Checks that the device answers, without fencing. */
-    public void monitor(
-            Device device,
-            Map<String, String> environment,
-            Duration limit,
-            Consumer<FenceResult> whenDone) {
-        run(runner.next(), device, "monitor", environment, limit, whenDone);
+    private synchronized void fenceIfWanted(
+            FenceId attempt, Request request, Consumer<FenceResult> whenDone) {
+        if (!wanted.remove(attempt)) {
+            whenDone.accept(new FenceResult(Verdict.BAD, "the attempt was cancelled"));
+            return;
+        }
+        String action = request.call().options().getOrDefault("action", "reboot");
+        run(runner.begin(attempt), request, action, it -> toResult(request, it), whenDone);
+    }
+
+    /** Tests the device without fencing. A success has a reason if the node is reported as off. */
+    void test(Request request, Consumer<FenceResult> whenDone) {
+        Function<ScriptResult, FenceResult> evaluate =
+                result ->
+                        !result.timedOut() && result.exitCode() == OFF
+                                ? new FenceResult(
+                                        Verdict.OK, "reports " + request.node() + " as off")
+                                : toResult(request, result);
+        readMetadata(
+                runner.next(),
+                request,
+                rest -> run(runner.next(), rest, api(rest).testAction(), evaluate, whenDone),
+                whenDone);
+    }
+
+    /** Why the agent is never used, according to the metadata that has been read so far. */
+    Optional<String> refusal(NodeName node, AgentCall call) {
+        return new FenceAgentApi(node, call, declared(call)).refusal();
     }
 
     /** Cancels a running attempt; its result is still delivered. */
-    public void end(FenceId attempt) {
+    synchronized void end(FenceId attempt) {
+        wanted.remove(attempt);
         runner.end(attempt);
     }
 
-    public void endAll() {
+    void endAll() {
+        synchronized (this) {
+            wanted.clear();
+        }
         runner.endAll();
+    }
+
+    /**
+     * An agent need not have metadata, but one that could not answer is not used.
+     *
+     * @param next gets the request with the time that is left
+     */
+    private void readMetadata(
+            JobId job, Request request, Consumer<Request> next, Consumer<FenceResult> failed) {
+        String agent = request.call().agent();
+        Path file = folder.resolve("metadata." + job.number());
+        long startNanos = System.nanoTime();
+        Consumer<ScriptResult> done =
+                result -> {
+                    metadataParser.apply(file).ifPresent(it -> metadata.put(agent, it));
+                    FenceRunner.delete(file);
+                    Duration left = request.limit().minusNanos(System.nanoTime() - startNanos);
+                    if (!left.isPositive()) {
+                        failed.accept(
+                                new FenceResult(
+                                        Verdict.BAD, agent + " timed out on the action metadata"));
+                    } else if (result.exitCode() == KILLED
+                            || result.exitCode() == ScriptResult.NOT_EXECUTED) {
+                        failed.accept(toResult(request, result));
+                    } else {
+                        next.accept(
+                                new Request(
+                                        request.node(),
+                                        request.call(),
+                                        request.environment(),
+                                        left));
+                    }
+                };
+        runner.run(
+                call(job, request, done), SHELL, List.of("-c", METADATA, agent, file.toString()));
     }
 
     private void run(
             JobId job,
-            Device device,
+            Request request,
             String action,
-            Map<String, String> environment,
-            Duration limit,
+            Function<ScriptResult, FenceResult> evaluate,
             Consumer<FenceResult> whenDone) {
-        Map<String, String> unlogged = new LinkedHashMap<>(environment);
+        Consumer<String> notRun = reason -> whenDone.accept(new FenceResult(Verdict.BAD, reason));
+        FenceAgentApi api = api(request);
+        Optional<String> refusal = api.refusal();
+        if (refusal.isPresent()) {
+            notRun.accept(refusal.get());
+            return;
+        }
+        runner.runWithSecret(
+                call(job, request, result -> whenDone.accept(evaluate.apply(result))),
+                api.input(action),
+                SHELL,
+                file -> List.of("-c", WITH_INPUT, request.call().agent(), file.toString()),
+                notRun);
+    }
+
+    private static FenceRunner.Call call(JobId job, Request request, Consumer<ScriptResult> done) {
+        Map<String, String> unlogged = new LinkedHashMap<>(request.environment());
         // The runner copies all output there, and an agent may print its options.
         unlogged.remove("HA_DEBUGLOG");
-        Consumer<ScriptResult> done =
-                result ->
-                        whenDone.accept(
-                                masked(device, FenceScript.toResult(device.agent(), result)));
-        runner.runWithSecret(
-                new FenceRunner.Call(job, unlogged, limit, done),
-                input(device, action),
-                SHELL,
-                file -> List.of("-c", WITH_INPUT, device.agent().toString(), file.toString()),
-                reason -> whenDone.accept(new FenceResult(Verdict.BAD, reason)));
+        return new FenceRunner.Call(job, unlogged, request.limit(), done);
     }
 
-    private static String input(Device device, String action) {
-        Map<String, String> options = new LinkedHashMap<>(device.options());
-        options.put("action", action);
-        StringBuilder input = new StringBuilder();
-        options.forEach((name, value) -> input.append(name).append('=').append(value).append('\n'));
-        return input.toString();
+    private FenceResult toResult(Request request, ScriptResult result) {
+        String error =
+                api(request)
+                        .error(result.output().isBlank() ? result.errorLine() : result.output());
+        return FenceScript.toResult(
+                Path.of(request.call().agent()),
+                new ScriptResult(result.exitCode(), result.timedOut(), "", error));
     }
 
-    private static FenceResult masked(Device device, FenceResult result) {
-        String reason = result.reason();
-        for (String secret : device.secrets()) {
-            reason = reason.replace(secret, "***");
-        }
-        return new FenceResult(result.verdict(), reason);
+    private FenceAgentApi api(Request request) {
+        return new FenceAgentApi(request.node(), request.call(), declared(request.call()));
+    }
+
+    private AgentInterface declared(AgentCall call) {
+        return metadata.getOrDefault(call.agent(), FenceAgentApi.UNDECLARED);
     }
 }

@@ -110,7 +110,7 @@ final class FenceRunner {
         Files.writeString(file, text, StandardCharsets.ISO_8859_1, StandardOpenOption.WRITE);
     }
 
-    private static void delete(Path file) {
+    static void delete(Path file) {
         try {
             Files.deleteIfExists(file);
         } catch (IOException _) {

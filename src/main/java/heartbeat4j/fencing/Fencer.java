@@ -2,11 +2,14 @@ package heartbeat4j.fencing;
 
 import static java.util.stream.Collectors.joining;
 
+import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.status.PendingFence;
 import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.status.Status;
@@ -19,10 +22,13 @@ import heartbeat4j.runtime.DaemonContext;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Fences nodes with the device configured in ha.cf, and tests that device every hour. Called on the
@@ -40,11 +46,21 @@ public final class Fencer implements AutoCloseable {
     private final AtomicReference<String> lastError = new AtomicReference<>("");
     private Optional<Thread> checks = Optional.empty();
 
-    public Fencer(DaemonContext context, Path workingDirectory, Path run) {
+    /** The nodes that were off according to the last test of their agent. */
+    private final Map<NodeName, OffReport> reportedOff = new HashMap<>();
+
+    /** When an agent reported a node as off, and the node's generation at that time. */
+    private record OffReport(Generation generation, Moment at) {}
+
+    public Fencer(
+            DaemonContext context,
+            Path workingDirectory,
+            Path run,
+            Function<Path, Optional<AgentInterface>> metadataParser) {
         this.context = context;
         this.command = new StonithCommand(workingDirectory, run.resolve("stonith"));
         this.script = new FenceScript(workingDirectory, run.resolve("fence"));
-        this.agent = new FenceAgent(workingDirectory, run.resolve("fence-agent"));
+        this.agent = new FenceAgent(workingDirectory, run.resolve("fence-agent"), metadataParser);
     }
 
     private Optional<FenceMethod> method() {
@@ -56,9 +72,11 @@ public final class Fencer implements AutoCloseable {
                 stonith.type(), stonith.file().map(Path::of), stonith.parameters());
     }
 
-    private static Optional<FenceAgent.Device> device(FenceMethod.Agents agents, NodeName node) {
+    private Optional<FenceAgent.Request> request(
+            FenceMethod.Agents agents, NodeName node, Duration limit) {
+        Map<String, String> environment = context.environment().forResources();
         return Optional.ofNullable(agents.byNode().get(node))
-                .map(it -> new FenceAgent.Device(Path.of(it.agent()), it.options(), it.secrets()));
+                .map(call -> new FenceAgent.Request(node, call, environment, limit));
     }
 
     private static FenceResult noAgent(NodeName node) {
@@ -96,17 +114,10 @@ public final class Fencer implements AutoCloseable {
     }
 
     private void fence(FenceMethod.Agents agents, Action.Fence action) {
-        Optional<FenceAgent.Device> device = device(agents, action.node());
-        if (device.isEmpty()) {
-            answer(action, noAgent(action.node()));
-            return;
-        }
-        agent.fence(
-                action.attempt(),
-                device.get(),
-                context.environment().forResources(),
-                action.limit(),
-                result -> answer(action, result));
+        request(agents, action.node(), action.limit())
+                .ifPresentOrElse(
+                        it -> agent.fence(action.attempt(), it, result -> answer(action, result)),
+                        () -> answer(action, noAgent(action.node())));
     }
 
     private void answer(Action.Fence action, FenceResult result) {
@@ -129,6 +140,7 @@ public final class Fencer implements AutoCloseable {
     public void watch() {
         checks.ifPresent(Thread::interrupt);
         lastError.set("");
+        reportedOff.clear();
         checks =
                 method().map(
                                 known ->
@@ -191,21 +203,38 @@ public final class Fencer implements AutoCloseable {
         NodeName node = nodes.getFirst();
         Consumer<FenceResult> next =
                 result -> {
-                    if (result.verdict() == Verdict.OK) {
-                        monitor(agents, nodes.subList(1, nodes.size()), limit, whenDone);
-                    } else {
+                    context.loop()
+                            .later(
+                                    engine ->
+                                            recordPower(
+                                                    node, result, engine.status(context.now())));
+                    if (result.verdict() != Verdict.OK) {
                         String reason = "for %s: %s".formatted(node, result.reason());
                         whenDone.accept(new FenceResult(result.verdict(), reason));
+                    } else if (nodes.size() == 1) {
+                        whenDone.accept(result);
+                    } else {
+                        monitor(agents, nodes.subList(1, nodes.size()), limit, whenDone);
                     }
                 };
-        device(agents, node)
-                .ifPresentOrElse(
-                        it -> agent.monitor(it, context.environment().forResources(), limit, next),
-                        () -> whenDone.accept(noAgent(node)));
+        request(agents, node, limit)
+                .ifPresentOrElse(it -> agent.test(it, next), () -> whenDone.accept(noAgent(node)));
+    }
+
+    private void recordPower(NodeName node, FenceResult test, Status status) {
+        reportedOff.remove(node);
+        if (test.verdict() != Verdict.OK || test.reason().isEmpty()) {
+            return;
+        }
+        for (Status.Node peer : status.nodes()) {
+            if (peer.name().equals(node)) {
+                reportedOff.put(node, new OffReport(peer.generation(), context.now()));
+            }
+        }
     }
 
     private void checked(FenceMethod method, FenceResult result) {
-        lastError.set(result.reason());
+        lastError.set(result.verdict() == Verdict.OK ? "" : result.reason());
         if (result.verdict() != Verdict.OK) {
             Log.write(new Notice(Notice.Level.ERROR, errorLine(method), result.reason()));
         }
@@ -254,8 +283,8 @@ public final class Fencer implements AutoCloseable {
             case FenceMethod.Agents agents ->
                     "%s, timeout %d s"
                             .formatted(
-                                    device(agents, node)
-                                            .map(it -> it.agent().toString())
+                                    Optional.ofNullable(agents.byNode().get(node))
+                                            .map(FenceMethod.AgentCall::agent)
                                             .orElse("nothing"),
                                     agents.limit().toSeconds());
         };
@@ -266,26 +295,66 @@ public final class Fencer implements AutoCloseable {
             return "device      " + result.reason();
         }
         return switch (method) {
+            case FenceMethod.Agents _ when !result.reason().isEmpty() ->
+                    "device      responds, but %s; if it is running, correct plug= or ip="
+                            .formatted(result.reason());
             case FenceMethod.Stonith _, FenceMethod.Agents _ -> "device      responds";
             case FenceMethod.Command _ -> "script      is executable (not run)";
         };
     }
 
     /** The row for {@code ha status}; empty without a device. */
-    public Optional<StatusDocument.Helper> view(List<Status.Fence> pending) {
-        return method().map(known -> view(known.name(), pending));
+    public Optional<StatusDocument.Helper> view(Status status) {
+        return method().map(known -> view(known, status));
     }
 
-    private StatusDocument.Helper view(String name, List<Status.Fence> pending) {
+    private StatusDocument.Helper view(FenceMethod method, Status status) {
+        String name = method.name();
+        List<Status.Fence> pending = status.fences();
         if (!pending.isEmpty()) {
             String nodes = pending.stream().map(it -> it.node().text()).collect(joining(", "));
             String how = pending.stream().map(Fencer::explanation).collect(joining("; "));
             return new StatusDocument.Helper(name, "resetting " + nodes, how, true);
         }
+        Optional<String> distrust = refusal(method).or(() -> wrongMachine(status));
+        if (distrust.isPresent()) {
+            return new StatusDocument.Helper(
+                    name, StatusDocument.Helper.UNSAFE, distrust.get(), true);
+        }
         String wrong = lastError.get();
         return wrong.isEmpty()
                 ? new StatusDocument.Helper(name, "ready", "", false)
                 : new StatusDocument.Helper(name, "not operational", wrong, true);
+    }
+
+    private Optional<String> refusal(FenceMethod method) {
+        if (!(method instanceof FenceMethod.Agents agents)) {
+            return Optional.empty();
+        }
+        return agents.byNode().entrySet().stream()
+                .flatMap(it -> agent.refusal(it.getKey(), it.getValue()).stream())
+                .findFirst();
+    }
+
+    /** A daemon that keeps sending heartbeats does not run on the machine that is off. */
+    private Optional<String> wrongMachine(Status status) {
+        for (Status.Node node : status.nodes()) {
+            OffReport report = reportedOff.get(node.name());
+            if (report == null || !report.generation().equals(node.generation())) {
+                continue;
+            }
+            // Heartbeats that were delayed on the way prove nothing.
+            Duration since =
+                    context.now()
+                            .since(report.at())
+                            .minus(context.configuration().timing().deadtime());
+            if (node.silentMillis().orElse(Long.MAX_VALUE) < since.toMillis()) {
+                return Optional.of(
+                        "it reports %s as off, but that node is running; correct plug= or ip="
+                                .formatted(node.name()));
+            }
+        }
+        return Optional.empty();
     }
 
     private static String explanation(Status.Fence reset) {

@@ -105,13 +105,14 @@ class FenceAgentParserTest {
     @ParameterizedTest
     @CsvSource({
         "method=cycle, may succeed before the node is off",
+        "delay=60, uses up the timeout",
         "action=off, has no action off",
         "password=s3cret, chmod 600 ha.cf",
         "pasword_script=/bin/true, did you mean \"password_script\""
     })
     void aRiskyOptionIsWarnedOf(String option, String expected) {
         List<AgentInterface.Parameter> parameters =
-                Stream.of("action", "ip", "method", "password", "password_script")
+                Stream.of("action", "delay", "ip", "method", "password", "password_script")
                         .map(name -> new AgentInterface.Parameter(name, false))
                         .toList();
         host.metadata.put(AGENT, new AgentInterface(parameters, List.of("reboot", "monitor")));
@@ -121,5 +122,33 @@ class FenceAgentParserTest {
 
         assertEquals(1, warnings.size(), warnings.toString());
         assertTrue(warnings.getFirst().contains(expected), warnings.toString());
+    }
+
+    @Test
+    void aDelayWithinARaisedTimeoutIsAccepted() {
+        assertEquals(
+                List.of(),
+                Judged.warnings(withSecondLine("timeout=90s secondary fence_ipmilan delay=60")));
+    }
+
+    @Test
+    void aRequiredOptionMustBeSetUnderOneOfItsNames() {
+        List<AgentInterface.Parameter> parameters =
+                Stream.of("action", "ip", "ipaddr", "plug")
+                        .map(name -> new AgentInterface.Parameter(name, true))
+                        .toList();
+        host.metadata.put(
+                AGENT,
+                new AgentInterface(parameters, List.of("reboot"), Map.of("ip", "ipaddr"), false));
+
+        assertEquals(
+                List.of(),
+                Judged.warnings(withSecondLine("secondary fence_ipmilan ipaddr=192.0.2.61")));
+        assertEquals(
+                List.of(
+                        "ha.cf:8: warning: fence_agent: "
+                                + AGENT
+                                + " requires the option \"ip\"; add it"),
+                Judged.warnings(withSecondLine("secondary fence_ipmilan")));
     }
 }

@@ -64,6 +64,8 @@ class StatusProblemsTest {
                     [{name:'takeover of group web',state:s,reason:r,attention:true}]
                     warning fence_device_failed primary | helpers | \
                     [{name:'stonith null',state:s,reason:r,attention:true}]
+                    critical fence_device_failed primary | helpers | \
+                    [{name:'fence_agent fence_scsi',state:unsafe,reason:r,attention:true}]
                     critical service_without_server s | balancer | {services:1,withoutServer:[s]}
                     warning load_balancer_failed primary | balancer | {services:1,problems:[p]}
                     warning address_failed 192.0.2.10 | addresses.0.attention | true

@@ -2,6 +2,7 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.FenceAgentApi;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.FenceMethod.AgentCall;
 import heartbeat4j.config.model.HostFacts;
@@ -16,10 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Parses and checks the {@code fence_agent} lines of ha.cf; no message shows an option's value. */
+/** Parses and checks the {@code fence_agent} lines of ha.cf; no message shows a password. */
 final class FenceAgentParser {
     static final String DIRECTIVE = "fence_agent";
 
+    private static final String VALIDATE = "validate-all";
     private static final int READABLE_BY_OTHERS = 0004;
 
     private final ConfigDraft draft;
@@ -111,7 +113,7 @@ final class FenceAgentParser {
         }
         draft.hostFacts
                 .agentInterface(call.agent(), List.of("-o", "metadata"))
-                .ifPresent(declared -> compare(place, call, declared));
+                .ifPresent(declared -> validate(place, new FenceAgentApi(node, call, declared)));
         boolean readable =
                 draft.hostFacts
                         .entry(draft.hostFacts.directory() + "/" + draft.file)
@@ -119,6 +121,34 @@ final class FenceAgentParser {
                         .isPresent();
         if (readable && !call.secrets().isEmpty()) {
             place.warn("fence_agent: every user can read this password; run \"chmod 600 ha.cf\"");
+        }
+    }
+
+    /** The daemon parses without metadata, so these findings never keep it from starting. */
+    private void validate(Place place, FenceAgentApi api) {
+        Optional<String> refusal = api.refusal();
+        if (refusal.isPresent()) {
+            place.error("fence_agent: %s", refusal.get());
+            return;
+        }
+        compare(place, api.call(), api.declared());
+        String agent = ConfigText.visible(api.call().agent());
+        // The agent knows better than its metadata which options replace each other.
+        if (!api.declared().actions().contains(VALIDATE)) {
+            for (String name : api.missingOptions()) {
+                place.warn(
+                        "fence_agent: %s requires the option %s; add it",
+                        agent, ConfigText.quoted(name));
+            }
+            return;
+        }
+        Optional<String> output =
+                draft.hostFacts.agentFailure(api.call().agent(), api.input(VALIDATE));
+        if (output.isPresent()) {
+            String cause = ConfigText.visible(api.error(output.get()));
+            place.warn(
+                    "fence_agent: %s rejects the options for %s%s; correct them",
+                    agent, api.node(), cause.isEmpty() ? "" : " (" + cause + ")");
         }
     }
 
@@ -155,11 +185,23 @@ final class FenceAgentParser {
                         place.error("fence_agent: %s is not a node of ha.cf", node);
                     }
                 });
+        calls.forEach((node, call) -> checkDelay(places.get(node), call));
         List<NodeName> missing = new ArrayList<>(draft.nodes);
         missing.removeIf(node -> places.containsKey(node) || draft.witnesses.contains(node));
         for (NodeName node : missing) {
             draft.placeOf(DIRECTIVE)
                     .error("fence_agent: %s could not be fenced; add a line for it", node);
+        }
+    }
+
+    private void checkDelay(Place place, AgentCall call) {
+        String delay = call.options().getOrDefault("delay", "");
+        // The standard agents sleep one second longer than requested.
+        if (delay.matches("0*[1-9]\\d{0,17}") && Long.parseLong(delay) + 1 >= limit.toSeconds()) {
+            place.warn(
+                    "fence_agent: delay=%s uses up the timeout of %s, so every attempt is killed;"
+                            + " use fence_delay instead, or raise timeout=",
+                    delay, ConfigText.duration(limit.toMillis()));
         }
     }
 }

@@ -1,9 +1,19 @@
 package heartbeat4j.config.model;
 
 import java.util.List;
+import java.util.Map;
 
-/** What the metadata of an OCF resource agent or a fence agent declares. */
-public record AgentInterface(List<Parameter> parameters, List<String> actions) {
+/**
+ * What the metadata of an OCF resource agent or a fence agent declares.
+ *
+ * @param formerNames the deprecated name of each parameter that was renamed
+ * @param unfencing the agent expects the action "on" before a node starts resources
+ */
+public record AgentInterface(
+        List<Parameter> parameters,
+        List<String> actions,
+        Map<String, String> formerNames,
+        boolean unfencing) {
     /**
      * One parameter.
      *
@@ -14,6 +24,11 @@ public record AgentInterface(List<Parameter> parameters, List<String> actions) {
     public AgentInterface {
         parameters = List.copyOf(parameters);
         actions = List.copyOf(actions);
+        formerNames = Map.copyOf(formerNames);
+    }
+
+    public AgentInterface(List<Parameter> parameters, List<String> actions) {
+        this(parameters, actions, Map.of(), false);
     }
 
     public List<String> names() {

@@ -50,6 +50,11 @@ public interface HostFacts {
         return Optional.empty();
     }
 
+    /** The output of a fence agent that fails with this input. Only {@code ha check} runs it. */
+    default Optional<String> agentFailure(String agent, String input) {
+        return Optional.empty();
+    }
+
     /** The UDP port of a service by name. */
     OptionalInt servicePort(String service);
 

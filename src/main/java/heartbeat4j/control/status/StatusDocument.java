@@ -183,7 +183,10 @@ public record StatusDocument(
      * @param name its ha.cf line, without secrets
      * @param attention whether it needs an operator's attention
      */
-    public record Helper(String name, String state, String reason, boolean attention) {}
+    public record Helper(String name, String state, String reason, boolean attention) {
+        /** The state of a fence device that would confirm without fencing the node. */
+        public static final String UNSAFE = "unsafe";
+    }
 
     /**
      * A summary of the load balancer.

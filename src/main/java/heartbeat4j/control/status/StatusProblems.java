@@ -261,7 +261,8 @@ public record StatusProblems(List<StatusProblem> list) {
                         default -> Code.FENCE_DEVICE_FAILED;
                     };
             String text = helper.name() + " is " + helper.state() + ": " + helper.reason();
-            add(code, WARNING, document.self(), text);
+            Severity severity = helper.state().equals(Helper.UNSAFE) ? CRITICAL : WARNING;
+            add(code, severity, document.self(), text);
         }
 
         private void balancer(StatusDocument.Balancer balancer) {

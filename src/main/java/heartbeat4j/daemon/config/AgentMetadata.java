@@ -1,25 +1,33 @@
 package heartbeat4j.daemon.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.AgentInterface.Parameter;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/** Reads the metadata of an OCF resource agent or a fence agent. */
-final class AgentMetadata {
+/** Reads the metadata of an OCF resource agent or a fence agent, and has options validated. */
+public final class AgentMetadata {
     /** An agent that takes longer is killed, and its parameters are not checked. */
     private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    /** Further output of a validation is ignored. */
+    private static final int OUTPUT_BYTES_MAX = 65_536;
 
     private AgentMetadata() {}
 
@@ -29,16 +37,63 @@ final class AgentMetadata {
         command.addAll(arguments);
         try {
             Path output = Files.createTempFile("heartbeat-metadata", ".xml");
-            try (InputStream xml = Files.newInputStream(output)) {
-                return run(command, output) ? Optional.of(parse(xml)) : Optional.empty();
+            try {
+                return run(command, output) ? readFile(output) : Optional.empty();
             } finally {
                 Files.delete(output);
             }
-        } catch (IOException | XMLStreamException _) {
+        } catch (IOException _) {
             return Optional.empty();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.empty();
+        }
+    }
+
+    /** Parses what an agent has printed; empty if that is not valid metadata. */
+    public static Optional<AgentInterface> readFile(Path output) {
+        try (InputStream xml = Files.newInputStream(output)) {
+            return Optional.of(parse(xml));
+        } catch (IOException | XMLStreamException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Runs a fence agent with this input, and returns its output if it fails. */
+    static Optional<String> failure(String agent, String input) {
+        try {
+            Path output = Files.createTempFile("heartbeat-validation", ".txt");
+            try (InputStream text = Files.newInputStream(output)) {
+                return fails(agent, input, output)
+                        ? Optional.of(new String(text.readNBytes(OUTPUT_BYTES_MAX), ISO_8859_1))
+                        : Optional.empty();
+            } finally {
+                Files.delete(output);
+            }
+        } catch (IOException _) {
+            return Optional.empty();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    private static boolean fails(String agent, String input, Path output)
+            throws IOException, InterruptedException {
+        Process process =
+                new ProcessBuilder(agent)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try (OutputStream options = process.getOutputStream()) {
+            options.write(input.getBytes(ISO_8859_1));
+        } catch (IOException _) {
+            // The agent has exited without reading; its exit code still counts.
+        }
+        try {
+            return process.waitFor(LIMIT) && process.exitValue() != 0;
+        } finally {
+            process.destroyForcibly();
         }
     }
 
@@ -64,6 +119,8 @@ final class AgentMetadata {
         XMLStreamReader reader = factory.createXMLStreamReader(xml);
         List<Parameter> parameters = new ArrayList<>();
         List<String> actions = new ArrayList<>();
+        Map<String, String> formerNames = new HashMap<>();
+        boolean unfencing = false;
         while (reader.hasNext()) {
             if (reader.next() != XMLStreamReader.START_ELEMENT) {
                 continue;
@@ -72,13 +129,19 @@ final class AgentMetadata {
             if (element.equals("parameter")) {
                 boolean required = attribute(reader, "required").equals("1");
                 parameters.add(new Parameter(attribute(reader, "name"), required));
+                if (!attribute(reader, "obsoletes").isEmpty()) {
+                    formerNames.put(attribute(reader, "name"), attribute(reader, "obsoletes"));
+                }
             } else if (element.equals("action")) {
                 actions.add(attribute(reader, "name"));
+                unfencing |=
+                        actions.getLast().equals("on")
+                                && attribute(reader, "automatic").matches("1|true");
             } else if (!parameters.isEmpty() && waivesRequirement(reader)) {
                 parameters.add(new Parameter(parameters.removeLast().name(), false));
             }
         }
-        return new AgentInterface(parameters, actions);
+        return new AgentInterface(parameters, actions, formerNames, unfencing);
     }
 
     private static boolean waivesRequirement(XMLStreamReader reader) {

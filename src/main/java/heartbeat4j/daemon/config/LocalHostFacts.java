@@ -226,6 +226,11 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     @Override
+    public Optional<String> agentFailure(String agent, String input) {
+        return runsAgents ? AgentMetadata.failure(agent, input) : Optional.empty();
+    }
+
+    @Override
     public OptionalInt servicePort(String service) {
         return udpServices(service)
                 .filter(line -> Arrays.asList(line).indexOf(service) >= 0)

@@ -1,0 +1,120 @@
+package heartbeat4j.config.model;
+
+import heartbeat4j.config.model.AgentInterface.Parameter;
+import heartbeat4j.config.model.FenceMethod.AgentCall;
+import heartbeat4j.core.NodeName;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The input and output of a fence agent for one node, shared by the daemon and ha check. */
+public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface declared) {
+    /** For a custom agent that prints no metadata. */
+    public static final AgentInterface UNDECLARED = new AgentInterface(List.of(), List.of());
+
+    /** The option that selects a machine on the device, and its deprecated name. */
+    private static final List<String> PLUG = List.of("plug", "port");
+
+    /** These request unfencing, but disable a switch port, which is effective without it. */
+    private static final Pattern SWITCH_AGENT =
+            Pattern.compile(".*/fence_(brocade|cisco_mds|ifmib|sanbox2)");
+
+    private static final Pattern ERROR = Pattern.compile("\\b(ERROR|Failed)\\b");
+    private static final Pattern LOG_PREFIX = Pattern.compile("^[-\\d :,]*ERROR:(root:)? ?");
+
+    /** A parse error quotes the whole option, which may be a password under a misspelt name. */
+    private static final Pattern NOT_A_CAUSE =
+            Pattern.compile("Please use '-h'|validate-all failed|Parse error: Ignoring");
+
+    // Longer messages are truncated.
+    private static final int ERROR_LINES_MAX = 3;
+    private static final int ERROR_CHARACTERS_MAX = 500;
+
+    /** The agent's standard input. */
+    public String input(String action) {
+        Map<String, String> options = options();
+        options.put("action", action);
+        StringBuilder input = new StringBuilder();
+        options.forEach((name, value) -> input.append(name).append('=').append(value).append('\n'));
+        return input.toString();
+    }
+
+    /** The configured options, and the node's name where it cannot override them. */
+    private Map<String, String> options() {
+        Map<String, String> options = new LinkedHashMap<>();
+        boolean hasPlug = PLUG.stream().anyMatch(call.options()::containsKey);
+        // An agent that has both options may mean something else: for fence_pve, the hypervisor.
+        if (!hasPlug || !declared.names().contains("nodename")) {
+            options.put("nodename", node.text());
+        }
+        if (!hasPlug) {
+            PLUG.stream()
+                    .filter(required()::contains)
+                    .findFirst()
+                    .ifPresent(name -> options.put(name, node.text()));
+        }
+        options.putAll(call.options());
+        return options;
+    }
+
+    private List<String> required() {
+        return declared.parameters().stream()
+                .filter(Parameter::required)
+                .map(Parameter::name)
+                .toList();
+    }
+
+    /** The required options that the agent would receive under neither of their names. */
+    public List<String> missingOptions() {
+        List<String> given = options().keySet().stream().map(it -> it.replace('-', '_')).toList();
+        Map<String, String> former = declared.formerNames();
+        return required().stream()
+                .filter(name -> !name.equals("action") && !former.containsValue(name))
+                .filter(name -> !given.contains(name))
+                .filter(name -> !given.contains(former.getOrDefault(name, name)))
+                .toList();
+    }
+
+    /** Prefers status, because monitor does not check that the device knows the node. */
+    public String testAction() {
+        return declared.actions().contains("status") ? "status" : "monitor";
+    }
+
+    /** Why a confirmation from this agent would prove nothing, and the remedy. */
+    public Optional<String> refusal() {
+        if (!declared.unfencing() || SWITCH_AGENT.matcher(call.agent()).matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                ConfigText.visible(call.agent())
+                        + " needs unfencing, which is not supported, so it would confirm without"
+                        + " fencing; use an agent that switches the power off");
+    }
+
+    /** The first errors in the agent's output, or else its last lines, with secrets masked. */
+    public String error(String output) {
+        String masked = output;
+        for (String secret : call.secrets()) {
+            masked = masked.replace(secret, "***");
+        }
+        List<String> lines =
+                masked.lines()
+                        .map(String::strip)
+                        .filter(line -> !line.isEmpty() && !NOT_A_CAUSE.matcher(line).find())
+                        .toList();
+        List<String> errors =
+                lines.stream()
+                        .filter(ERROR.asPredicate())
+                        .map(line -> LOG_PREFIX.matcher(line).replaceFirst(""))
+                        .distinct()
+                        .limit(ERROR_LINES_MAX)
+                        .toList();
+        List<String> last =
+                lines.subList(Math.max(0, lines.size() - ERROR_LINES_MAX), lines.size());
+        String text = String.join("; ", errors.isEmpty() ? last : errors);
+        return text.substring(0, Math.min(text.length(), ERROR_CHARACTERS_MAX));
+    }
+}
