@@ -5,10 +5,12 @@ import heartbeat4j.config.hacf.CrossChecks;
 import heartbeat4j.config.hacf.HaCfParser;
 import heartbeat4j.config.hacf.HealthTargets;
 import heartbeat4j.config.hacf.MetricsDirectiveParser;
+import heartbeat4j.config.hacf.SerialChecks;
 import heartbeat4j.config.haresources.HaResourcesParser;
 import heartbeat4j.config.host.SafeFiles;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.Entry;
@@ -75,9 +77,10 @@ public record ConfigFiles(
         if (problems.failed() || keys.isEmpty()) {
             return new ConfigResult.Rejected(problems.sorted());
         }
-        return new ConfigResult.Accepted(
-                ConfigurationFactory.of(draft, keys.get(), groups, health, timeouts),
-                problems.sorted());
+        Configuration configuration =
+                ConfigurationFactory.of(draft, keys.get(), groups, health, timeouts);
+        SerialChecks.run(draft, configuration);
+        return new ConfigResult.Accepted(configuration, problems.sorted());
     }
 
     /** A heartbeat carries a limited number of groups; further groups get no votes. */

@@ -155,6 +155,7 @@ public final class Daemon {
         process.closeAtEnd(components.health());
         process.closeAtEnd(components.director());
         process.closeAtEnd(() -> components.links().close());
+        process.closeAtEnd(components.serialLinks());
         process.closeAtEnd(() -> components.pings().close());
         // Closed after the respawned programs, which would report the lost connection.
         process.closeAtEnd(effects.clients());
@@ -243,6 +244,7 @@ public final class Daemon {
     }
 
     private static void startLinks(DaemonComponents components) throws StartRefusal {
+        components.serialLinks().changed();
         boolean fatal = !components.pings().start().isEmpty();
         for (LinkSet.Unopened unopened : components.links().start()) {
             fatal |= unopened.failure().kind().fatalAtStart();

@@ -74,6 +74,7 @@ final class DaemonComponents implements LinkListener {
 
     private final AtomicLong loopedBack = new AtomicLong();
     private volatile Optional<byte[]> lastSent = Optional.empty();
+    private final SerialLinks serialLinks;
     private LinkSet links;
     private PingLinks pings;
 
@@ -101,6 +102,7 @@ final class DaemonComponents implements LinkListener {
         director = new DirectorManager(context, markers, run, context.options().paths().state());
         silentPeers = new SilentPeerDiagnosis(context);
         links = linksOf(context.configuration());
+        serialLinks = new SerialLinks(context, this::packetDropped);
         pings = pingsOf(context.configuration());
         history = new HistoryService(context);
         vips = new VipManager(context, history::announced);
@@ -196,6 +198,10 @@ final class DaemonComponents implements LinkListener {
         links.send(packet);
     }
 
+    SerialLinks serialLinks() {
+        return serialLinks;
+    }
+
     PingLinks pings() {
         return pings;
     }
@@ -205,6 +211,7 @@ final class DaemonComponents implements LinkListener {
         context.change(changed);
         links = changedLinks;
         pings = changedPings;
+        serialLinks.changed();
     }
 
     /** On the loop's thread. */
@@ -339,6 +346,7 @@ final class DaemonComponents implements LinkListener {
     private Map<String, SortedMap<String, Long>> linkCounts() {
         Map<String, SortedMap<String, Long>> all = new TreeMap<>();
         links.links().forEach(link -> all.put(link.toString(), values(link.counts())));
+        serialLinks.counts().forEach((line, counts) -> all.put(line, values(counts)));
         pings.counts().forEach((line, counts) -> all.put(line, values(counts)));
         return all;
     }

@@ -38,6 +38,7 @@ import heartbeat4j.host.state.MembersFile;
 import heartbeat4j.host.state.PeerGenerationsFile;
 import heartbeat4j.host.state.RestartStateFile;
 import heartbeat4j.host.state.TakeoverWaitFile;
+import heartbeat4j.link.SerialQueue;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.wire.Field;
@@ -119,6 +120,12 @@ final class RealEffects implements Effects {
     public void transmit(byte[] packet) {
         components.send(packet);
         components.silentPeers().sent(packet);
+    }
+
+    @Override
+    public void transmitSerial(byte[] body, boolean heartbeat, boolean background) {
+        SerialQueue.Kind kind = heartbeat ? SerialQueue.Kind.HEARTBEAT : SerialQueue.Kind.MESSAGE;
+        components.serialLinks().send(background ? SerialQueue.Kind.BACKGROUND : kind, body);
     }
 
     @Override

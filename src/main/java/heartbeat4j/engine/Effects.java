@@ -32,8 +32,15 @@ import java.util.function.Supplier;
  * The side effects that the engine can request; the daemon and the simulator each implement them.
  */
 public interface Effects {
-    /** Sends a complete packet on all links. */
+    /** Sends a complete packet on all network links. */
     void transmit(byte[] packet);
+
+    /**
+     * Sends the unsigned body of the same message on the serial links, which need no segments.
+     *
+     * @param background it is a retransmission or has no sequence number
+     */
+    default void transmitSerial(byte[] body, boolean heartbeat, boolean background) {}
 
     /** Sends a packet to a ping node; the reply goes to {@link Engine#pingAnswered}. */
     void ping(NodeName node, byte[] packet);

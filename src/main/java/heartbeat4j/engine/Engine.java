@@ -605,13 +605,15 @@ public final class Engine implements EventLoop.Driven {
         }
     }
 
-    private void transmit(RetransmitBuffer.Sent packet, boolean redundant) {
+    private void transmit(RetransmitBuffer.Sent packet, boolean first) {
         if (packet.heartbeat()) {
-            codec.datagrams(packet.header(), packet.body(), node.allPeersReassemble(), redundant)
+            codec.datagrams(packet.header(), packet.body(), node.allPeersReassemble(), first)
                     .forEach(effects::transmit);
         } else {
             effects.transmit(codec.seal(packet.body()));
         }
+        boolean background = !first || packet.header().sequence() == 0;
+        effects.transmitSerial(packet.body(), packet.heartbeat(), background);
     }
 
     private void ping(Message message) {

@@ -2,7 +2,6 @@ package heartbeat4j.engine;
 
 import heartbeat4j.core.Moment;
 
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -44,7 +43,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
     }
 
     /** Queues a packet without blocking; returns false if it was dropped for lack of room. */
-    public boolean offer(InetAddress sender, int length, Consumer<E> arrival) {
+    public boolean offer(Object sender, int length, Consumer<E> arrival) {
         if (!packets.admit(sender, length)) {
             return false;
         }

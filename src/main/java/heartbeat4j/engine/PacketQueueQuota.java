@@ -2,7 +2,6 @@ package heartbeat4j.engine;
 
 import static heartbeat4j.core.Invariants.check;
 
-import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -29,10 +28,11 @@ final class PacketQueueQuota {
 
     private static final Waiting NOTHING = new Waiting(0, 0);
 
-    private final Map<InetAddress, Waiting> waiting = new HashMap<>();
+    /** By sender: an IP address, or the name of a serial link. */
+    private final Map<Object, Waiting> waiting = new HashMap<>();
 
     /** Reserves quota for a packet; on success the caller must later call {@link #release}. */
-    synchronized boolean admit(InetAddress sender, int length) {
+    synchronized boolean admit(Object sender, int length) {
         Waiting before = waiting.getOrDefault(sender, NOTHING);
         boolean room =
                 before.packets() < PACKETS_MAX
@@ -45,7 +45,7 @@ final class PacketQueueQuota {
     }
 
     /** Releases the quota of a packet that has left the queue. */
-    synchronized void release(InetAddress sender, int length) {
+    synchronized void release(Object sender, int length) {
         Waiting after = waiting.getOrDefault(sender, NOTHING).plus(-1, -length);
         check(
                 after.packets() >= 0 && after.bytes() >= 0,

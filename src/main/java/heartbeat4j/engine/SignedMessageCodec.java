@@ -13,6 +13,7 @@ import heartbeat4j.wire.EncodingOptions;
 import heartbeat4j.wire.Envelope;
 import heartbeat4j.wire.Field;
 import heartbeat4j.wire.MessageCodec;
+import heartbeat4j.wire.Packet;
 import heartbeat4j.wire.PacketCodec;
 import heartbeat4j.wire.Reassembler;
 import heartbeat4j.wire.Segment;
@@ -20,6 +21,7 @@ import heartbeat4j.wire.Segment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Converts between messages and signed packets, verifying the signature before any field is read.
@@ -150,5 +152,17 @@ public final class SignedMessageCodec {
 
     byte[] seal(byte[] body) {
         return Envelope.seal(body, keyring.sign(body));
+    }
+
+    /** Converts a body to the signed form for serial lines; empty if that cannot represent it. */
+    public Optional<byte[]> sealClassic(byte[] body) {
+        if (!(PacketCodec.decode(body) instanceof Decoded.Accepted<Packet>(Packet packet))) {
+            return Optional.empty();
+        }
+        List<Field> fields =
+                packet.fields().stream().filter(it -> !it.name().equals("auth")).toList();
+        return PacketCodec.encodeClassic(fields, keyring::sign) instanceof Encoded.Body(byte[] text)
+                ? Optional.of(text)
+                : Optional.empty();
     }
 }

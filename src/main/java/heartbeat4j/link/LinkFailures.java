@@ -61,6 +61,11 @@ final class LinkFailures {
                         : target.substring(0, scope) + " oif " + medium.interfaceName());
     }
 
+    static LinkFailure ofSerialPort(Exception problem) {
+        return new LinkFailure(
+                Kind.OTHER, errorText(problem), "check the device and its name in ha.cf; retrying");
+    }
+
     static LinkFailure ofPingSocket(Exception problem, PingTarget target) {
         String errorText = errorText(problem);
         String cause = "cannot open a socket for \"" + target + "\": " + errorText;

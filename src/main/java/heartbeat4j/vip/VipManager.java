@@ -210,7 +210,7 @@ public final class VipManager implements AutoCloseable {
             try {
                 parsed.add(InetAddress.ofLiteral(source));
             } catch (IllegalArgumentException _) {
-                // Its interface is gone, so the address is unreachable.
+                // It is a serial device, or its interface is gone.
             }
         }
         return parsed;

@@ -350,4 +350,23 @@ class HaCfTest {
         assertTrue(warnings(checked).toString().contains("does not resolve now"));
         assertEquals(1, errors(haCfWith(directive + " 198.51.100.6x\n")).size());
     }
+
+    @ParameterizedTest
+    @CsvSource({"2,9600,false", "1,19200,false", "200ms,19200,true", "200ms,115200,false"})
+    void heartbeatsThatExceedTheBaudRateAreAWarning(String keepalive, int baud, boolean warns) {
+        ConfigResult checked =
+                haCfWith("keepalive %s\nbaud %d\nserial /dev/ttyUSB0\n".formatted(keepalive, baud));
+
+        assertTrue(accepted(checked).policy().links().contains(new LinkName("/dev/ttyUSB0")));
+        assertEquals(warns, warnings(checked).toString().contains("do not fit"));
+    }
+
+    @Test
+    void theFirstSerialLineFixesTheBaudRate() {
+        ConfigResult checked = haCfWith("serial /dev/ttyS0\nbaud 9600\nserial /dev/ttyS1\n");
+
+        assertEquals(
+                new MediumConfig.Serial("/dev/ttyS1", 19200), accepted(checked).media().getLast());
+        assertTrue(warnings(checked).toString().contains("baud has no effect"));
+    }
 }

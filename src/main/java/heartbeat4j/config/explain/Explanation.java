@@ -104,7 +104,8 @@ public final class Explanation {
             case MediumConfig.Mcast6 m ->
                     "link %s: multicast group %s, port %d"
                             .formatted(m.networkInterface(), m.group().getHostAddress(), m.port());
-            case MediumConfig.Serial m -> "serial " + m.device() + ": not used";
+            case MediumConfig.Serial m ->
+                    "link %s: serial line at %d baud".formatted(m.device(), m.baud());
             case MediumConfig.Ping m -> pingNode(m.host());
             case MediumConfig.PingGroup m ->
                     "ping group %s: reachable if any of its hosts replies: %s"

@@ -152,7 +152,7 @@ public final class HaCfParser {
             if (notedExtensions.add(directive.name())) {
                 place.note("Heartbeat 3 does not support %s and would not start", directive.name());
             }
-        } else if (directive.effect() == Effect.NONE && !directive.name().equals("serial")) {
+        } else if (directive.effect() == Effect.NONE) {
             place.note("%s is accepted and has no effect here", directive.name());
         } else if (directive.effect() == Effect.LATER) {
             place.warn(

@@ -55,15 +55,14 @@ final class ListMedia {
         }
         FileKind kind = draft.hostFacts.file(device);
         if (kind == FileKind.MISSING) {
-            place.error("serial %s does not exist", shown);
+            place.warn("serial %s does not exist now; the link works as soon as it appears", shown);
         } else if (kind != FileKind.TERMINAL) {
             place.error("serial %s is not a serial port", shown);
-        } else {
-            place.warn(
-                    "serial links carry no heartbeats; use a second ucast or bcast link instead");
-            int baud = draft.numbers.getOrDefault("baud", 19200);
-            draft.addMedium(place, new MediumConfig.Serial(device, baud));
+            return;
         }
+        // As in Heartbeat, the first serial line fixes the speed of all.
+        int baud = SerialChecks.baudInUse(draft).orElse(draft.numbers.getOrDefault("baud", 19200));
+        draft.addMedium(place, new MediumConfig.Serial(device, baud));
     }
 
     private void ping(Place place, String host) {

@@ -51,7 +51,7 @@ public record Directive(
             initdead                list* works - | TIME | deadtime during startup
             warntime                list* works - | TIME | silence after which a warning is logged
             watchdog                list* works - | DEVICE | resets the host if the daemon hangs
-            baud                    list* none 19200 | SPEED | speed of serial links
+            baud                    list* works 19200 | SPEED | speed of serial links
             udpport                 list* works - | PORT | port of later bcast, ucast, ucast6
             logfacility             list* works - | FACILITY | syslog facility, or none
             logfile                 list* works - | FILE | log without debug messages
@@ -127,7 +127,7 @@ public record Directive(
             mcast                   line  works - | INTERFACE GROUP PORT TTL LOOP | multicast link
             ucast6                  line  works - | INTERFACE ADDRESS | IPv6 unicast link
             mcast6                  line  works - | INTERFACE GROUP PORT HOPS LOOP | IPv6 multicast
-            serial                  list  none - | DEVICE ... | serial link; carries no heartbeats
+            serial                  list  works - | DEVICE ... | heartbeats over a serial cable
             ping                    list  works - | HOST ... | ping nodes that test connectivity
             ping_group              line  works - | NAME HOST ... | ping node of several hosts
             ping6                   list  works - | ADDRESS ... | IPv6 ping nodes

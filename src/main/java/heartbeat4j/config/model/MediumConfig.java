@@ -62,7 +62,7 @@ public sealed interface MediumConfig {
         }
     }
 
-    /** A serial cable; recorded, not used. */
+    /** A null-modem cable to one peer. */
     record Serial(String device, int baud) implements MediumConfig {}
 
     /** A ping node: a host that is pinged to test connectivity. */
@@ -82,7 +82,7 @@ public sealed interface MediumConfig {
         check(port > 0 && port <= 65535, "port %d", port);
     }
 
-    /** The heartbeat link of this medium; empty for ping nodes and serial lines. */
+    /** The heartbeat link of this medium; empty for ping nodes. */
     default Optional<LinkName> link() {
         return switch (this) {
             case Bcast bcast -> Optional.of(new LinkName(bcast.networkInterface()));
@@ -90,7 +90,8 @@ public sealed interface MediumConfig {
             case Mcast mcast -> Optional.of(new LinkName(mcast.networkInterface()));
             case Ucast6 ucast6 -> Optional.of(new LinkName(ucast6.networkInterface()));
             case Mcast6 mcast6 -> Optional.of(new LinkName(mcast6.networkInterface()));
-            case Serial _, Ping _, PingGroup _, Ping6 _ -> Optional.empty();
+            case Serial serial -> Optional.of(new LinkName(serial.device()));
+            case Ping _, PingGroup _, Ping6 _ -> Optional.empty();
         };
     }
 

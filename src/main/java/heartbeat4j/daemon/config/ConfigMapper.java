@@ -13,6 +13,7 @@ import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.address.AddressPolicy;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.engine.EngineConfig;
+import heartbeat4j.engine.SignedMessageCodec;
 import heartbeat4j.host.process.RespawnedPrograms;
 import heartbeat4j.link.Medium;
 import heartbeat4j.link.PingTarget;
@@ -48,6 +49,10 @@ public final class ConfigMapper {
         return configuration.programs().stream()
                 .map(c -> new RespawnedPrograms.Line(c.user(), c.command(), c.failfast()))
                 .toList();
+    }
+
+    public static SignedMessageCodec codec(Configuration configuration) {
+        return new SignedMessageCodec(keyring(configuration.keys()), sending(configuration));
     }
 
     static Keyring keyring(AuthKeys keys) {

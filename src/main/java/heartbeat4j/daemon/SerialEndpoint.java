@@ -1,0 +1,150 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.model.MediumConfig;
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.LinkName;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.daemon.config.ConfigMapper;
+import heartbeat4j.engine.DropReason;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.engine.SignedMessageCodec;
+import heartbeat4j.host.SerialPort;
+import heartbeat4j.link.LinkFailure;
+import heartbeat4j.link.SerialLink;
+import heartbeat4j.link.StalePacketFilter;
+import heartbeat4j.log.Log;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Connects one serial link to its device, the keys, the log and the event loop. */
+final class SerialEndpoint implements SerialLink.Owner {
+    /** Counts and logs a dropped packet; thread-safe. */
+    interface DropListener {
+        void dropped(LinkName link, DropReason reason, String text);
+    }
+
+    /** A cable has one peer; beyond this number all senders are forgotten. */
+    private static final int SENDERS_MAX = 16;
+
+    private final DaemonContext context;
+    private final MediumConfig.Serial medium;
+    private final LinkName name;
+    private final DropListener drops;
+    private final Map<NodeName, StalePacketFilter> filters = new HashMap<>();
+
+    SerialEndpoint(DaemonContext context, MediumConfig.Serial medium, DropListener drops) {
+        this.context = context;
+        this.medium = medium;
+        this.name = new LinkName(medium.device());
+        this.drops = drops;
+    }
+
+    @Override
+    public void onThreadStart() {
+        context.enableRealtime();
+    }
+
+    @Override
+    public SerialLink.Port open() throws IOException {
+        SerialPort port = SerialPort.open(medium.device(), medium.baud());
+        return new SerialLink.Port() {
+            @Override
+            public byte[] read(int timeoutMillis) throws IOException {
+                return port.read(timeoutMillis);
+            }
+
+            @Override
+            public boolean write(byte[] bytes) throws IOException {
+                return port.write(bytes);
+            }
+
+            @Override
+            public void close() throws IOException {
+                port.close();
+            }
+        };
+    }
+
+    @Override
+    public Optional<byte[]> encode(byte[] body) {
+        return codec().sealClassic(body);
+    }
+
+    /** A codec is not thread-safe, and a reload may change the keys. */
+    private SignedMessageCodec codec() {
+        return ConfigMapper.codec(context.configuration());
+    }
+
+    @Override
+    public Duration delayMax() {
+        return Durations.part(context.configuration().timing().deadtime(), 4);
+    }
+
+    @Override
+    public void received(byte[] packet) {
+        switch (codec().open(packet)) {
+            case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
+                    drops.dropped(name, reason, text + " (or the line is noisy)");
+            case SignedMessageCodec.Result.Accepted(Message message) -> {
+                if (isFresh(message)) {
+                    deliver(packet);
+                } else {
+                    drops.dropped(
+                            name,
+                            DropReason.UNUSABLE,
+                            "it was delayed on the line; check the cable and the baud rate");
+                }
+            }
+        }
+    }
+
+    private boolean isFresh(Message message) {
+        if (filters.size() > SENDERS_MAX) {
+            filters.clear();
+        }
+        Message.Header header = message.header();
+        long now = TimeUnit.NANOSECONDS.toMillis(context.now().nanos());
+        var stamp =
+                new StalePacketFilter.Stamp(
+                        header.generation().number(),
+                        header.sequence(),
+                        header.sentAt(),
+                        message.body() instanceof Body.Status);
+        // The time in the sender's queue, and the time on the line.
+        return filters.computeIfAbsent(
+                        header.source(),
+                        _ -> new StalePacketFilter(now, System.currentTimeMillis()))
+                .accept(now, stamp, Durations.times(delayMax(), 2));
+    }
+
+    private void deliver(byte[] packet) {
+        Consumer<Engine> arrival =
+                engine -> engine.packetArrived(context.now(), packet, name, medium.device());
+        if (!context.loop().offer(name, packet.length, arrival)) {
+            drops.dropped(name, DropReason.FLOODED, "it exceeds its share of the receive queue");
+        }
+    }
+
+    @Override
+    public void opened() {
+        context.log(
+                Notice.Level.INFO,
+                "Starting serial heartbeat on tty %s (%d baud)".formatted(name, medium.baud()));
+    }
+
+    @Override
+    public void failed(LinkFailure failure) {
+        String text = "Link serial %s cannot be used: %s".formatted(name, failure.cause());
+        Log.write(new Notice(Notice.Level.ERROR, text, failure.fix()));
+    }
+}

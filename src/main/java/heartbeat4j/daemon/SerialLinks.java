@@ -1,0 +1,72 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.model.MediumConfig;
+import heartbeat4j.link.LinkCounts;
+import heartbeat4j.link.SerialLink;
+import heartbeat4j.link.SerialQueue;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** The serial links of ha.cf. Used on the event loop's thread, which never waits for a device. */
+final class SerialLinks implements AutoCloseable {
+    private final DaemonContext context;
+    private final SerialEndpoint.DropListener drops;
+    private final Map<MediumConfig.Serial, SerialLink> links = new LinkedHashMap<>();
+
+    /** Opens and closes in order, because a device is locked until its former link is closed. */
+    private final ExecutorService changes =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().daemon().name("serial links").factory());
+
+    SerialLinks(DaemonContext context, SerialEndpoint.DropListener drops) {
+        this.context = context;
+        this.drops = drops;
+    }
+
+    /** Applies the configuration, at startup and after a reload; unchanged links stay open. */
+    void changed() {
+        List<MediumConfig> media = context.configuration().media();
+        for (MediumConfig.Serial former : List.copyOf(links.keySet())) {
+            if (!media.contains(former)) {
+                SerialLink link = links.remove(former);
+                changes.execute(link::close);
+            }
+        }
+        for (MediumConfig medium : media) {
+            if (medium instanceof MediumConfig.Serial serial && !links.containsKey(serial)) {
+                SerialLink link =
+                        new SerialLink(
+                                serial.device(),
+                                serial.baud(),
+                                new SerialEndpoint(context, serial, drops),
+                                () -> context.now().nanos());
+                links.put(serial, link);
+                changes.execute(link::start);
+            }
+        }
+    }
+
+    void send(SerialQueue.Kind kind, byte[] body) {
+        for (SerialLink link : links.values()) {
+            link.send(kind, body);
+        }
+    }
+
+    /** The packet counters by line of ha.cf. */
+    Map<String, LinkCounts> counts() {
+        Map<String, LinkCounts> all = new LinkedHashMap<>();
+        links.forEach((medium, link) -> all.put("serial " + medium.device(), link.counts()));
+        return all;
+    }
+
+    @Override
+    public void close() {
+        changes.close();
+        links.values().forEach(SerialLink::close);
+    }
+}

@@ -1,0 +1,185 @@
+package heartbeat4j.link;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends and receives packets over one serial line, and reopens its device after a failure. The
+ * sender thread writes no faster than the baud rate, so packets wait in a {@link SerialQueue},
+ * where they can expire, rather than in the driver.
+ */
+public final class SerialLink {
+    /** The open device; the JDK lacks the necessary system calls. */
+    public interface Port extends Closeable {
+        /** Returns no bytes after the timeout. */
+        byte[] read(int timeoutMillis) throws IOException;
+
+        /** Does not block; returns false if the device has no room. */
+        boolean write(byte[] bytes) throws IOException;
+    }
+
+    /** The daemon's side of the link; called on the link's threads. */
+    public interface Owner {
+        void onThreadStart();
+
+        Port open() throws IOException;
+
+        /** Converts a packet body to the signed classic form; empty if it has none. */
+        Optional<byte[]> encode(byte[] body);
+
+        /** How long a packet may wait, and one that is not a heartbeat may occupy the line. */
+        Duration delayMax();
+
+        void received(byte[] packet);
+
+        void opened();
+
+        void failed(LinkFailure failure);
+    }
+
+    /** Ten bits per byte, and 2% for the tolerance of the port's clock. */
+    private static final long BYTE_NANOS_AT_ONE_BAUD = 10_200_000_000L;
+
+    private static final int WRITE_BYTES_MAX = 512;
+    private static final int READ_MILLIS = 250;
+
+    /** How long close waits for each thread; packets that are still queued then are lost. */
+    private static final long CLOSE_MILLIS_MAX = 2_000;
+
+    private final int baud;
+    private final Owner owner;
+    private final LinkCounters tally = new LinkCounters();
+    private final LinkStateTracker condition;
+    private final SerialQueue queue;
+    private final CountDownLatch firstAttempt = new CountDownLatch(1);
+    private final Thread receiver;
+    private final Thread sender;
+    private volatile Optional<Port> port = Optional.empty();
+
+    public SerialLink(String device, int baud, Owner owner, LongSupplier clock) {
+        this.baud = baud;
+        this.owner = owner;
+        condition = new LinkStateTracker(owner::opened, owner::failed);
+        queue = new SerialQueue(clock, tally.dropped::increment);
+        receiver = Thread.ofPlatform().daemon().name("receive " + device).unstarted(this::keepOpen);
+        sender = Thread.ofPlatform().daemon().name("send " + device).unstarted(this::sendQueued);
+    }
+
+    /** Opens the device in the background. */
+    public void start() {
+        receiver.start();
+        sender.start();
+    }
+
+    /** Does not block. The array must not be modified afterwards. */
+    public void send(SerialQueue.Kind kind, byte[] body) {
+        queue.add(kind, body, owner.delayMax());
+    }
+
+    public LinkCounts counts() {
+        return tally.counts();
+    }
+
+    /** Sends the queued messages and closes the device. */
+    public void close() {
+        queue.finish();
+        try {
+            sender.join(CLOSE_MILLIS_MAX);
+            sender.interrupt();
+            receiver.interrupt();
+            receiver.join(CLOSE_MILLIS_MAX);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void keepOpen() {
+        owner.onThreadStart();
+        BackOff backOff = new BackOff();
+        try {
+            while (true) {
+                try (Port opened = owner.open()) {
+                    port = Optional.of(opened);
+                    firstAttempt.countDown();
+                    receive(opened);
+                } catch (IOException | RuntimeException e) {
+                    // Catch everything: if this thread died, the link would never recover.
+                    port = Optional.empty();
+                    firstAttempt.countDown();
+                    condition.monitored(Optional.of(LinkFailures.ofSerialPort(e)));
+                }
+                Thread.sleep(backOff.next());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void receive(Port from) throws IOException, InterruptedException {
+        SerialFramer framer = new SerialFramer();
+        while (true) {
+            byte[] bytes = from.read(READ_MILLIS);
+            condition.monitored(Optional.empty());
+            for (byte[] packet : framer.add(bytes)) {
+                tally.received.increment();
+                owner.received(packet);
+            }
+            // A virtual port ignores the baud rate; its noise must not occupy a realtime thread.
+            Thread.sleep(10);
+        }
+    }
+
+    private void sendQueued() {
+        owner.onThreadStart();
+        try {
+            firstAttempt.await();
+            for (var next = queue.take(); next.isPresent(); next = queue.take()) {
+                SerialQueue.Entry entry = next.get();
+                Optional<Port> through = port;
+                Optional<byte[]> packet =
+                        owner.encode(entry.body()).filter(it -> fits(entry.kind(), it));
+                if (through.isEmpty() || packet.isEmpty()) {
+                    tally.dropped.increment();
+                } else if (write(packet.get(), through.get())) {
+                    tally.sent.increment();
+                } else {
+                    tally.sendErrors.increment();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean fits(SerialQueue.Kind kind, byte[] packet) {
+        return kind == SerialQueue.Kind.HEARTBEAT
+                || timeOnLine(packet).compareTo(owner.delayMax()) <= 0;
+    }
+
+    private boolean write(byte[] packet, Port through) throws InterruptedException {
+        try {
+            for (int at = 0; at < packet.length; at += WRITE_BYTES_MAX) {
+                byte[] part =
+                        Arrays.copyOfRange(
+                                packet, at, Math.min(packet.length, at + WRITE_BYTES_MAX));
+                if (!through.write(part)) {
+                    return false;
+                }
+                Thread.sleep(timeOnLine(part));
+            }
+            return true;
+        } catch (IOException _) {
+            // The receiver reports a failed device, and reopens it.
+            return false;
+        }
+    }
+
+    private Duration timeOnLine(byte[] bytes) {
+        return Duration.ofNanos(bytes.length * BYTE_NANOS_AT_ONE_BAUD / baud);
+    }
+}
