@@ -21,13 +21,14 @@ class SystemdResourcesIT {
             ExecStop=/bin/sh -c 'sleep %d; echo stop %%N >>/var/log/units'
             """;
 
-    private static final String REDIRECTING_SCRIPT = "#!/bin/sh\n. /lib/lsb/init-functions\n";
+    static final String REDIRECTING_SCRIPT = "#!/bin/sh\n. /lib/lsb/init-functions\n";
 
     @Test
     void unitsAreMonitoredAndAlwaysStopFromRightToLeft() {
         try (Cluster cluster = Cluster.withSystemd("off", "monitor app interval=500ms")) {
             cluster.lab.hosts().forEach(SystemdResourcesIT::install);
             aUnitIsStoppedOnlyWhenItsMembersAre(cluster.secondary);
+            new UnitResults(cluster.lab, cluster.secondary).check();
             cluster.secondary.remove("log/units");
 
             cluster.lab.hosts().forEach(SystemdResourcesIT::startDaemon);
@@ -53,6 +54,8 @@ class SystemdResourcesIT {
         unit(host, "db@.service", SERVICE.formatted(0) + "[Unit]\nAfter=cache.service\n");
         unit(host, "cache.service", SERVICE.formatted(1));
         unit(host, "app.service", SERVICE.formatted(2));
+        unit(host, "storage.service", SERVICE.formatted(0));
+        unit(host, "resource-agents-deps.target", "[Unit]\nAfter=storage.service\n");
         unit(host, "all.target", "[Unit]\nWants=member.service\n");
         unit(
                 host,
@@ -82,6 +85,7 @@ class SystemdResourcesIT {
 
     private static void aMonitorRestartsAUnitThatWasKilled(Cluster cluster) {
         LabHost host = cluster.primary;
+        awaitStartsVerified(cluster, host);
 
         host.run("systemctl", "kill", "--signal=KILL", "app").mustSucceed();
 
@@ -90,6 +94,13 @@ class SystemdResourcesIT {
         awaitActive(cluster, host);
         String findings = host.command("ha", "check").text();
         assertTrue(findings.contains("0 errors, 0 warnings"), findings);
+    }
+
+    /** A unit that dies before that has failed to start. */
+    private static void awaitStartsVerified(Cluster cluster, LabHost host) {
+        cluster.lab.await(
+                "no start is in progress",
+                () -> host.run("pgrep", "-f", "systemd-resource.* start$").exit() == 1);
     }
 
     private static void stoppingTheDaemonAloneMovesItsUnits(Cluster cluster) {
@@ -102,14 +113,19 @@ class SystemdResourcesIT {
     private static void atShutdownUnitsStopFromRightToLeft(Cluster cluster) {
         assertEquals(List.of(), events(cluster.secondary, "stop"));
 
+        cluster.secondary.run("systemctl", "start", "storage").mustSucceed();
+
         // As at shutdown: one transaction stops every service.
         cluster.secondary.run("systemctl", "--no-block", "start", "shutdown.target").mustSucceed();
 
         awaitActive(cluster, cluster.primary);
-        assertEquals(List.of("app", "cache", "db@main"), events(cluster.secondary, "stop"));
+        cluster.lab.await(
+                "the storage stops", () -> events(cluster.secondary, "stop").contains("storage"));
+        assertEquals(
+                List.of("app", "cache", "db@main", "storage"), events(cluster.secondary, "stop"));
     }
 
-    private static void unit(LabHost host, String name, String text) {
+    static void unit(LabHost host, String name, String text) {
         host.run("sh", "-c", "printf %s \"$1\" >\"$0\"", UNITS + name, text).mustSucceed();
     }
 

@@ -49,11 +49,9 @@ final class ResourceAdapters {
         return units.unitOf(resource).flatMap(unit -> shipped(SYSTEMD, List.of(unit)));
     }
 
-    /** An init script may redirect to its unit, which must not stop before the daemon asks. */
-    Command ordered(Command command, Verb verb) {
-        if (!underSystemd
-                || verb == Verb.STATUS
-                || !command.script().startsWith(DaemonContext.INIT_D)) {
+    /** An init script may redirect to its unit, whose order and results then need the adapter. */
+    Command wrapInitScript(Command command) {
+        if (!underSystemd || !command.script().startsWith(DaemonContext.INIT_D)) {
             return command;
         }
         List<String> arguments = new ArrayList<>(List.of("--init", command.script().toString()));

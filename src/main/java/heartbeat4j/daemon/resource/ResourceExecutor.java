@@ -181,7 +181,7 @@ public final class ResourceExecutor implements AutoCloseable {
         Map<String, String> environment =
                 vips.environment(
                         address.filter(_ -> supportsLease(job.resource())), environment(job));
-        Command command = adapters.ordered(call.command(), job.verb());
+        Command command = adapters.wrapInitScript(call.command());
         runner.run(
                 job.job(),
                 command.script(),
