@@ -46,6 +46,7 @@ class SystemdResourcesIT {
                             cluster.secondary.sees(cluster.primary).equals("active")
                                     && cluster.primary.rscStatus().matches("none|foreign"));
             atShutdownUnitsStopFromRightToLeft(cluster);
+            haCheckFindsATriggerOfAnotherName(cluster.primary);
         }
     }
 
@@ -123,6 +124,15 @@ class SystemdResourcesIT {
                 "the storage stops", () -> events(cluster.secondary, "stop").contains("storage"));
         assertEquals(
                 List.of("app", "cache", "db@main", "storage"), events(cluster.secondary, "stop"));
+    }
+
+    private static void haCheckFindsATriggerOfAnotherName(LabHost host) {
+        unit(host, "nightly.timer", "[Timer]\nOnActiveSec=1d\nUnit=app.service\n");
+        host.run("systemctl", "add-wants", "multi-user.target", "nightly.timer").mustSucceed();
+
+        String findings = host.command("ha", "check").text();
+
+        assertTrue(findings.contains("multi-user.target > nightly.timer > app.service"), findings);
     }
 
     static void unit(LabHost host, String name, String text) {

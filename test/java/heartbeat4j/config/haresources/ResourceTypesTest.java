@@ -110,6 +110,34 @@ class ResourceTypesTest {
     }
 
     @Test
+    void aGeneratedDependencyCountsOnlyIfItsOwnerStartsAtBoot() {
+        String unit = "postgresql@15-main.service";
+        host.texts.put("/run/systemd/generator/postgresql.service.wants/" + unit, "");
+        assertEquals(List.of(), warnings(unit));
+
+        host.texts.put("/etc/systemd/system/multi-user.target.wants/postgresql.service", "");
+        assertWarning(unit, "systemctl disable postgresql.service");
+    }
+
+    @Test
+    void anEnabledSocketStartsItsService() {
+        host.texts.put("/etc/systemd/system/sockets.target.wants/nfs-server.socket", "");
+
+        assertWarning("nfs-server", "systemctl disable nfs-server.socket");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"srv-a\\x2db.mount", "Filesystem::/dev/sdb1::/srv/a-b/"})
+    void aFileSystemThatFstabMountsIsFound(String resource) {
+        host.files.put("/run/systemd/generator/srv-a\\x2db.mount", FileKind.PLAIN);
+        host.texts.put("/run/systemd/generator/local-fs.target.requires/srv-a\\x2db.mount", "");
+
+        String warnings = warnings(resource).toString();
+
+        assertTrue(warnings.contains("set noauto"), warnings);
+    }
+
+    @Test
     void aMountUnitIsStorage() {
         host.files.put("/run/systemd/generator/srv.mount", FileKind.PLAIN);
 

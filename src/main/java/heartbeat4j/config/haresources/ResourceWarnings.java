@@ -89,8 +89,11 @@ final class ResourceWarnings {
             }
         } else if (checked.add(script)) {
             SafeFiles.warn(host, place, path.get(), true);
-            boot.starting(script).ifPresent(where -> startsAtBoot(place, script, where));
+            boot.finding(script).ifPresent(finding -> place.warn("%s", finding));
             AddressArgument.of(resource).ifPresent(_ -> lease(place, script, path.get()));
+        }
+        if (script.equals("Filesystem") && resource.arguments().size() > 1) {
+            unit(place, SystemdUnits.mountUnit(resource.arguments().get(1)));
         }
         if (script.equals("OCF") && missing.isEmpty() && path.isPresent() && host.filesAreKnown()) {
             agents.parameters(place, resource);
@@ -118,7 +121,7 @@ final class ResourceWarnings {
 
     private void unit(Place place, String unit) {
         if (checked.add(unit)) {
-            boot.starting(unit).ifPresent(where -> startsAtBoot(place, unit, where));
+            boot.finding(unit).ifPresent(finding -> place.warn("%s", finding));
         }
     }
 
@@ -131,12 +134,6 @@ final class ResourceWarnings {
                             + " virtual IPs stay here while the peer takes them over",
                     ConfigText.visible(path));
         }
-    }
-
-    private static void startsAtBoot(Place place, String service, String where) {
-        place.warn(
-                "%s is also started at boot (%s); on every node, run \"systemctl disable %s\"",
-                ConfigText.quoted(service), where, ConfigText.visible(service));
     }
 
     /** Runs the checks that need the whole file. */

@@ -24,6 +24,7 @@ public final class SystemdUnits {
                     "/lib/systemd/system");
 
     private static final Pattern NAME = Pattern.compile("[\\w:.\\\\][\\w:.\\\\@-]*");
+    private static final Pattern ESCAPED = Pattern.compile("^\\.|[^\\w:./]");
     private static final Pattern TYPED =
             Pattern.compile(".+\\.(service|socket|mount|automount|swap|target|timer|path)");
 
@@ -40,6 +41,15 @@ public final class SystemdUnits {
             return Optional.empty();
         }
         return Optional.of(withType(name)).filter(unit -> unit.equals(name) || installed(unit));
+    }
+
+    /** The mount unit of a directory, as {@code systemd-escape --path} names it. */
+    public static String mountUnit(String directory) {
+        String path = directory.replaceAll("/+", "/").replaceAll("^/|/$", "");
+        return ESCAPED.matcher(path)
+                        .replaceAll(it -> "\\\\x%02x".formatted((int) it.group().charAt(0)))
+                        .replace('/', '-')
+                + ".mount";
     }
 
     static String withType(String name) {

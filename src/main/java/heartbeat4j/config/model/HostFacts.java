@@ -64,6 +64,14 @@ public interface HostFacts {
     /** The file authkeys (the target, for a link); empty when there is none. */
     Optional<Entry> authkeys();
 
+    /**
+     * The units that pull in or trigger a unit; empty if unknown. Only {@code ha check} queries
+     * systemd for that.
+     */
+    default Optional<List<String>> unitStarters(String unit) {
+        return Optional.empty();
+    }
+
     /** The configuration directory. */
     default String directory() {
         return "/etc/ha.d";

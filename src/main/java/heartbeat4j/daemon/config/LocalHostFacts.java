@@ -267,6 +267,11 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     @Override
+    public Optional<List<String>> unitStarters(String unit) {
+        return runsAgents ? UnitStarters.query(unit) : Optional.empty();
+    }
+
+    @Override
     public String directory() {
         return directory.toAbsolutePath().normalize().toString();
     }
