@@ -23,9 +23,22 @@ class SystemdResourcesIT {
 
     static final String REDIRECTING_SCRIPT = "#!/bin/sh\n. /lib/lsb/init-functions\n";
 
+    private static final String AGENT =
+            """
+            #!/bin/sh
+            echo $1 ${OCF_RESKEY_CRM_meta_interval:-0} >>/var/log/intervals
+            case $1 in
+            start) touch /run/agent ;;
+            stop) rm -f /run/agent ;;
+            status) [ -e /run/agent ] || exit 3; echo running ;;
+            esac
+            """;
+
     @Test
     void unitsAreMonitoredAndAlwaysStopFromRightToLeft() {
-        try (Cluster cluster = Cluster.withSystemd("off", "monitor app interval=500ms")) {
+        try (Cluster cluster =
+                Cluster.withSystemd(
+                        "off", "monitor app interval=500ms", "monitor agent interval=700ms")) {
             cluster.lab.hosts().forEach(SystemdResourcesIT::install);
             aUnitIsStoppedOnlyWhenItsMembersAre(cluster.secondary);
             new UnitResults(cluster.lab, cluster.secondary).check();
@@ -35,6 +48,7 @@ class SystemdResourcesIT {
             awaitActive(cluster, cluster.primary);
             assertEquals(List.of("db@main", "cache", "app"), events(cluster.primary, "start"));
 
+            onlyAMonitorPassesItsInterval(cluster);
             aMonitorRestartsAUnitThatWasKilled(cluster);
             cluster.primary.remove("log/units");
             stoppingTheDaemonAloneMovesItsUnits(cluster);
@@ -62,8 +76,9 @@ class SystemdResourcesIT {
                 host,
                 "member.service",
                 SERVICE.formatted(1) + "[Unit]\nPartOf=all.target\nBefore=all.target\n");
+        host.write("ha.d/resource.d/agent", "rwxr-xr-x", AGENT);
         host.write("init.d/cache", "rwxr-xr-x", REDIRECTING_SCRIPT);
-        host.write("ha.d/haresources", "rw-r--r--", "primary db@main.service cache app\n");
+        host.write("ha.d/haresources", "rw-r--r--", "primary agent db@main.service cache app\n");
         SystemdIT.install(host);
     }
 
@@ -82,6 +97,16 @@ class SystemdResourcesIT {
         assertEquals(3, host.run(script, "all.target", "status").exit());
         assertEquals(0, host.run(script, "missing.service", "stop").exit());
         assertEquals(1, host.run(script, "missing.service", "start").exit());
+    }
+
+    private static void onlyAMonitorPassesItsInterval(Cluster cluster) {
+        LabHost host = cluster.primary;
+
+        cluster.lab.await("the monitor runs", () -> host.log("intervals").contains("status 700"));
+
+        assertEquals(
+                List.of("status 0", "start 0", "status 700"),
+                host.log("intervals").lines().distinct().toList());
     }
 
     private static void aMonitorRestartsAUnitThatWasKilled(Cluster cluster) {

@@ -144,7 +144,12 @@ final class GroupScripts {
             Resource resource = resources.get(at);
             calls.accept(
                     new Action.RunScript(
-                            job, group.name(), resource, next.verb(), limit.apply(resource)));
+                            job,
+                            group.name(),
+                            resource,
+                            next.verb(),
+                            limit.apply(resource),
+                            next == Work.MONITOR));
         }
     }
 

@@ -32,9 +32,21 @@ public sealed interface Action {
     /**
      * Run a resource script; the result is an {@link Event.ScriptFinished}. The first start marks
      * the group as running; that marker survives a daemon restart but not a reboot.
+     *
+     * @param recurring the call is a periodic status check of a monitor
      */
-    record RunScript(JobId job, GroupName group, Resource resource, Verb verb, Duration limit)
-            implements Action {}
+    record RunScript(
+            JobId job,
+            GroupName group,
+            Resource resource,
+            Verb verb,
+            Duration limit,
+            boolean recurring)
+            implements Action {
+        public RunScript(JobId job, GroupName group, Resource resource, Verb verb, Duration limit) {
+            this(job, group, resource, verb, limit, false);
+        }
+    }
 
     /**
      * Abort a start or status call: kill its processes, or drop it if it is still queued. Its

@@ -4,6 +4,7 @@ import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.address.AddressAction;
+import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.policy.ScriptLimits;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
@@ -27,7 +28,9 @@ import heartbeat4j.vip.VipManager;
 
 import java.net.Inet4Address;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -205,9 +208,27 @@ public final class ResourceExecutor implements AutoCloseable {
 
     /** Agents spend much of their limit on a graceful stop, so the long default is not passed. */
     private Map<String, String> environment(Action.RunScript job) {
-        return context.parameter("script_timeout").isPresent() || hasOwnTimeout(job)
-                ? context.environment().forResource(job.limit())
-                : context.environment().forResources();
+        Map<String, String> environment =
+                new HashMap<>(
+                        context.parameter("script_timeout").isPresent() || hasOwnTimeout(job)
+                                ? context.environment().forResource(job.limit())
+                                : context.environment().forResources());
+        if (job.recurring()) {
+            // Without it, an OCF agent takes the call for the first probe.
+            environment.put(
+                    "OCF_RESKEY_CRM_meta_interval", Long.toString(monitorInterval(job).toMillis()));
+        }
+        return environment;
+    }
+
+    /** During a reload the monitor may be missing here; any positive value then serves. */
+    private Duration monitorInterval(Action.RunScript job) {
+        return context.configuration().health().monitors().stream()
+                .filter(it -> it.group().equals(job.group()))
+                .filter(it -> it.resource().map(job.resource()::equals).orElse(true))
+                .map(Monitor::interval)
+                .min(Duration::compareTo)
+                .orElse(job.limit());
     }
 
     /** A resource that a reload has removed still has its timeout, but no line in ha.cf. */
