@@ -128,6 +128,10 @@ class PackageIT {
         cluster.lab.await(
                 "dopd outdates " + peer.name(),
                 () -> host.run(outdater, "-t", "2", "-p", peer.name(), "-r", "r0").exit() == 4);
+        String drbd9 = "DRBD_NODE_ID_0=$1 DRBD_NODE_ID_1=$2 DRBD_PEER_NODE_ID=1 $0 -t 2 -r r0";
+        cluster.lab.await(
+                "the handler finds its peer under DRBD 9",
+                () -> host.run("sh", "-c", drbd9, outdater, host.name(), peer.name()).exit() == 4);
     }
 
     /** Runs only the two maintainer scripts of an update. */
