@@ -56,6 +56,9 @@ class FloatipTest {
     private String addressPath = PATH;
     private int dropletCode = 200;
 
+    /** If not empty, the address is locked for one request and then moves to this droplet. */
+    private String pendingOwner = "";
+
     /** If not empty, replaces the response that describes the address. */
     private String fixedResponse = "";
 
@@ -102,6 +105,10 @@ class FloatipTest {
         if (failures > 0) {
             failures--;
             send(exchange, failureCode, "{\"message\":\"not today\"}");
+        } else if (!pendingOwner.isEmpty()) {
+            send(exchange, 200, reservedIp().replace("\"locked\":false", "\"locked\":true"));
+            owner = pendingOwner;
+            pendingOwner = "";
         } else if (path.equals(addressPath)) {
             send(exchange, 200, fixedResponse.isEmpty() ? reservedIp() : fixedResponse);
         } else if (path.equals(addressPath + "/actions")) {
@@ -253,6 +260,28 @@ class FloatipTest {
         assertEquals(0, call.exitCode(), call.output());
         assertEquals(OWN_ID, owner);
         assertTrue(call.output().contains("HTTP 503: {\"message\":\"not today\"}"), call.output());
+    }
+
+    @Test
+    void startWaitsForAPendingActionAndTakesTheAddressBack() throws Exception {
+        owner = OWN_ID;
+        pendingOwner = OTHER_ID;
+
+        assertEquals(new ScriptCall(0, ""), floatip("start"));
+
+        assertEquals(OWN_ID, owner);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {401, 404})
+    void permanentErrorIsNotRetried(int code) throws Exception {
+        failures = 100;
+        failureCode = code;
+
+        ScriptCall call = floatip("start");
+
+        assertEquals(1, call.exitCode());
+        assertFalse(call.output().contains("attempt 2"), call.output());
     }
 
     @Test
