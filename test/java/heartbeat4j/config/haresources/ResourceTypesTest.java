@@ -145,6 +145,30 @@ class ResourceTypesTest {
     }
 
     @Test
+    void portblockIsReportedOnlyWithTheIptablesThatBreaksIt() {
+        String status = "Package: iptables\nStatus: install ok installed\nVersion: ";
+        host.texts.put(AGENTS + "portblock", "^DROP${w}${1}${w}");
+        host.texts.put("/var/lib/dpkg/status", status + "1.8.9-2\n");
+        assertWarning("portblock::tcp::80::block", "cannot find its own rule");
+
+        host.texts.put("/var/lib/dpkg/status", status + "1.8.11-2\n\nVersion: 1.8.9\n");
+        assertEquals(List.of(), warnings("portblock::tcp::80::block"));
+    }
+
+    @Test
+    void aSecondFloatingIpIsReportedOnlyOnDigitalOcean() {
+        host.scripts.add("floatip");
+        host.files.put("/etc/ha.d/floatip.conf", FileKind.PLAIN);
+        host.files.put("/etc/mail.conf", FileKind.PLAIN);
+        host.texts.put("/etc/ha.d/floatip.conf", "ip_address=203.0.113.10\n");
+        host.texts.put("/etc/mail.conf", "#provider=hetzner\nip_address = '203.0.113.11'\n");
+        assertWarning("floatip floatip::/etc/mail.conf", "only one reserved IP");
+
+        host.texts.put("/etc/mail.conf", "provider=hetzner\nip_address=203.0.113.11\n");
+        assertEquals(List.of(), warnings("floatip floatip::/etc/mail.conf"));
+    }
+
+    @Test
     void parametersAreComparedWithTheMetadata() {
         parameters("export OCF_RESKEY_pgdata=/srv\n# x=1\nLANG=C\nCRM_meta_timeout=1\n");
         assertEquals(List.of(), warnings("OCF::pgsql::main"));

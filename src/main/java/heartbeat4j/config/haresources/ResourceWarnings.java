@@ -39,6 +39,7 @@ final class ResourceWarnings {
     private final SystemdUnits units;
     private final AgentChecks agents;
     private final ExclusionChecks exclusion;
+    private final ReservedIps reservedIps;
     private final Map<String, Place> places = new HashMap<>();
 
     private final Prerequisites prerequisites;
@@ -50,6 +51,7 @@ final class ResourceWarnings {
         this.host = draft.hostFacts;
         this.addresses = new AddressWarnings(host);
         this.exclusion = new ExclusionChecks(draft);
+        this.reservedIps = new ReservedIps(host);
         this.boot = new BootServices(host);
         this.units = new SystemdUnits(host);
         this.agents = new AgentChecks(host);
@@ -98,6 +100,8 @@ final class ResourceWarnings {
         if (script.equals("OCF") && missing.isEmpty() && path.isPresent() && host.filesAreKnown()) {
             agents.parameters(place, resource);
         }
+        agents.portblock(place, resource);
+        reservedIps.on(place, resource);
         if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
             place.warn("%s: \"::\" separates arguments; write the IPv6 address in full", shown);
         }

@@ -29,6 +29,13 @@ public final class AgentChecks {
     private static final Pattern UNDECLARED =
             Pattern.compile("[A-Z0-9_]+|CRM_meta_.*|trace_(ra|file|dir)");
 
+    /** In dpkg's status file. That version lists protocols by number. */
+    private static final Pattern IPTABLES_1_8_9 =
+            Pattern.compile("(?m)^Package: iptables\n(?:.+\n){0,10}Version: 1\\.8\\.9\\b");
+
+    /** How portblock searches for its rule in the versions that accept only a protocol's name. */
+    private static final String RULE_BY_PROTOCOL_NAME = "^DROP${w}${1}${w}";
+
     private final HostFacts host;
 
     public AgentChecks(HostFacts host) {
@@ -91,6 +98,19 @@ public final class AgentChecks {
                         agent ->
                                 host.text(file)
                                         .ifPresent(text -> parameters(place, agent, file, text)));
+    }
+
+    /** Warns if the resource is a portblock that does not work with the installed iptables. */
+    public void portblock(Place place, Resource resource) {
+        if (resource.text().matches("(OCF::(heartbeat::)?)?portblock::.*")
+                && host.text(DEFAULT_PROVIDER + "/portblock")
+                        .orElse("")
+                        .contains(RULE_BY_PROTOCOL_NAME)
+                && IPTABLES_1_8_9.matcher(host.text("/var/lib/dpkg/status").orElse("")).find()) {
+            place.warn(
+                    "this portblock cannot find its own rule with iptables 1.8.9, so the port"
+                            + " stays blocked; update resource-agents or iptables");
+        }
     }
 
     private Optional<String> find(List<String> arguments) {
