@@ -684,7 +684,7 @@
                     <data>
                       <src>${project.basedir}/src/main/deb/heartbeat.service</src>
                       <type>file</type>
-                      <dst>/lib/systemd/system/heartbeat.service</dst>
+                      <dst>/usr/lib/systemd/system/heartbeat.service</dst>
                       <mapper>
                         <type>perm</type>
                         <filemode>644</filemode>

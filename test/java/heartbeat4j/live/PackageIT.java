@@ -68,6 +68,9 @@ class PackageIT {
     private static void assertInstalled(LabHost host) {
         assertEquals("hacluster : haclient", host.run("groups", "hacluster").line());
         assertTrue(host.read("log/archives").contains("/lib/make-archives"));
+        String unit = "/usr/lib/systemd/system/" + UNIT;
+        assertEquals("heartbeat4j: " + unit, host.run("dpkg", "-S", unit).line());
+        host.run("cmp", unit, "/usr/lib/heartbeat4j/share/" + UNIT).mustSucceed();
         assertEquals("ha.d", host.run("readlink", "/etc/heartbeat").line());
         assertEquals(
                 "heartbeat4j: /etc/heartbeat", host.run("dpkg", "-S", "/etc/heartbeat").line());
@@ -115,7 +118,11 @@ class PackageIT {
             String files = host.run("dpkg", "-L", "heartbeat4j").mustSucceed().text();
             dpkg(host, "-r", "heartbeat4j");
             cluster.awaitOwner("p", cluster.secondary);
+            host.run("mkdir", "-p", "/var/lib/heartbeat/lrm").mustSucceed();
             dpkg(host, "--purge", "heartbeat4j");
+            assertEquals(
+                    0, host.run("test", "-d", "/var/lib/heartbeat/lrm").exit(), "cluster-glue's");
+            assertEquals("", host.run("find", "/var/lib/heartbeat", "-type", "f").text().strip());
             assertEquals(List.of(), left(host, files));
             assertTrue(host.has("ha.d/ha.cf"), "what the operator wrote stays");
         }

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 public final class AgentChecks {
     private static final String PROVIDERS = "/usr/lib/ocf/resource.d";
     private static final String DEFAULT_PROVIDER = PROVIDERS + "/heartbeat";
+    private static final String PACKAGE =
+            "the package resource-agents (on Ubuntu, resource-agents-base and -extra)";
 
     /** Matches parameter names in a parameter file as the script OCF does. */
     private static final Pattern ASSIGNMENT =
@@ -53,8 +55,8 @@ public final class AgentChecks {
         String agent = DEFAULT_PROVIDER + "/" + adapter.type();
         if (host.file(agent) != FileKind.EXECUTABLE) {
             findings.add(
-                    "%s needs the OCF agent %s; install the package resource-agents"
-                            .formatted(adapter.type(), agent));
+                    "%s needs the OCF agent %s; install %s"
+                            .formatted(adapter.type(), agent, PACKAGE));
         }
         return findings;
     }
@@ -68,9 +70,8 @@ public final class AgentChecks {
         }
         if (find(resource.arguments()).isEmpty()) {
             return Optional.of(
-                    ("%s: there is no such agent below %s; install the package resource-agents, or"
-                                    + " correct the name")
-                            .formatted(shown, PROVIDERS));
+                    "%s: there is no such agent below %s; install %s, or correct the name"
+                            .formatted(shown, PROVIDERS, PACKAGE));
         }
         return file.filter(path -> host.file(path) == FileKind.MISSING)
                 .map(
