@@ -29,7 +29,7 @@
     <lab.parallel>9</lab.parallel>
     <!-- The AOT caches that speed up the daemons of the live tests. -->
     <skipAotCaches>${skipLab}</skipAotCaches>
-    <bouncycastle.version>1.82</bouncycastle.version>
+    <bouncycastle.version>1.86</bouncycastle.version>
     <aaa4j.version>0.4.0</aaa4j.version>
     <commonmark.version>0.27.0</commonmark.version>
     <commons-compress.version>1.28.0</commons-compress.version>
