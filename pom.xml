@@ -572,7 +572,7 @@
                     <data>
                       <src>${project.build.directory}/heartbeat</src>
                       <type>directory</type>
-                      <excludes>bin/**,libexec/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**,lib/*.aot*,lib/heartbeat4j-*.jar,lib/logback-*.jar,lib/bcprov-jdk18on-${bouncycastle.version}.jar,share/lab/**,etc/ha.d/*,etc/ha.d/rc.d/**,share/doc/**,share/man/**,share/bash-completion/**,share/zsh/**</excludes>
+                      <excludes>bin/**,libexec/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**,lib/*.aot*,lib/heartbeat4j-*.jar,lib/logback-*.jar,lib/bcprov-jdk18on-1.82*.jar,share/lab/**,etc/ha.d/*,etc/ha.d/rc.d/**,share/doc/**,share/man/**,share/bash-completion/**,share/zsh/**</excludes>
                       <mapper>
                         <type>perm</type>
                         <prefix>/usr/lib/heartbeat4j</prefix>

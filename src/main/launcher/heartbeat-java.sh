@@ -57,8 +57,8 @@ set_class_path() {
     for jar in "$home"/lib/*.jar; do
         # Copying a new version over an old one leaves the old jar behind.
         case $jar in "$home"/lib/heartbeat4j-*) [ "$jar" = "$own_jar" ] || continue ;; esac
-        # Earlier releases shipped Logback, a second SLF4J provider, and bcprov under its upstream name.
-        case ${jar##*/} in logback-* | bcprov-*[0-9].jar) continue ;; esac
+        # Earlier releases shipped Logback, a second SLF4J provider, and an older bcprov.
+        case ${jar##*/} in logback-* | bcprov-*[0-9].jar | bcprov*-1.82-trimmed.jar) continue ;; esac
         class_path=$class_path:$jar
     done
 }

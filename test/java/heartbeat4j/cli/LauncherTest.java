@@ -51,14 +51,19 @@ class LauncherTest extends LauncherLayout {
     @Test
     void librariesThatEarlierReleasesLeftBehindAreNotOnTheClassPath() throws Exception {
         installPrintingJava("jvm/new", "25");
-        for (String jar : List.of("logback-core-1", "bcprov-1.82", "bcprov-1.82-trimmed")) {
+        for (String jar :
+                List.of(
+                        "logback-core-1",
+                        "bcprov-1.82",
+                        "bcprov-1.82-trimmed",
+                        "bcprov-1.86-trimmed")) {
             Files.writeString(folder.resolve("home/lib/" + jar + ".jar"), "");
         }
 
         String output = run("ha").output();
 
-        assertTrue(output.contains("bcprov-1.82-trimmed.jar"), output);
-        assertFalse(output.contains("bcprov-1.82.jar"), output);
+        assertTrue(output.contains("bcprov-1.86-trimmed.jar"), output);
+        assertFalse(output.contains("bcprov-1.82"), output);
         assertFalse(output.contains("logback"), output);
     }
 
