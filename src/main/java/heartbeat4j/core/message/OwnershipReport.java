@@ -8,8 +8,12 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a heartbeat reports about ownership: the sender's claim and vote for every group, and the
@@ -195,5 +199,14 @@ public record OwnershipReport(
                 entries,
                 runs,
                 connectivity.map(Connectivity::urgent));
+    }
+
+    /** The groups whose entries differ between two reports. */
+    public static Set<GroupName> differences(
+            Map<GroupName, Entry> before, Map<GroupName, Entry> after) {
+        Set<GroupName> groups = new LinkedHashSet<>(before.keySet());
+        groups.addAll(after.keySet());
+        groups.removeIf(group -> Objects.equals(before.get(group), after.get(group)));
+        return groups;
     }
 }

@@ -22,12 +22,9 @@ import heartbeat4j.core.resource.GroupName;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /** What a peer has reported about each group, and whether it receives this node's heartbeats. */
 final class PeerOwnershipState implements OnlyPeer {
@@ -87,6 +84,9 @@ final class PeerOwnershipState implements OnlyPeer {
     private Moment acknowledgedAt = Moment.LONG_AGO;
     private Policy policy;
     private Duration voteTimeout;
+
+    /** Set by the first report of any generation of the peer, and never cleared. */
+    private boolean voteTimeoutAdvertised;
 
     PeerOwnershipState(Peer peer, Policy policy, Duration voteTimeout) {
         this.peer = peer;
@@ -256,7 +256,11 @@ final class PeerOwnershipState implements OnlyPeer {
         knownOtherwise = stored;
     }
 
-    /** For a peer without a heartbeat: sets its vote timeout, and whether it holds nothing. */
+    boolean hasAdvertisedVoteTimeout() {
+        return voteTimeoutAdvertised;
+    }
+
+    /** For a peer without a report: sets its vote timeout, and whether it holds nothing. */
     void assume(Duration timeout, boolean idle) {
         voteTimeout = timeout;
         believed |= idle;
@@ -400,7 +404,7 @@ final class PeerOwnershipState implements OnlyPeer {
         }
         Map<GroupName, OwnershipReport.Entry> before = entries;
         keep(report.claims());
-        return differences(before, entries);
+        return OwnershipReport.differences(before, entries);
     }
 
     /** This peer's fencing entry for a node that it does not reach. */
@@ -473,11 +477,12 @@ final class PeerOwnershipState implements OnlyPeer {
                 || !incoming.entries().equals(ownershipReport.get().entries())) {
             Map<GroupName, OwnershipReport.Entry> before = entries;
             keep(incoming.entries());
-            news = differences(before, entries);
+            news = OwnershipReport.differences(before, entries);
         }
         ownershipReport = Optional.of(incoming);
         relayed = Optional.empty();
         voteTimeout = incoming.voteTimeout();
+        voteTimeoutAdvertised = true;
         Optional<OwnershipReport.Echo> echo =
                 incoming.echo(self).filter(it -> it.generation().equals(we.generation()));
         informed = echo.isPresent();
@@ -522,15 +527,6 @@ final class PeerOwnershipState implements OnlyPeer {
         entries = new LinkedHashMap<>();
         incoming.forEach(entry -> entries.putIfAbsent(entry.group(), entry));
         handovers = entries.values().stream().filter(it -> it.handover().isPresent()).toList();
-    }
-
-    private static Collection<GroupName> differences(
-            Map<GroupName, OwnershipReport.Entry> before,
-            Map<GroupName, OwnershipReport.Entry> after) {
-        Set<GroupName> groups = new LinkedHashSet<>(before.keySet());
-        groups.addAll(after.keySet());
-        groups.removeIf(group -> Objects.equals(before.get(group), after.get(group)));
-        return groups;
     }
 
     /** A counter that increases with each new generation of the peer. */

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * Decides how long a starting node waits for a peer from which it has received no heartbeat.
+ * Decides how long a starting node waits for a peer from which it has received no report.
  *
  * <p>While the cluster forms, that is initdead: the peer may be booting, or in a planned restart.
  * If a member that has already joined does not receive the peer either, the cluster is running
@@ -33,8 +33,7 @@ final class StartupWait {
         for (PeerOwnershipState member : electorate.members()) {
             Peer peer = member.peer();
             if ((policy.majorityDecides() || policy.fence().isEmpty())
-                    && !peer.heard()
-                    && !peer.dead()
+                    && isAwaited(member)
                     && !peer.startupWaitLimited()
                     && electorate.any(other -> joined(other) && other.misses(peer.name()))) {
                 Duration wait = minimum(peer, policy, electorate.selfFence());
@@ -42,6 +41,12 @@ final class StartupWait {
                 peer.limitStartupWait(wait);
             }
         }
+    }
+
+    /** A peer that died while it probed its resources has sent heartbeats, but no report. */
+    private static boolean isAwaited(PeerOwnershipState member) {
+        Peer peer = member.peer();
+        return peer.heard() ? peer.dead() && !member.hasAdvertisedVoteTimeout() : !peer.dead();
     }
 
     private static boolean joined(PeerOwnershipState member) {
