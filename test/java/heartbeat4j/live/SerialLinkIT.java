@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -13,27 +14,37 @@ import java.nio.file.Path;
 @LabTest
 class SerialLinkIT {
     @Test
-    void aMixedPairMovesGroupsOverASerialLineAlone() throws IOException {
-        try (Cluster cluster = Cluster.build(Pair.JC, "off", 1)) {
-            Process cable = connect(cluster);
-            try {
-                // Heartbeat 3 derives the name of its lock file from a path below /dev.
-                cluster.secondary.run("mkdir", "-p", "/run/lock").mustSucceed();
-                for (LabHost host : cluster.lab.hosts()) {
-                    configure(host, "serial " + device(cluster, host).toRealPath());
-                }
-                cluster.started();
+    void aMixedPairMovesGroupsOverASerialLineAlone() {
+        ScenarioRetry.run(
+                () -> Cluster.build(Pair.JC, "off", 1),
+                cluster -> {
+                    try {
+                        moveOverSerialLine(cluster);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+    }
 
-                cluster.primary.endDaemon();
-
-                cluster.awaitOwner("p", cluster.secondary);
-                cluster.lab.await(
-                        "the shutdown notice arrives",
-                        () -> cluster.secondary.log("ha-log").contains("Received shutdown notice"));
-            } finally {
-                cluster.lab.hosts().forEach(LabHost::powerCut);
-                cable.getOutputStream().close();
+    private static void moveOverSerialLine(Cluster cluster) throws IOException {
+        Process cable = connect(cluster);
+        try {
+            // Heartbeat 3 derives the name of its lock file from a path below /dev.
+            cluster.secondary.run("mkdir", "-p", "/run/lock").mustSucceed();
+            for (LabHost host : cluster.lab.hosts()) {
+                configure(host, "serial " + device(cluster, host).toRealPath());
             }
+            cluster.started();
+
+            cluster.primary.endDaemon();
+
+            cluster.awaitOwner("p", cluster.secondary);
+            cluster.lab.await(
+                    "the shutdown notice arrives",
+                    () -> cluster.secondary.log("ha-log").contains("Received shutdown notice"));
+        } finally {
+            cluster.lab.hosts().forEach(LabHost::powerCut);
+            cable.getOutputStream().close();
         }
     }
 

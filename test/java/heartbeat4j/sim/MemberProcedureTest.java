@@ -514,6 +514,25 @@ class MemberProcedureTest {
         assertThrows(Violation.class, () -> cluster.run(10));
     }
 
+    /** A known false alarm: the guarantee table allows this start without fencing. */
+    @Test
+    void verifierRejectsAStartByANewDaemonWhileARemovedOwnerIsCutOff() {
+        start("alice bob carol dave", DISK);
+        Machine alice = cluster.machine("alice");
+        alice.crashDaemon();
+        Cuts.apart(cluster.world(), List.of(alice), cluster.world().others(alice));
+        load("bob carol dave", "bob", "carol", "dave");
+        alice.start();
+        cluster.machine("carol").crashDaemon();
+        cluster.machine("carol").start();
+        cluster.run(2);
+
+        cluster.machine("bob").shutdown();
+
+        String message = assertThrows(Violation.class, () -> cluster.run(2)).getMessage();
+        assertTrue(message.matches("row QUORUM: carol starts disk .* active on alice"), message);
+    }
+
     @Test
     void mistypedListIsSimplyChangedBack() {
         start("alice bob carol fence", DISK);
