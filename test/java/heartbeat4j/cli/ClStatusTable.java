@@ -17,6 +17,7 @@ public final class ClStatusTable {
 
     public static void main(String[] arguments) throws IOException {
         Path socket = Path.of("/run/heartbeat/register");
+        loadClasses(socket.resolveSibling("absent"));
         PrintStream shown = new PrintStream(System.out, false, StandardCharsets.UTF_8);
         try (BufferedReader rows =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
@@ -25,6 +26,12 @@ public final class ClStatusTable {
             }
         }
         shown.flush();
+    }
+
+    /** Without an AOT cache and on a busy machine, this can exceed the command's timeout. */
+    private static void loadClasses(Path absentSocket) {
+        PrintStream unread = stream(new ByteArrayOutputStream());
+        new ClStatus(absentSocket, unread, unread).answer(List.of("rscstatus"));
     }
 
     /** A daemon that has not seen this process sign off yet refuses it. */

@@ -185,6 +185,8 @@ class ClStatusIT {
                         host,
                         rows,
                         java(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         NO_PERF_DATA,
                         "-cp",
                         classPath(),
