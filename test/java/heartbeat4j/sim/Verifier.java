@@ -27,6 +27,7 @@ final class Verifier {
     private final Heartbeat3Safety told;
     private final Reception reception;
     private final GuaranteeCheck guarantee;
+    private final MoveRateCheck moveRate = new MoveRateCheck();
     private final MajoritySafety majority;
     private final Liveness liveness;
     private final LeaseSafety lease;
@@ -140,6 +141,7 @@ final class Verifier {
         admin.launched(machine, group, place, verb);
         if (verb == Verb.START) {
             guarantee.starts(machine, place);
+            moveRate.starts(machine, place, world.now());
         }
         if (verb == Verb.START && honest(group)) {
             for (int i = 0; i < index; i++) {
