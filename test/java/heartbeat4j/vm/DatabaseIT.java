@@ -46,6 +46,15 @@ class DatabaseIT {
     private static final String ROW = "| %-56s | %12s | %4s | %15s |";
     private static final int ROWS_AROUND_A_FAULT = 50;
 
+    /** PostgreSQL keeps running on the disk after this stop. A reboot removes the drop-in. */
+    private static final String BREAK_STOP_COMMAND =
+            """
+            mkdir -p /run/systemd/system/postgresql@15-main.service.d
+            printf '%s\\n' '[Service]' ExecStop= ExecStop=/bin/false KillMode=none \\
+                >/run/systemd/system/postgresql@15-main.service.d/broken-stop.conf
+            systemctl daemon-reload
+            """;
+
     private static final List<String> REPORT = new ArrayList<>();
     private static RowWriter writer;
     private static boolean damaged;
@@ -150,6 +159,21 @@ class DatabaseIT {
                     control("pause", owner);
                     awaitOwner(peerOf(owner));
                     control("resume", owner);
+                });
+    }
+
+    @Test
+    @Order(5)
+    void ownerWhoseUnitFailsToStopIsFencedAndLosesNoRow() {
+        String owner = owner();
+        String boot = bootId(owner);
+        withstands(
+                "Switchover with a failing ExecStop",
+                List.of(owner),
+                () -> {
+                    run(owner, BREAK_STOP_COMMAND);
+                    switchOver(owner);
+                    awaitReboot(owner, boot);
                 });
     }
 
