@@ -71,6 +71,7 @@ class HistoryIT {
     private static void plannedMove(Cluster cluster) {
         LabHost primary = cluster.primary;
         String standby = primary.program().command("hb_standby");
+        awaitGroupsRunning(primary);
         primary.run("env", "SUDO_USER=carol", standby, "all").mustSucceed();
         cluster.awaitRscStatus("none", "all");
 
@@ -86,6 +87,13 @@ class HistoryIT {
                     "secondary .* ms  started Svc::p",
                     "=> takeover of .* from primary to secondary took \\d+ ms \\(stop \\d+, start");
         }
+        awaitOutput(primary, List.of("history", "--json"), "group_released[^}]*duration_ms\":0");
+        awaitGroupsRunning(primary);
+    }
+
+    /** Until then, the next failover would continue the previous outage. */
+    private static void awaitGroupsRunning(LabHost observer) {
+        awaitOutput(observer, List.of("status"), "2 of 2 groups started");
     }
 
     /** Opening a FIFO blocks as a hung disk does. */

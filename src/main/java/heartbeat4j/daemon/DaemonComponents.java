@@ -9,6 +9,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.message.Message;
+import heartbeat4j.core.status.GroupPlacement;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.resource.DirectorManager;
@@ -295,7 +296,13 @@ final class DaemonComponents implements LinkListener {
 
     /** On the loop's thread, in each iteration. */
     void sampleGroups(Engine engine) {
-        groupAges.sample(context.now(), engine::placements);
+        groupAges.sample(context.now(), now -> observeGroups(engine, now));
+    }
+
+    private List<GroupPlacement> observeGroups(Engine engine, Moment now) {
+        List<GroupPlacement> placements = engine.placements(now);
+        history().recorder().observed(now, placements);
+        return placements;
     }
 
     StatusDocument status(Engine engine) {
@@ -321,7 +328,7 @@ final class DaemonComponents implements LinkListener {
                         health.notified(),
                         counters.counted(),
                         ignored(engine));
-        groupAges.update(now, engine.placements(now));
+        groupAges.update(now, observeGroups(engine, now));
         return StatusDocument.of(status, now, surroundings, groupAges);
     }
 

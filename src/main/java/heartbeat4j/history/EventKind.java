@@ -27,6 +27,8 @@ public enum EventKind {
     FENCE_STARTED,
     FENCE_FAILED,
     FENCED,
+    /** Not stored: a failover's first step, from the duration of its release or acquisition. */
+    OUTAGE_BEGAN,
     GROUP_RELEASED,
     GROUP_ACQUIRED,
     GROUP_RUNNING,

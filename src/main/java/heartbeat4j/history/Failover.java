@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param from the previous owner; empty if unknown
  * @param reason the code of the release if that is among the steps, otherwise of the acquisition
- * @param steps in order, never empty
+ * @param steps in order, never empty; the first is the moment the service stopped, if known
  */
 public record Failover(
         String group,
@@ -66,6 +66,11 @@ public record Failover(
     /** The Unix time of the first step. */
     public long startMillis() {
         return steps.getFirst().millis();
+    }
+
+    /** Orders failovers, since all attempts to end one outage have the same beginning. */
+    long acquiredMillis() {
+        return last(EventKind.GROUP_ACQUIRED).orElseGet(this::startMillis);
     }
 
     public long durationMillis() {

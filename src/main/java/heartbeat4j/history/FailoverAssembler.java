@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Assembles failover timelines from the ordered events of one node or of several. */
 final class FailoverAssembler {
@@ -62,7 +63,25 @@ final class FailoverAssembler {
                     acquired.node(),
                     (planned ? first : acquired).event().reason(),
                     result,
-                    steps);
+                    Stream.concat(earlierOutage().stream(), steps.stream()).toList());
+        }
+
+        /** The moment at which the service stopped, if that was before the first recorded step. */
+        private Optional<TimedEvent> earlierOutage() {
+            TimedEvent first = steps.getFirst();
+            if (first.is(EventKind.GROUP_RELEASED) && first.event().millis() == 0) {
+                // The group ran until its release; the new owner's view of that is less exact.
+                return Optional.empty();
+            }
+            return steps.stream()
+                    .filter(
+                            it ->
+                                    it.is(EventKind.GROUP_RELEASED)
+                                            || it.is(EventKind.GROUP_ACQUIRED))
+                    .filter(it -> it.event().millis() > 0)
+                    .map(TimedEvent::outageBegan)
+                    .filter(it -> it.millis() < first.millis())
+                    .min(Comparator.comparingLong(TimedEvent::millis));
         }
     }
 
@@ -70,13 +89,13 @@ final class FailoverAssembler {
         this.completed = completed;
     }
 
-    /** All failovers among these events, by their beginning. */
+    /** All failovers among these events, in the order of their acquisitions. */
     static List<Failover> of(List<TimedEvent> events) {
         List<Failover> all = new ArrayList<>();
         FailoverAssembler assembler = new FailoverAssembler(all::add);
         events.forEach(assembler::add);
         all.addAll(assembler.open());
-        all.sort(Comparator.comparingLong(Failover::startMillis));
+        all.sort(Comparator.comparingLong(Failover::acquiredMillis));
         return all;
     }
 

@@ -11,7 +11,8 @@ import java.util.function.UnaryOperator;
  * @param outcome a short result, such as ok, timeout, exit 1, up or down
  * @param reason a code from a small fixed set, such as node_failure
  * @param user who ran the command
- * @param millis how long the operation or the peer's silence lasted; {@link #NO_DURATION} otherwise
+ * @param millis how long the operation or the peer's silence lasted, or how long a released or
+ *     acquired group had been down; {@link #NO_DURATION} otherwise
  * @param detail free text
  */
 public record HistoryEvent(
@@ -145,6 +146,7 @@ public record HistoryEvent(
             case FENCE_STARTED -> "fencing " + peer;
             case FENCE_FAILED -> "fencing of " + peer + " " + outcome;
             case FENCED -> "node " + peer + " fenced" + optional(", confirmed by ", reason);
+            case OUTAGE_BEGAN -> "outage of group " + group + " began";
             case GROUP_RELEASED -> "releasing group " + group + optional(" to ", peer) + cause();
             case GROUP_ACQUIRED -> "acquiring group " + group + optional(" from ", peer) + cause();
             case GROUP_RUNNING -> "group " + group + " is running";

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
  *
  * @param groups the configured groups; empty if the daemon is not running
  * @param events in order
- * @param failovers by their beginning; their steps are among the events
+ * @param failovers in order; their steps are among the events, except {@link
+ *     EventKind#OUTAGE_BEGAN}
  */
 public record HistoryReport(
         List<Source> sources,

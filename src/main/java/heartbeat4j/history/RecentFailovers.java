@@ -59,7 +59,7 @@ final class RecentFailovers {
     synchronized List<Failover> list(ClockReading now) {
         List<Failover> all =
                 Stream.concat(recent.stream(), assembler.open().stream())
-                        .sorted(Comparator.comparingLong(Failover::startMillis))
+                        .sorted(Comparator.comparingLong(Failover::acquiredMillis))
                         .toList();
         return last(all, FAILOVERS_MAX).stream().map(it -> it.shifted(now.bootMillis())).toList();
     }

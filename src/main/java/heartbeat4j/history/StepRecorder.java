@@ -8,6 +8,7 @@ import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.GroupPlacement;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
@@ -36,6 +37,7 @@ public final class StepRecorder {
                     "setsite", "hb_setsite");
 
     private final History history;
+    private final GroupOutages outages = new GroupOutages();
     private final Map<JobId, Operation> operations = new HashMap<>();
     private final Map<FenceId, NodeName> fences = new HashMap<>();
     private final Set<FenceId> cancelled = new HashSet<>();
@@ -58,6 +60,11 @@ public final class StepRecorder {
         history.record(HistoryEvent.of(EventKind.DAEMON_STARTED).withSubject(version));
     }
 
+    /** Notes which groups are running in the cluster. */
+    public void observed(Moment now, List<GroupPlacement> placements) {
+        history.guarded(() -> outages.observe(now, placements));
+    }
+
     /** Records one step of the core, before its actions are performed. */
     public void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
         history.guarded(() -> recordStep(now, input, changes, actions));
@@ -67,7 +74,7 @@ public final class StepRecorder {
             Moment now, Event input, List<StateChange> changes, List<Action> actions) {
         record(now, input);
         for (StateChange change : changes) {
-            record(change);
+            record(now, change);
         }
         for (Action action : actions) {
             record(now, action);
@@ -112,7 +119,7 @@ public final class StepRecorder {
         }
     }
 
-    private void record(StateChange change) {
+    private void record(Moment now, StateChange change) {
         switch (change) {
             case StateChange.PeerStatus(NodeName node, String state) ->
                     history.record(of(EventKind.NODE_STATUS, node).withOutcome(state));
@@ -121,6 +128,8 @@ public final class StepRecorder {
             case StateChange.PeerDead(NodeName node, Optional<Duration> silence) -> {
                 long millis = silence.map(Duration::toMillis).orElse(HistoryEvent.NO_DURATION);
                 history.record(of(EventKind.NODE_DEAD, node).withMillis(millis));
+                silence.ifPresent(
+                        it -> outages.nodeDied(node, new Moment(now.nanos() - it.toNanos())));
             }
             case StateChange.FenceConfirmed(NodeName node, boolean byOperator) ->
                     history.record(
@@ -149,11 +158,11 @@ public final class StepRecorder {
                                     .withResource(resource.text())
                                     .withReason("monitor")
                                     .withDetail(detail));
-            case StateChange.OwnerChanged it -> ownerChanged(it);
+            case StateChange.OwnerChanged it -> ownerChanged(now, it);
         }
     }
 
-    private void ownerChanged(StateChange.OwnerChanged change) {
+    private void ownerChanged(Moment now, StateChange.OwnerChanged change) {
         HistoryEvent event =
                 HistoryEvent.of(
                                 change.acquired()
@@ -162,7 +171,10 @@ public final class StepRecorder {
                         .withPeer(change.peer().map(NodeName::text).orElse(""))
                         .withReason(change.reason().code())
                         .withDetail(change.detail());
-        change.groups().forEach(group -> history.record(event.withGroup(group.text())));
+        for (GroupName group : change.groups()) {
+            long downMillis = outages.ownerChanged(now, group, change);
+            history.record(event.withGroup(group.text()).withMillis(downMillis));
+        }
     }
 
     private void record(Moment now, Action action) {

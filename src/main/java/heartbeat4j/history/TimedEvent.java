@@ -13,11 +13,17 @@ public record TimedEvent(String node, long millis, HistoryEvent event) {
         return new TimedEvent(node, millis - event.millis(), last);
     }
 
+    /** The beginning of the outage that this release or acquisition has recorded. */
+    TimedEvent outageBegan() {
+        HistoryEvent began = HistoryEvent.of(EventKind.OUTAGE_BEGAN).withGroup(event.group());
+        return new TimedEvent(node, millis - event.millis(), began);
+    }
+
     boolean hasLastHeartbeat() {
         return is(EventKind.NODE_DEAD) && event.millis() >= 0;
     }
 
-    boolean is(EventKind kind) {
+    public boolean is(EventKind kind) {
         return event.kind() == kind;
     }
 

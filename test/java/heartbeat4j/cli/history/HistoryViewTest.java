@@ -62,6 +62,23 @@ class HistoryViewTest {
         assertEquals(List.of("Missing: carol: it did not respond"), HistoryView.problems(REPORT));
     }
 
+    @Test
+    void anEarlierOutageIsTheFirstStep() {
+        HistoryEvent began = HistoryEvent.of(EventKind.OUTAGE_BEGAN).withGroup("10.0.0.1");
+        List<TimedEvent> steps = List.of(new TimedEvent("bob", 0, began), ACQUIRED, RUNNING);
+        var failover = new Failover("10.0.0.1", "alice", "bob", "", Failover.Result.OK, steps);
+        var report = new HistoryReport(List.of(), List.of(), REPORT.events(), List.of(failover));
+
+        List<String> lines = HistoryView.lines(report, ZoneOffset.UTC);
+
+        assertEquals(
+                "1970-01-01 00:00:00.000  bob        +0 ms  outage of group 10.0.0.1 began",
+                lines.getFirst());
+        assertEquals(
+                "  => takeover of 10.0.0.1 from alice to bob took 1250 ms (start 250)",
+                lines.getLast());
+    }
+
     private static List<String> lastMove(EventKind kind, String reason) {
         HistoryEvent later = HistoryEvent.of(kind).withGroup("10.0.0.1").withReason(reason);
         List<TimedEvent> events = List.of(ACQUIRED, RUNNING, new TimedEvent("bob", 9000, later));

@@ -26,7 +26,10 @@ class GroupAgesTest {
     private void sample(int seconds, String owner, GroupState state) {
         ages.sample(
                 at(seconds),
-                _ -> List.of(new GroupPlacement(WEB, List.of(NodeName.of(owner)), List.of(state))));
+                _ ->
+                        List.of(
+                                new GroupPlacement(
+                                        WEB, List.of(NodeName.of(owner)), List.of(state), false)));
     }
 
     @Test

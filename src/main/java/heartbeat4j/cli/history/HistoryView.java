@@ -1,5 +1,6 @@
 package heartbeat4j.cli.history;
 
+import heartbeat4j.history.EventKind;
 import heartbeat4j.history.Failover;
 import heartbeat4j.history.HistoryReport;
 import heartbeat4j.history.TimedEvent;
@@ -8,11 +9,13 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The history as text, one event a line. The steps of a failover keep their place in the one order
@@ -33,7 +36,7 @@ public final class HistoryView {
         }
         int width = report.events().stream().mapToInt(it -> it.node().length()).max().orElse(1);
         List<String> lines = new ArrayList<>();
-        for (TimedEvent event : report.events()) {
+        for (TimedEvent event : withOutages(report)) {
             String offset = offsets.containsKey(event) ? "+" + offsets.get(event) + " ms" : "";
             lines.add(
                     TIME.format(Instant.ofEpochMilli(event.millis()).atZone(zone))
@@ -46,6 +49,19 @@ public final class HistoryView {
             }
         }
         return lines;
+    }
+
+    private static List<TimedEvent> withOutages(HistoryReport report) {
+        Stream<TimedEvent> outages =
+                report.failovers().stream()
+                        .map(it -> it.steps().getFirst())
+                        .filter(it -> it.is(EventKind.OUTAGE_BEGAN))
+                        .distinct();
+        Stream<TimedEvent> recorded =
+                report.events().stream().filter(it -> !it.is(EventKind.OUTAGE_BEGAN));
+        return Stream.concat(recorded, outages)
+                .sorted(Comparator.comparingLong(TimedEvent::millis))
+                .toList();
     }
 
     /** One line with the group, the nodes, the result and the duration of each stage. */

@@ -46,7 +46,8 @@ final class GroupPlacements {
                     if (nodes.isEmpty()) {
                         states.addAll(reported.values());
                     }
-                    placements.add(new GroupPlacement(group, nodes, states));
+                    placements.add(
+                            new GroupPlacement(group, nodes, states, disabled.contains(group)));
                 });
         return placements;
     }

@@ -11,7 +11,7 @@ import java.util.List;
  * @param states its state on each owner; without an owner, on each node where it is not stopped
  */
 public record GroupPlacement(
-        GroupName group, List<NodeName> owners, List<Status.GroupState> states) {
+        GroupName group, List<NodeName> owners, List<Status.GroupState> states, boolean disabled) {
     public GroupPlacement {
         owners = List.copyOf(owners);
         states = List.copyOf(states);

@@ -1,0 +1,80 @@
+package heartbeat4j.history;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.GroupPlacement;
+import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.core.step.StateChange;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tracks since when each group has not been running on any node. The events of one node cannot show
+ * that: they do not say whether a group that it released has run elsewhere.
+ */
+final class GroupOutages {
+    /** Omits disabled groups, and groups that this daemon has not seen running. */
+    private Map<GroupName, LastRun> runs = new HashMap<>();
+
+    /**
+     * The last period in which a group was running.
+     *
+     * @param end absent while it still runs
+     * @param ownerDied the end is the owner's last heartbeat
+     */
+    private record LastRun(List<NodeName> owners, Optional<Moment> end, boolean ownerDied) {
+        LastRun endedBy(Moment moment, boolean died) {
+            return end.filter(moment::reached).isPresent()
+                    ? this
+                    : new LastRun(owners, Optional.of(moment), died);
+        }
+
+        boolean ranOnlyOn(NodeName node) {
+            return owners.equals(List.of(node));
+        }
+    }
+
+    void observe(Moment now, List<GroupPlacement> placements) {
+        Map<GroupName, LastRun> current = HashMap.newHashMap(placements.size());
+        for (GroupPlacement placement : placements) {
+            GroupName group = placement.group();
+            if (placement.disabled()) {
+                continue;
+            }
+            if (!placement.owners().isEmpty() && placement.states().contains(GroupState.RUNNING)) {
+                current.put(group, new LastRun(placement.owners(), Optional.empty(), false));
+            } else if (runs.containsKey(group)) {
+                current.put(group, runs.get(group).endedBy(now, false));
+            }
+        }
+        runs = current;
+    }
+
+    void nodeDied(NodeName node, Moment lastHeartbeat) {
+        runs.replaceAll((_, run) -> run.ranOnlyOn(node) ? run.endedBy(lastHeartbeat, true) : run);
+    }
+
+    /**
+     * Returns for how many milliseconds the group had been down when this node acquired or released
+     * it, or {@link HistoryEvent#NO_DURATION}.
+     */
+    long ownerChanged(Moment now, GroupName group, StateChange.OwnerChanged change) {
+        if (!runs.containsKey(group) || change.reason() == OwnershipReason.ALREADY_RUNNING) {
+            return HistoryEvent.NO_DURATION;
+        }
+        LastRun run = runs.get(group).endedBy(now, false);
+        runs.put(group, run);
+        boolean datedByLastHeartbeat =
+                run.ownerDied()
+                        && change.reason() == OwnershipReason.NODE_FAILURE
+                        && change.peer().filter(run::ranOnlyOn).isPresent();
+        return datedByLastHeartbeat
+                ? HistoryEvent.NO_DURATION
+                : now.since(run.end().orElseThrow()).toMillis();
+    }
+}
