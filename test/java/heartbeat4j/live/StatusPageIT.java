@@ -62,6 +62,7 @@ class StatusPageIT {
             cluster.started();
             browser.open(URL);
             await(lab, browser, "OK 2 of 2 nodes", Cluster.FLOATING + " running primary");
+            await(lab, browser, "linux-ha as seen by secondary", "Database, Svc, director");
             assertEquals("true", browser.evaluate("window.notReloaded = true"));
 
             cluster.primary.powerCut();

@@ -66,7 +66,8 @@ class EndpointsTest {
         }
 
         void answer() {
-            requests.getLast().complete(new NodeState(document, List.of(), silent));
+            requests.getLast()
+                    .complete(new NodeState(document, List.of(), silent, "web", List.of()));
         }
 
         @Override
@@ -250,7 +251,9 @@ class EndpointsTest {
 
         assertFalse(metrics.contains("hunter"), metrics);
         String view =
-                PublicStatus.of(new StatusSource.NodeState(daemon.document, List.of(), false))
+                PublicStatus.of(
+                                new StatusSource.NodeState(
+                                        daemon.document, List.of(), false, "web", List.of()))
                         .toString();
         assertTrue(view.contains("GROUP_FAILED"), view);
         assertFalse(view.contains("hunter"), view);

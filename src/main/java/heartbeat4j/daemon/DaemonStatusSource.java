@@ -55,7 +55,9 @@ final class DaemonStatusSource implements StatusSource {
                     new NodeState(
                             components.status(engine),
                             context.configuration().groups(),
-                            engine.silent()));
+                            engine.silent(),
+                            context.configuration().parameters().getOrDefault("cluster", ""),
+                            context.configuration().quorum().witnesses()));
         } catch (RuntimeException e) {
             // A request from the network must not end the daemon.
             answer.completeExceptionally(e);

@@ -2,15 +2,14 @@ package heartbeat4j.monitoring;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.history.EventKind;
 import heartbeat4j.history.Failover;
 import heartbeat4j.history.HistoryEvent;
 import heartbeat4j.history.TimedEvent;
 
+import java.util.Comparator;
 import java.util.List;
 
 /** Draws this node's recent failovers on the status page, without arguments and script output. */
@@ -19,6 +18,13 @@ final class FailoverTimelines {
 
     /** Of a longer timeline, the steps before the last are left out. */
     static final int STEPS_MAX = 20;
+
+    /** Further groups of one incident are only counted. */
+    private static final int NAMES_MAX = 30;
+
+    private static final Comparator<Failover> WORST_FIRST =
+            Comparator.comparing((Failover it) -> Tone.of(it.result().code()))
+                    .thenComparingLong(it -> -it.durationMillis());
 
     private final Html html;
     private final PublicStatus status;
@@ -30,34 +36,60 @@ final class FailoverTimelines {
 
     /** Takes them oldest first and shows them newest first. */
     void add(List<Failover> all) {
-        List<Failover> failovers = all.reversed().stream().filter(it -> !plainStart(it)).toList();
+        List<Incident> incidents = Incident.of(all.stream().filter(this::isListed).toList());
         html.add("<section id=failovers><h2>Recent failovers to {}</h2>", status.self());
-        if (failovers.isEmpty()) {
+        if (incidents.isEmpty()) {
             html.add("<p class=note>None. <code>ha history</code> covers all nodes.</p>");
         }
-        failovers.stream().limit(FAILOVERS_MAX).forEach(this::timeline);
-        html.omitted(failovers.size(), FAILOVERS_MAX, "ha history");
+        incidents.reversed().stream().limit(FAILOVERS_MAX).forEach(this::timeline);
+        html.omitted(incidents.size(), FAILOVERS_MAX, "ha history");
         html.add("</section>");
+    }
+
+    /** A disabled group changes its owner without starting. */
+    private boolean isListed(Failover failover) {
+        PublicStatus.ResourceGroup group = status.groups().get(name(failover));
+        boolean disabled = group != null && group.disabled();
+        return !plainStart(failover)
+                && !(disabled && failover.result() == Failover.Result.INCOMPLETE);
+    }
+
+    private String name(Failover failover) {
+        return status.publicName().apply(failover.group());
     }
 
     private static boolean plainStart(Failover failover) {
         return failover.from().isEmpty()
                 && failover.reason().equals(OwnershipReason.UNOWNED.code())
+                && !failover.steps().getFirst().is(EventKind.OUTAGE_BEGAN)
                 && failover.result() != Failover.Result.FAILED;
     }
 
-    private void timeline(Failover failover) {
-        String group = status.publicName().apply(failover.group());
+    private void timeline(Incident incident) {
+        List<Failover> failovers = incident.failovers().stream().sorted(WORST_FIRST).toList();
+        Failover worst = failovers.getFirst();
+        if (failovers.size() == 1) {
+            heading(name(worst), worst);
+        } else {
+            heading(failovers.size() + " groups", worst);
+            otherGroups(worst, failovers.subList(1, failovers.size()));
+        }
+        steps(worst);
+    }
+
+    private void heading(String subject, Failover failover) {
         html.add(
                 "<h3>{}{} ",
-                group,
+                subject,
                 failover.from().isEmpty() ? "" : " from " + ConfigText.visible(failover.from()));
         html.state(failover.result().code());
         html.add(
                 "</h3><p class=note>{} &middot; {} &middot; <span class=time>total {}</span>",
                 PageTimes.date(failover.startMillis()),
                 failover.reason().replace('_', ' '),
-                PageTimes.seconds(failover.durationMillis()));
+                failover.result() == Failover.Result.INCOMPLETE
+                        ? "unknown"
+                        : PageTimes.seconds(failover.durationMillis()));
         failover.stages()
                 .forEach(
                         (stage, millis) ->
@@ -65,7 +97,26 @@ final class FailoverTimelines {
                                         " &middot; <span class=time>{} {}</span>",
                                         stage.code(),
                                         PageTimes.seconds(millis)));
-        html.add("</p><ol>");
+        html.add("</p>");
+    }
+
+    private void otherGroups(Failover shown, List<Failover> others) {
+        html.add("<p class=note>The steps are those of {}. Other groups:", name(shown));
+        for (int i = 0; i < Math.min(others.size(), NAMES_MAX); i++) {
+            Failover other = others.get(i);
+            html.add("{} {}", i == 0 ? "" : ",", name(other));
+            if (other.result() != Failover.Result.OK) {
+                html.add(" ");
+                html.state(other.result().code());
+            }
+        }
+        html.add("</p>");
+        html.omitted(others.size(), NAMES_MAX, "ha history");
+    }
+
+    private void steps(Failover failover) {
+        String group = name(failover);
+        html.add("<ol>");
         List<TimedEvent> steps = failover.steps();
         for (int i = 0; i < steps.size(); i++) {
             if (i < STEPS_MAX - 1 || i == steps.size() - 1) {
@@ -100,12 +151,6 @@ final class FailoverTimelines {
         if (resource.isEmpty()) {
             return event.describe();
         }
-        // A resource gets the name that a group of only this resource would have.
-        Group alone =
-                new Group(
-                        new GroupName(resource),
-                        NodeName.of(step.node()),
-                        List.of(Resource.parse(resource)));
-        return event.withResource(PublicNames.preferredName(alone)).describe();
+        return event.withResource(PublicNames.ofResource(Resource.parse(resource))).describe();
     }
 }

@@ -35,15 +35,7 @@ final class Html {
 
     /** Appends a state; the style sheet adds a symbol and a colour. */
     void state(String state) {
-        String kind =
-                switch (state) {
-                    case "active", "running", "up", "in", "ok" -> "ok";
-                    case "dead", "failed", "blocked", "stopped", "down", "out", "critical" ->
-                            "critical";
-                    case "unknown", "disabled" -> "unknown";
-                    default -> "warning";
-                };
-        add("<span class='state {}'>{}</span>", kind, state);
+        add("<span class='state {}'>{}</span>", Tone.of(state).styleClass(), state);
     }
 
     /** Says how many items were left out, if any, and which command lists them. */

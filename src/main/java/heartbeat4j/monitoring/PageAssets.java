@@ -21,7 +21,7 @@ final class PageAssets {
                 --line: #2d3644; --accent: #6ea8fe; --good: #56d083; --warn: #f0b549;
                 --bad: #ff8580 } }
             * { box-sizing: border-box }
-            body { max-width: 68rem; margin: 0 auto; padding: 1rem; background: var(--page);
+            body { max-width: 84rem; margin: 0 auto; padding: 1rem; background: var(--page);
               color: var(--text); font: .875rem/1.45 system-ui, sans-serif;
               overflow-wrap: anywhere; font-variant-numeric: tabular-nums }
             header { margin: 0 0 .75rem; color: var(--muted) }
@@ -29,13 +29,15 @@ final class PageAssets {
             h2 { margin: 0 0 .4rem; font-size: 1rem }
             h3 { margin: .75rem 0 .15rem; font-size: .875rem }
             p { margin: .15rem 0 }
-            main { display: grid; gap: .75rem; grid-template-columns: repeat(2, minmax(0, 1fr)) }
+            main { display: grid; gap: .75rem;
+              grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) }
             section { grid-column: 1 / -1; padding: .8rem 1rem; background: var(--card);
               border: 1px solid var(--line); border-radius: .5rem }
             .ok { --tone: var(--good); --symbol: "\\2713" }
             .warning { --tone: var(--warn); --symbol: "\\25B2" }
             .critical { --tone: var(--bad); --symbol: "\\2715" }
             .unknown { --tone: var(--muted); --symbol: "?" }
+            .disabled { --tone: var(--muted); --symbol: "\\25CB" }
             .state { color: var(--tone); font-weight: 600; white-space: nowrap }
             .state::before { content: var(--symbol); margin-right: .35em }
             .verdict { border-left: .4rem solid var(--tone);
@@ -50,7 +52,7 @@ final class PageAssets {
             tbody tr { border-top: 1px solid var(--line) }
             .time, .node { overflow-wrap: break-word }
             #balancer table { table-layout: fixed }
-            #balancer th:first-child { width: 50% }
+            #balancer th:first-child { width: 32% }
             h3 .state { margin: 0 .4em }
             .time { white-space: nowrap }
             ol { margin-top: .4rem }
@@ -59,11 +61,20 @@ final class PageAssets {
             ol .time { text-align: right; color: var(--muted) }
             svg { width: calc(100% - .5rem); height: 14px; overflow: visible; fill: var(--accent) }
             rect { opacity: .35 }
-            @media (min-width: 60rem) { #nodes, #groups { grid-column: auto } }
+            @media (min-width: 64rem) {
+              main:not(:has(.columns)) :is(#nodes, #groups) { grid-column: auto }
+              #groups th[scope=row] { min-width: 8.5rem }
+              .columns { display: grid; grid-template-columns: 1fr 1fr; gap: 2rem;
+                align-items: start; font-size: .8125rem } }
             @media (max-width: 36rem) {
               body { padding: .5rem; font-size: .8125rem }
               h1 { display: block }
               section { padding: .7rem }
+              #groups tr { display: grid; grid-template-columns: minmax(0, 8rem) 1fr 1fr 2.5rem }
+              #groups td.note { grid-column: 1 / -1; padding-top: 0 }
+              #groups th:last-child, .columns table + table thead { display: none }
+              #balancer table { table-layout: auto }
+              #balancer th:first-child { width: 42% }
               ol li { grid-template-columns: 4.5rem 1fr }
               svg { grid-column: 2 } }
             #stale { position: absolute; visibility: hidden }
@@ -84,7 +95,7 @@ final class PageAssets {
             root.classList.add('scripted');
             function expire() {
               root.classList.add('stale');
-              document.title = 'UNKNOWN - heartbeat4j';
+              document.title = 'UNKNOWN - ' + document.querySelector('h1').textContent;
               document.getElementById('since').textContent =
                 'Last update: ' + new Date(updated).toLocaleString();
             }

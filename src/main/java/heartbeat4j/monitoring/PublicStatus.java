@@ -32,16 +32,19 @@ import java.util.function.UnaryOperator;
  * @param operational this node has joined the cluster and sends heartbeats
  * @param groups by public name, in haresources order
  * @param quorate absent in a cluster of two nodes
+ * @param votes how many nodes are in contact and how many are required; empty with two nodes
  * @param refused the number of refused packets, by reason
  * @param unixMillis when the status was read
  * @param publicName maps the internal name of a present or former group to its public name
  */
 record PublicStatus(
+        String clusterName,
         String self,
         boolean operational,
         List<Node> nodes,
         Map<String, ResourceGroup> groups,
         Optional<Boolean> quorate,
+        String votes,
         List<Check> checks,
         List<StatusDocument.Counters> links,
         Map<String, Long> refused,
@@ -54,6 +57,7 @@ record PublicStatus(
     record Node(
             String name,
             boolean ping,
+            boolean witness,
             String state,
             boolean standby,
             OptionalLong silentMillis,
@@ -63,6 +67,7 @@ record PublicStatus(
     record ResourceGroup(
             String name,
             String state,
+            List<String> resources,
             List<String> owners,
             boolean disabled,
             boolean unmanaged,
@@ -85,8 +90,10 @@ record PublicStatus(
             // A file may list a server twice.
             Map<String, RealServer> servers = new LinkedHashMap<>();
             for (DirectorView.Server it : service.servers()) {
+                String reason = it.state().equals("out") ? OutReason.of(it.check()) : "";
                 servers.putIfAbsent(
-                        it.address(), new RealServer(it.address(), it.state(), it.weight()));
+                        it.address(),
+                        new RealServer(it.address(), it.state(), it.weight(), reason));
             }
             return new VirtualService(
                     service.address(), service.up(), List.copyOf(servers.values()));
@@ -94,7 +101,7 @@ record PublicStatus(
     }
 
     /** A real server; see {@link DirectorView.Server}. */
-    record RealServer(String address, String state, int weight) {
+    record RealServer(String address, String state, int weight, String outReason) {
         /** Whether its health check passes; it may still be drained. */
         boolean up() {
             return !state.equals("out") && !state.equals("unknown");
@@ -103,18 +110,21 @@ record PublicStatus(
 
     static PublicStatus of(StatusSource.NodeState state) {
         StatusDocument document = state.document();
-        Map<String, String> names = groupNames(state);
+        Map<String, Group> lines = lines(state);
+        Map<String, String> names = PublicNames.ofGroups(List.copyOf(lines.values()));
         Map<String, ResourceGroup> groups = new LinkedHashMap<>();
         for (GroupSummary group : GroupSummary.of(document)) {
             String name = names.get(group.group().name());
-            groups.put(name, group(document, group, name));
+            groups.put(name, group(document, group, name, lines.get(group.group().name())));
         }
         return new PublicStatus(
+                ConfigText.visible(state.clusterName()),
                 ConfigText.visible(document.self()),
                 document.state().equals("active") && !state.silent(),
-                document.nodes().stream().map(node -> node(document, node)).toList(),
+                document.nodes().stream().map(node -> node(state, node)).toList(),
                 groups,
                 document.quorum().map(StatusDocument.Quorum::present),
+                document.quorum().map(StatusDocument.Quorum::summary).orElse(""),
                 checks(document.checks(), names),
                 document.links(),
                 document.dropped(),
@@ -128,13 +138,13 @@ record PublicStatus(
     }
 
     /** A group that a reload has removed is in the status until it has stopped. */
-    private static Map<String, String> groupNames(StatusSource.NodeState state) {
+    private static Map<String, Group> lines(StatusSource.NodeState state) {
         Map<String, Group> all = new LinkedHashMap<>();
         state.groups().forEach(group -> all.put(group.name().text(), group));
         for (GroupView group : state.document().groups()) {
             all.computeIfAbsent(group.name(), _ -> line(group));
         }
-        return PublicNames.ofGroups(List.copyOf(all.values()));
+        return all;
     }
 
     private static Group line(GroupView group) {
@@ -146,11 +156,13 @@ record PublicStatus(
                 resources.isEmpty() ? List.of(Resource.parse(group.name())) : resources);
     }
 
-    private static ResourceGroup group(StatusDocument document, GroupSummary summary, String name) {
+    private static ResourceGroup group(
+            StatusDocument document, GroupSummary summary, String name, Group line) {
         GroupView group = summary.group();
         return new ResourceGroup(
                 name,
                 localState(document, group),
+                line.resources().stream().map(PublicNames::ofResource).toList(),
                 document.owners(group).stream().map(ConfigText::visible).toList(),
                 document.disabled(group),
                 document.admin().unmanaged().contains(group.name()),
@@ -174,14 +186,15 @@ record PublicStatus(
         return incomplete ? "stopped" : group.state();
     }
 
-    private static Node node(StatusDocument document, StatusDocument.Node node) {
+    private static Node node(StatusSource.NodeState state, StatusDocument.Node node) {
         boolean standby =
-                document.admin().settings().stream()
+                state.document().admin().settings().stream()
                         .filter(setting -> setting.kind().equals("standby"))
                         .anyMatch(setting -> setting.target().equals(Optional.of(node.name())));
         return new Node(
                 ConfigText.visible(node.name()),
                 node.ping(),
+                state.witnesses().stream().anyMatch(it -> it.text().equals(node.name())),
                 node.state(),
                 standby,
                 node.silentMillis(),

@@ -14,15 +14,20 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Renders the status page. Of a list that is too long, the items that need attention are shown. */
+/** Renders the status page. Every list begins with the items that need attention. */
 final class StatusPage {
     static final String CONTENT_TYPE = "text/html; charset=utf-8";
 
     static final int PROBLEMS_MAX = 20;
     static final int GROUPS_MAX = 100;
     static final int SERVICES_MAX = 25;
+
+    /** More groups are split into two tables, side by side. */
+    private static final int ONE_TABLE_GROUPS_MAX = 12;
 
     /** For each virtual service. */
     static final int SERVERS_MAX = 20;
@@ -40,7 +45,7 @@ final class StatusPage {
     /** The page while the event loop does not answer. */
     static String unknown() {
         StatusPage page = new StatusPage();
-        page.begin("UNKNOWN", "");
+        page.begin("UNKNOWN", "heartbeat4j", "");
         page.html.add(UNKNOWN, "verdict", "The daemon's event loop does not answer.");
         page.html.add("</section>");
         return page.end();
@@ -54,29 +59,32 @@ final class StatusPage {
         StatusPage page = new StatusPage();
         page.begin(
                 status.problems().verdict().name(),
+                status.clusterName(),
                 "as seen by " + status.self() + " at " + PageTimes.date(status.unixMillis()));
         page.verdict(status);
         page.problems(status.problems().list());
         page.nodes(status);
-        page.groups(status.groups().values());
+        page.groups(status);
         page.balancer(services);
         new FailoverTimelines(page.html, status).add(failovers);
         return page.end();
     }
 
-    private void begin(String verdict, String viewpoint) {
+    private void begin(String verdict, String name, String viewpoint) {
         html.add(
                 """
                 <!doctype html><html lang=en><head><meta charset=utf-8>
                 <meta name=viewport content='width=device-width, initial-scale=1'>
                 <noscript><meta http-equiv=refresh content=3></noscript>
-                <title>{} - heartbeat4j</title>
+                <title>{} - {}</title>
                 """,
-                verdict);
+                verdict,
+                name);
         html.add("<style>" + PageAssets.STYLE + "</style></head><body>");
         html.add(
-                "<header><h1 title='{}'>heartbeat4j</h1> {}</header>",
+                "<header><h1 title='{}'>{}</h1> {}</header>",
                 "version " + Version.text(),
+                name,
                 viewpoint);
         html.add(UNKNOWN, "stale", "The daemon does not answer.");
         html.add("<p id=since class=note></p></section><main>");
@@ -121,12 +129,16 @@ final class StatusPage {
 
     private void nodes(PublicStatus status) {
         html.add("<section id=nodes><h2>Nodes</h2>");
+        quorum(status);
         html.table("Node", "State", "Last seen", "Links");
-        for (Node node : status.nodes()) {
+        for (Node node : shown(status.nodes(), status.nodes().size(), StatusPage::nodeTone)) {
             html.add("<tr><th scope=row class=node>{}<td>", node.name());
             html.state(node.state().equals("ping") ? "up" : node.state());
             if (node.ping() || node.standby()) {
                 html.add(" <span class=time>{}</span>", node.ping() ? "ping node" : "standby");
+            }
+            if (node.witness()) {
+                html.add(" <span class=time>witness</span>");
             }
             String seen =
                     node.silentMillis().isPresent()
@@ -143,11 +155,53 @@ final class StatusPage {
         html.add("</table></section>");
     }
 
-    private void groups(Collection<ResourceGroup> groups) {
+    private void quorum(PublicStatus status) {
+        if (status.quorate().isEmpty()) {
+            html.add("<p class=note>Quorum applies only to three or more nodes.</p>");
+            return;
+        }
+        html.add("<p>Quorum ");
+        html.state(status.quorate().get() ? "present" : "lost");
+        html.add(" <span class=note>{}</span></p>", status.votes());
+    }
+
+    private static Tone nodeTone(Node node) {
+        boolean linksUp = node.links().stream().allMatch(it -> it.state().equals("up"));
+        return tone(node.state(), node.standby() || !linksUp);
+    }
+
+    private static Tone tone(String state, boolean hasProblem) {
+        return Tone.of(state) == Tone.OK && hasProblem ? Tone.WARNING : Tone.of(state);
+    }
+
+    private void groups(PublicStatus status) {
+        Set<String> withProblem =
+                status.problems().list().stream()
+                        .filter(it -> it.code().subjectType() == StatusProblem.SubjectType.GROUP)
+                        .map(StatusProblem::subject)
+                        .collect(Collectors.toSet());
+        List<ResourceGroup> groups =
+                shown(
+                        status.groups().values(),
+                        GROUPS_MAX,
+                        it -> tone(it.cluster().state(), withProblem.contains(it.name())));
         html.add("<section id=groups><h2>Groups</h2>");
-        html.table("Group", "State", "Node", "Age");
-        for (ResourceGroup group :
-                shown(groups, GROUPS_MAX, it -> it.cluster().state().equals("running"))) {
+        if (groups.size() <= ONE_TABLE_GROUPS_MAX) {
+            groupTable(groups);
+        } else {
+            int half = Math.ceilDiv(groups.size(), 2);
+            html.add("<div class=columns>");
+            groupTable(groups.subList(0, half));
+            groupTable(groups.subList(half, groups.size()));
+            html.add("</div>");
+        }
+        html.omitted(status.groups().size(), GROUPS_MAX, "ha status --verbose");
+        html.add("</section>");
+    }
+
+    private void groupTable(List<ResourceGroup> groups) {
+        html.table("Group", "State", "Node", "Age", "Resources");
+        for (ResourceGroup group : groups) {
             PublicStatus.ClusterState cluster = group.cluster();
             html.add("<tr><th scope=row>{}<td>", group.name());
             html.state(cluster.state());
@@ -157,10 +211,9 @@ final class StatusPage {
                     cluster.ageMillis().isPresent()
                             ? AgeFormat.of(cluster.ageMillis().getAsLong())
                             : "-");
+            html.add("<td class=note>{}", String.join(", ", group.resources()));
         }
         html.add("</table>");
-        html.omitted(groups.size(), GROUPS_MAX, "ha status --verbose");
-        html.add("</section>");
     }
 
     private void balancer(Optional<List<VirtualService>> answer) {
@@ -173,10 +226,14 @@ final class StatusPage {
             html.state("unknown");
             html.add(" The load balancer does not answer.");
         }
-        shown(services, SERVICES_MAX, it -> it.servers().stream().allMatch(RealServer::up))
-                .forEach(this::pool);
+        shown(services, SERVICES_MAX, StatusPage::serviceTone).forEach(this::pool);
         html.omitted(services.size(), SERVICES_MAX, "ha director");
         html.add("</section>");
+    }
+
+    private static Tone serviceTone(VirtualService service) {
+        return tone(
+                service.up() ? "up" : "down", !service.servers().stream().allMatch(RealServer::up));
     }
 
     private void pool(VirtualService service) {
@@ -187,19 +244,17 @@ final class StatusPage {
                 " <span class=note>{} of {} real servers healthy</span></h3>",
                 servers.stream().filter(RealServer::up).count(),
                 servers.size());
-        html.table("Real server", "State", "Weight");
-        for (RealServer server : shown(servers, SERVERS_MAX, it -> it.state().equals("in"))) {
+        html.table("Real server", "State", "Weight", "Reason");
+        for (RealServer server : shown(servers, SERVERS_MAX, it -> Tone.of(it.state()))) {
             html.add("<tr><td>{}<td>", server.address());
             html.state(server.state());
-            html.add("<td>{}", server.weight());
+            html.add("<td>{}<td>{}", server.weight(), server.outReason());
         }
         html.add("</table>");
         html.omitted(servers.size(), SERVERS_MAX, "ha director");
     }
 
-    private static <T> List<T> shown(Collection<T> all, int max, Predicate<T> healthy) {
-        return all.size() <= max
-                ? List.copyOf(all)
-                : all.stream().sorted(Comparator.comparing(healthy::test)).limit(max).toList();
+    private static <T> List<T> shown(Collection<T> all, int max, Function<T, Tone> tone) {
+        return all.stream().sorted(Comparator.comparing(tone)).limit(max).toList();
     }
 }

@@ -2,6 +2,7 @@ package heartbeat4j.monitoring;
 
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.director.DirectorView;
 import heartbeat4j.history.Failover;
@@ -17,7 +18,12 @@ public interface StatusSource {
      * @param groups the lines of haresources
      * @param silent the node sends no heartbeats, because peers may have taken its groups over
      */
-    record NodeState(StatusDocument document, List<Group> groups, boolean silent) {}
+    record NodeState(
+            StatusDocument document,
+            List<Group> groups,
+            boolean silent,
+            String clusterName,
+            List<NodeName> witnesses) {}
 
     /** A clock that also advances while the host is suspended. */
     Moment now();

@@ -43,6 +43,11 @@ public final class PublicNames {
         return ConfigText.visible(withoutArguments.orElse(group.resources().getFirst()).script());
     }
 
+    /** The address of a virtual IP, else the script. */
+    public static String ofResource(Resource resource) {
+        return isAddress(resource) ? address(resource) : ConfigText.visible(resource.script());
+    }
+
     /** Only the key of a well-formed address has a place. */
     private static boolean isAddress(Resource resource) {
         return !resource.key().place().isEmpty();
