@@ -28,6 +28,7 @@ class ControlRequestTest {
         requests.add(new ControlRequest.Parameter("deadtime"));
         requests.add(new ControlRequest.Clear("192.0.2.10"));
         requests.add(new ControlRequest.Snapshot());
+        requests.add(new ControlRequest.ScriptErrors());
         requests.add(new ControlRequest.Balancer());
         requests.add(new ControlRequest.Weigh("198.51.100.11:80", 0, 1800));
         requests.add(new ControlRequest.Weigh("198.51.100.11", -1, 0));

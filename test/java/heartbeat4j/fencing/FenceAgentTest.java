@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import heartbeat4j.config.model.FenceMethod.AgentCall;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
@@ -101,7 +102,9 @@ class FenceAgentTest {
         FenceResult result = run("grep pass >&2; exit 1", Map.of("password", "s3cret"), true);
 
         assertEquals(
-                new FenceResult(Verdict.BAD, folder + "/agent exited with code 1: password=***"),
+                new FenceResult(
+                        Verdict.BAD,
+                        folder + "/agent exited with code 1: " + ScriptText.mark("password=***")),
                 result);
         assertFalse(Files.exists(folder.resolve("debug")));
     }
@@ -145,7 +148,7 @@ class FenceAgentTest {
                 """;
 
         assertEquals(
-                folder + "/agent exited with code 1: Failed: no such plug",
+                folder + "/agent exited with code 1: " + ScriptText.mark("Failed: no such plug"),
                 run(script, Map.of(), false).reason());
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
@@ -78,10 +79,14 @@ class FenceScriptTest {
         FenceResult result = reset();
 
         assertEquals(Verdict.BAD, result.verdict());
-        assertEquals(script + " exited with code 3: no route to the socket", result.reason());
+        assertEquals(
+                script + " exited with code 3: " + ScriptText.mark("no route to the socket"),
+                result.reason());
 
         install("echo the socket says no; exit 1", "rwxr-xr-x");
-        assertEquals(script + " exited with code 1: the socket says no", reset().reason());
+        assertEquals(
+                script + " exited with code 1: " + ScriptText.mark("the socket says no"),
+                reset().reason());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
@@ -91,7 +92,8 @@ class StonithCommandTest {
         assertEquals(
                 new FenceResult(
                         Verdict.BAD,
-                        "the device failed to reset the node: cannot reach 198.51.100.9"),
+                        "the device failed to reset the node: "
+                                + ScriptText.mark("cannot reach 198.51.100.9")),
                 reset());
     }
 

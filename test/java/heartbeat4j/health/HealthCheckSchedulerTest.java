@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.config.model.HealthConfig.Watch;
 import heartbeat4j.config.model.Probe;
 import heartbeat4j.core.CheckName;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.host.process.OperatorCommands;
 
@@ -103,7 +104,7 @@ class HealthCheckSchedulerTest {
     @Test
     void aScriptIsRunAtOnceAndAgainAfterItsInterval() throws Exception {
         keep(watch("web", script("[ -e up ] || { echo refused >&2; exit 1; }", SOON)));
-        assertEquals(new Told("web", false, "exit code 1: refused"), next());
+        assertEquals(new Told("web", false, "exit code 1: " + ScriptText.mark("refused")), next());
 
         Files.createFile(folder.resolve("up"));
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.model.HealthConfig.Notify;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Role;
@@ -189,7 +190,8 @@ class NotifyRunnerTest {
                         new Notice(
                                 Notice.Level.WARN,
                                 hangs + " (192.0.2.10 is MASTER) failed",
-                                "killed: timed out after 2 s; last error output: no route")),
+                                "killed: timed out after 2 s; last error output: "
+                                        + ScriptText.mark("no route"))),
                 log.toString());
     }
 

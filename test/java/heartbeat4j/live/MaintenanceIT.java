@@ -8,8 +8,12 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import org.junit.jupiter.api.Test;
+import heartbeat4j.core.ScriptText;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
 import java.util.List;
 
 /** Maintenance mode, standby and disabled groups with real daemons. */
@@ -47,7 +51,7 @@ class MaintenanceIT {
     }
 
     @Test
-    void manualMovesAreAdoptedAndAwaited() {
+    void manualMovesAreAdoptedAndAwaited(@TempDir Path directory) {
         try (Cluster cluster = Cluster.running("off")) {
             aServiceThatWasMovedByHandIsAdoptedWhenMaintenanceEnds(cluster);
 
@@ -56,6 +60,7 @@ class MaintenanceIT {
             cluster.awaitRscStatus("local", "local");
             maintenanceFollowsAServiceIntoAnotherLine(cluster);
             waitExitsWithTheResultOfAMove(cluster);
+            onlyRootSeesWhyTheStartFailed(cluster, directory);
         }
     }
 
@@ -170,9 +175,32 @@ class MaintenanceIT {
         assertTrue(cluster.primary.serves("p"));
 
         cluster.secondary.setBehavior("p", "start", "exit", "1");
+        cluster.secondary.setBehavior("p", "start", "errors", "bad port\n\033[2Jgave up early");
         Shell.Output failed = cluster.primary.command("hb_standby", "--wait");
 
         assertEquals(1, failed.exit(), failed.text());
         assertTrue(failed.text().contains("is running on primary"), failed.text());
+    }
+
+    private static void onlyRootSeesWhyTheStartFailed(Cluster cluster, Path directory) {
+        LabHost host = cluster.secondary;
+        cluster.lab.await(
+                "the cause is logged",
+                () -> host.log("ha-log").contains("Output from start of Svc::p: bad port\n"));
+        String explained = ha(host, "explain", "Svc::p");
+        assertTrue(explained.contains("output:\n    bad port\n    gave up early\n"), explained);
+        assertTrue(host.command("ha", "status", "--json").text().contains("(gave up early)"));
+        String all = explained + host.log("ha-log") + host.log("ha-debug");
+        assertFalse(all.contains("[2J") || ScriptText.isMarked(all), all);
+
+        String asNobody =
+                "setpriv --reuid=65534 --regid=65534 --clear-groups "
+                        + Program.publicCopy(directory)
+                        + "/bin/ha ";
+        for (String query : List.of("explain", "status --json")) {
+            String text = host.run("sh", "-c", asNobody + query).text();
+            assertFalse(text.contains("bad port") || text.contains("gave up early"), text);
+            assertTrue(text.contains(query.equals("explain") ? "Svc::p" : "visible to root"), text);
+        }
     }
 }

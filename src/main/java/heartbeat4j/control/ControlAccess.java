@@ -1,5 +1,7 @@
 package heartbeat4j.control;
 
+import heartbeat4j.core.ScriptText;
+
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
 
@@ -23,6 +25,37 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
 
     boolean allows(ControlRequest request, SocketChannel client) {
         return request.readsOnly() || mayChange(request, client);
+    }
+
+    /** Returns the answer as this client may see it: script output is only for root. */
+    ControlAnswer filter(ControlAnswer answer, SocketChannel client) {
+        return switch (answer) {
+            case ControlAnswer.Ok(List<String> lines) ->
+                    new ControlAnswer.Ok(lines.stream().map(it -> filterLine(it, client)).toList());
+            case ControlAnswer.Refused(String reason) ->
+                    new ControlAnswer.Refused(filterLine(reason, client));
+            case ControlAnswer.Failed(String reason) ->
+                    new ControlAnswer.Failed(filterLine(reason, client));
+        };
+    }
+
+    private String filterLine(String line, SocketChannel client) {
+        if (!ScriptText.isMarked(line)) {
+            return line;
+        }
+        if (isPrivileged(client)) {
+            return ScriptText.reveal(line);
+        }
+        return line.startsWith("{\"") ? ScriptText.concealInJson(line) : ScriptText.conceal(line);
+    }
+
+    private boolean isPrivileged(SocketChannel client) {
+        try {
+            return users.contains(
+                    client.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName());
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private boolean mayChange(ControlRequest request, SocketChannel client) {

@@ -22,6 +22,9 @@ public sealed interface ControlRequest {
     /** The state that {@code ha plan} starts from, as one line of JSON. */
     record Snapshot() implements ControlRequest {}
 
+    /** The output of failed resource scripts; each line has a group, a tab and a text. */
+    record ScriptErrors() implements ControlRequest {}
+
     /** Hand over these groups to the peer. */
     record Standby(ResourceScope scope) implements ControlRequest {}
 
@@ -198,6 +201,7 @@ public sealed interface ControlRequest {
         return switch (command) {
             case "status" -> bare(bare, command, new Status());
             case "snapshot" -> bare(bare, command, new Snapshot());
+            case "script-errors" -> bare(bare, command, new ScriptErrors());
             case "stop" -> bare(bare, command, new Stop());
             case "reload" -> bare(bare, command, new Reload());
             case "accept-members" -> bare(bare, command, new AcceptMembers());
@@ -363,6 +367,7 @@ public sealed interface ControlRequest {
             case Standby(ResourceScope scope) -> "standby " + scope.word();
             case Takeover(ResourceScope scope) -> "takeover " + scope.word();
             case Snapshot _ -> "snapshot";
+            case ScriptErrors _ -> "script-errors";
             case Stop _ -> "stop";
             case Restart(int seconds) -> "restart " + seconds;
             case RestartCheck _ -> "restart-check";
@@ -389,12 +394,13 @@ public sealed interface ControlRequest {
         };
     }
 
-    /** True for queries, which any local user may send. All other requests change state. */
+    /** True for the queries that any local user may send. */
     default boolean readsOnly() {
         return switch (this) {
             case Status _, Snapshot _, Balancer _, Parameter _, History _, Version _, Ping _ ->
                     true;
             case Standby _,
+                    ScriptErrors _,
                     Takeover _,
                     Stop _,
                     Restart _,

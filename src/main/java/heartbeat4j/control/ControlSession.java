@@ -126,7 +126,7 @@ final class ControlSession implements ConnectionSlot {
                 });
         Duration limit = limits.answer().plus(request.deviceTimeout());
         try {
-            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return access.filter(answer.get(limit.toNanos(), TimeUnit.NANOSECONDS), client);
         } catch (TimeoutException e) {
             return new ControlAnswer.Failed(
                     "the daemon did not respond within " + limit.toSeconds() + " s");

@@ -75,6 +75,8 @@ final class ControlDispatcher implements ControlHandler {
             case ControlRequest.Restart(int seconds) -> restart(seconds, reply);
             case ControlRequest.RestartCheck _ -> checkRestart(reply);
             case ControlRequest.Snapshot _ -> reply.accept(snapshots.answer());
+            case ControlRequest.ScriptErrors _ ->
+                    reply.accept(new ControlAnswer.Ok(effects.resources().errorOutput()));
             case ControlRequest.Reload _ -> reloadHandler.handle(reply);
             case ControlRequest.AcceptMembers _ ->
                     operatorCommand(new Event.OperatorCommand.AcceptMembers(), reply);

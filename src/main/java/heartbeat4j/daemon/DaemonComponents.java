@@ -123,6 +123,7 @@ final class DaemonComponents implements LinkListener {
                             ? "timed out and was killed"
                             : "exited with code " + report.result().exitCode();
             context.log(Notice.Level.WARN, report.script() + " " + how);
+            report.result().errorNotices(report.script().toString()).forEach(Log::write);
         }
     }
 

@@ -1,6 +1,7 @@
 package heartbeat4j.director;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.director.health.ServerHealthTracker;
 import heartbeat4j.director.health.ServerState;
 import heartbeat4j.director.health.ServiceEvent;
@@ -66,7 +67,8 @@ final class EmailAlerts implements AutoCloseable {
             if (one.kind() == ServiceEvent.Kind.SERVER
                     && alerts.wantedIn(state)
                     && isOwned.test(one.service().virtual())) {
-                waiting.computeIfAbsent(alerts, _ -> new ArrayList<>()).add(one.text());
+                waiting.computeIfAbsent(alerts, _ -> new ArrayList<>())
+                        .add(ScriptText.reveal(one.text()));
             }
         }
     }

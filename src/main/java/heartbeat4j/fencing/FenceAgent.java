@@ -4,6 +4,7 @@ import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.FenceAgentApi;
 import heartbeat4j.config.model.FenceMethod.AgentCall;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.step.FenceId;
@@ -192,9 +193,8 @@ final class FenceAgent {
     }
 
     private FenceResult toResult(Request request, ScriptResult result) {
-        String error =
-                api(request)
-                        .error(result.output().isBlank() ? result.errorLine() : result.output());
+        String output = result.output().isBlank() ? result.errorLine() : result.output();
+        String error = ScriptText.mark(api(request).error(ScriptText.reveal(output)));
         return FenceScript.toResult(
                 Path.of(request.call().agent()),
                 new ScriptResult(result.exitCode(), result.timedOut(), "", error));

@@ -6,6 +6,7 @@ import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
 import heartbeat4j.host.DurableFile;
+import heartbeat4j.log.Log;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,12 @@ public final class FenceScript {
             Duration limit,
             Consumer<FenceResult> whenDone) {
         Consumer<ScriptResult> done =
-                runner.ended(attempt, result -> whenDone.accept(toResult(script, result)));
+                runner.ended(
+                        attempt,
+                        result -> {
+                            result.errorNotices(script.toString()).forEach(Log::write);
+                            whenDone.accept(toResult(script, result));
+                        });
         runner.run(
                 new FenceRunner.Call(runner.begin(attempt), environment, limit, done),
                 script,
@@ -90,10 +96,7 @@ public final class FenceScript {
                 result.timedOut()
                         ? script + " timed out and was killed"
                         : "%s exited with code %d".formatted(script, result.exitCode());
-        String said =
-                result.errorLine().isEmpty()
-                        ? result.output().lines().reduce("", (_, last) -> last).strip()
-                        : result.errorLine();
+        String said = result.errorLine().isEmpty() ? result.outputLine() : result.errorLine();
         return new FenceResult(Verdict.BAD, said.isEmpty() ? how : how + ": " + said);
     }
 }

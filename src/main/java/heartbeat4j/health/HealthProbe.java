@@ -5,6 +5,7 @@ import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.host.process.OperatorCommands;
 import heartbeat4j.host.process.OperatorCommands.Command;
 import heartbeat4j.host.process.ProgramCount;
+import heartbeat4j.log.Log;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Runs one health check once and returns its result. May take as long as its probe allows. */
@@ -34,9 +36,14 @@ interface HealthProbe {
             Probe.Script probe,
             Supplier<Map<String, String>> environment) {
         Command command = new Command(probe.command(), probe.user());
+        // Follows the last result, so that only the first of a series of failures is logged.
+        AtomicBoolean failing = new AtomicBoolean();
         return () -> {
             ScriptResult result =
                     commands.run(command, List.of(), environment.get(), probe.timeout());
+            if (!failing.getAndSet(!result.succeeded())) {
+                result.errorNotices(probe.command()).forEach(Log::write);
+            }
             return new Result(result.succeeded(), OperatorCommands.describe(result));
         };
     }

@@ -3,6 +3,7 @@ package heartbeat4j.health;
 import heartbeat4j.config.model.HealthConfig.Notify;
 import heartbeat4j.control.status.NotifyStatus;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.step.Action;
@@ -150,7 +151,7 @@ final class NotifyRunner implements AutoCloseable {
         environment.put("HA_GROUP", change.group().text());
         environment.put("HA_ROLE", change.role().name());
         environment.put("HA_OLD_ROLE", catchUp ? "" : before.map(Role::name).orElse(""));
-        environment.put("HA_REASON", change.because());
+        environment.put("HA_REASON", ScriptText.reveal(change.because()));
         environment.put("HA_SEQUENCE", Long.toString(number));
         for (Notify notify : concerned) {
             if (catchUp && earlier.includes(notify)) {
@@ -201,6 +202,7 @@ final class NotifyRunner implements AutoCloseable {
         ScriptResult result = commands.run(command, further, environment, notify.timeout());
         String detail = OperatorCommands.describe(result);
         if (!result.succeeded()) {
+            result.errorNotices(notify.command()).forEach(log);
             log.accept(new Notice(Notice.Level.WARN, what + " failed", detail));
         }
         last.put(

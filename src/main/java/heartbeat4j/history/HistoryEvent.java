@@ -1,5 +1,7 @@
 package heartbeat4j.history;
 
+import heartbeat4j.core.ScriptText;
+
 import java.util.function.UnaryOperator;
 
 /**
@@ -108,7 +110,7 @@ public record HistoryEvent(
                 printable(reason),
                 printable(user),
                 millis,
-                printable(detail));
+                printable(ScriptText.reveal(detail)));
     }
 
     static String printable(String text) {

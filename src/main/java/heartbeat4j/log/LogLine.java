@@ -1,6 +1,7 @@
 package heartbeat4j.log;
 
 import heartbeat4j.core.Notice.Level;
+import heartbeat4j.core.ScriptText;
 
 import java.time.Instant;
 import java.time.ZoneId;
@@ -35,7 +36,7 @@ record LogLine(Instant when, Level level, String text, String kind) {
                 text.length() > TEXT_CHARS_MAX
                         ? text.substring(0, TEXT_CHARS_MAX) + " [cut off]"
                         : text;
-        return printable(bounded);
+        return printable(ScriptText.reveal(bounded));
     }
 
     private static String printable(String text) {

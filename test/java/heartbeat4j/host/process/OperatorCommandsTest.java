@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.host.process.OperatorCommands.Command;
 
@@ -68,7 +69,7 @@ class OperatorCommandsTest {
     }
 
     private String words(String text) throws Exception {
-        return OperatorCommands.describe(run(ME, script(text), LONG));
+        return ScriptText.reveal(OperatorCommands.describe(run(ME, script(text), LONG)));
     }
 
     private static void await(String what, BooleanSupplier holds) throws InterruptedException {
@@ -106,8 +107,8 @@ class OperatorCommandsTest {
 
     @Test
     void whatItSaysIsCutAndHasNoOrdersForATerminal() throws Exception {
-        assertEquals("exit code 1:  [2Jgone", words("printf '\\033[2Jgone\\n'; exit 1"));
-        assertEquals(203, words("printf '%0500d' 0").length());
+        assertEquals("exit code 1: gone", words("printf '\\033[2Jgone\\n'; exit 1"));
+        assertEquals(202, words("printf '%0500d' 0").length());
     }
 
     @Test
@@ -135,7 +136,8 @@ class OperatorCommandsTest {
 
         assertTrue(result.timedOut());
         assertEquals(
-                "killed: timed out after 2 s; last error output: waiting for nothing",
+                "killed: timed out after 2 s; last error output: "
+                        + ScriptText.mark("waiting for nothing"),
                 OperatorCommands.describe(result));
         assertFalse(lives(pid("inside")));
         await("the child with a session of its own is gone", () -> !lives(pid("outside")));
@@ -164,7 +166,8 @@ class OperatorCommandsTest {
 
     @Test
     void aMissingCommandSaysSo() throws Exception {
-        String words = OperatorCommands.describe(run(ME, folder.resolve("gone") + " -x", LONG));
+        ScriptResult result = run(ME, folder.resolve("gone") + " -x", LONG);
+        String words = ScriptText.reveal(OperatorCommands.describe(result));
 
         assertTrue(words.startsWith("exit code 127: "), words);
         assertTrue(words.endsWith("/gone: not found"), words);
@@ -185,7 +188,8 @@ class OperatorCommandsTest {
                 run("nobody", script("id -un; id -Gn; echo refused >/dev/stderr; exit 1"), LONG);
 
         assertEquals("nobody\nnogroup\n", result.output());
-        assertEquals("exit code 1: refused", OperatorCommands.describe(result));
+        assertEquals(
+                "exit code 1: " + ScriptText.mark("refused"), OperatorCommands.describe(result));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
 
@@ -57,7 +58,28 @@ public class ScriptRunnerTest {
     void exitCodeOutputAndLastComplaintAreTold() throws Exception {
         ScriptResult result = run("echo one; echo two; echo first >&2; echo last >&2; exit 7");
 
-        assertEquals(new ScriptResult(7, false, "one\ntwo\n", "last"), result);
+        assertEquals(
+                new ScriptResult(
+                        7,
+                        false,
+                        "one\ntwo\n",
+                        ScriptText.mark("last"),
+                        ScriptText.mark("two"),
+                        List.of("first", "last")),
+                result);
+    }
+
+    @Test
+    void longErrorOutputKeepsBothEnds() throws Exception {
+        // Within the tail, within head and tail, and beyond both.
+        for (int count : List.of(41, 1200, 5000)) {
+            List<String> lines = run("seq " + count + " >&2; exit 1").errorOutput();
+
+            assertEquals(41, lines.size());
+            assertEquals("1", lines.getFirst());
+            assertEquals(List.of("20", "[output omitted]"), lines.subList(19, 21));
+            assertEquals(Integer.toString(count), lines.getLast());
+        }
     }
 
     @Test
@@ -70,7 +92,7 @@ public class ScriptRunnerTest {
 
     @Test
     void failureWithoutErrorTextIsExplainedByItsOutput() throws Exception {
-        assertEquals("no such disk", run("echo no such disk; exit 1").errorLine());
+        assertEquals(ScriptText.mark("no such disk"), run("echo no such disk; exit 1").errorLine());
     }
 
     @Test
@@ -276,7 +298,8 @@ public class ScriptRunnerTest {
     void unwritableDebugLogDoesNotFailTheScript() throws Exception {
         start(script("echo x"), List.of("start"), Map.of("HA_DEBUGLOG", "/nowhere/x"), LONG);
 
-        assertEquals(new ScriptResult(0, false, "x\n", ""), next());
+        assertEquals(
+                new ScriptResult(0, false, "x\n", "", ScriptText.mark("x"), List.of()), next());
     }
 
     @Test

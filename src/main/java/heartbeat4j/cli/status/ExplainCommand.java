@@ -5,6 +5,8 @@ import heartbeat4j.cli.common.DaemonSocket;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.history.LastMove;
 import heartbeat4j.control.ControlClient;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.DaemonEndpoint;
 import heartbeat4j.control.RuntimePaths;
 
@@ -16,6 +18,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -59,7 +62,7 @@ public final class ExplainCommand implements Callable<Integer> {
                 out,
                 err,
                 (document, _) -> {
-                    ExplainView view = new ExplainView(document);
+                    ExplainView view = new ExplainView(document, scriptErrors(daemon));
                     Optional<String> explained = name.isEmpty() ? view.all() : view.of(name.get());
                     if (explained.isEmpty()) {
                         err.println(unknown(name.orElse(""), view));
@@ -73,6 +76,14 @@ public final class ExplainCommand implements Callable<Integer> {
                                     it -> LastMove.lines(daemon, it.name()).forEach(out::println));
                     return ExitCode.OK;
                 });
+    }
+
+    /** Empty for users other than root, from an observer, and from an older daemon. */
+    private static List<String> scriptErrors(DaemonEndpoint daemon) {
+        return daemon.ask(new ControlRequest.ScriptErrors())
+                        instanceof ControlResult.Answered(List<String> lines)
+                ? lines
+                : List.of();
     }
 
     private static String unknown(String name, ExplainView view) {

@@ -14,8 +14,12 @@ import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Formats the explanation of one group or node, from a daemon's or an observer's status. */
-record ExplainView(StatusDocument document) {
+/**
+ * Formats the explanation of one group or node, from a daemon's or an observer's status.
+ *
+ * @param scriptErrors the output of failed scripts; each line has a group, a tab and a text
+ */
+record ExplainView(StatusDocument document, List<String> scriptErrors) {
     private static final int DECISIONS = 10;
 
     /** The names of all groups and nodes. */
@@ -104,6 +108,10 @@ record ExplainView(StatusDocument document) {
                 .map(a -> "    address %s %s: %s".formatted(a.address(), a.state(), a.reason()))
                 .forEach(lines::add);
         HealthView.of(document, group.name()).forEach(lines::add);
+        String prefix = group.name() + "\t";
+        scriptErrors.stream()
+                .filter(line -> line.startsWith(prefix))
+                .forEach(line -> lines.add("  " + line.substring(prefix.length())));
     }
 
     private String node(Node node) {

@@ -68,7 +68,7 @@ final class ShortView {
         }
         problems(lines);
         lines.add("");
-        lines.add(new ExplainView(document).group(group));
+        lines.add(new ExplainView(document, List.of()).group(group));
         List<StatusDocument.Address> addresses =
                 document.addresses().stream()
                         .filter(it -> it.group().equals(group.name()))

@@ -3,6 +3,7 @@ package heartbeat4j.core.groups;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Monitor;
@@ -153,9 +154,8 @@ final class MonitoredService {
         if (result.timedOut()) {
             return "its status call timed out after " + Formats.seconds(monitor.timeout());
         }
-        String output = result.output().isBlank() ? result.errorLine() : result.output();
-        String line = output.strip().lines().reduce("", (_, last) -> last.strip());
-        String shown = line.length() > DETAIL_MAX ? line.substring(0, DETAIL_MAX) + "..." : line;
+        String line = result.outputLine().isEmpty() ? result.errorLine() : result.outputLine();
+        String shown = ScriptText.truncate(line, DETAIL_MAX);
         if (result.exitCode() == 0) {
             return shown;
         }

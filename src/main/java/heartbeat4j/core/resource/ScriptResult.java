@@ -2,15 +2,29 @@ package heartbeat4j.core.resource;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.ScriptText;
+
+import java.util.List;
+
 /**
- * How a script run ended.
+ * How a script run ended. In its two single lines, the runner {@linkplain ScriptText marks} the
+ * text that the script has printed.
  *
  * @param exitCode 0 to 255; meaningless when it timed out
  * @param timedOut it was killed, with its process group, at its time limit
  * @param output the last part of its standard output, for status; bounded by the runner
  * @param errorLine the last line of its standard error or why it could not be run; may be empty
+ * @param outputLine the last line of its standard output, for messages; may be empty
+ * @param errorOutput the printable lines that explain a failure; bounded by the runner
  */
-public record ScriptResult(int exitCode, boolean timedOut, String output, String errorLine) {
+public record ScriptResult(
+        int exitCode,
+        boolean timedOut,
+        String output,
+        String errorLine,
+        String outputLine,
+        List<String> errorOutput) {
     /** The shell's exit code for a command that could not be executed. */
     public static final int NOT_EXECUTED = 126;
 
@@ -19,6 +33,12 @@ public record ScriptResult(int exitCode, boolean timedOut, String output, String
 
     public ScriptResult {
         check(exitCode >= 0 && exitCode <= 255, "exit code %d", exitCode);
+        errorOutput = List.copyOf(errorOutput);
+    }
+
+    /** A result whose texts come from the daemon itself. */
+    public ScriptResult(int exitCode, boolean timedOut, String output, String errorLine) {
+        this(exitCode, timedOut, output, errorLine, ScriptText.lastLine(output), List.of());
     }
 
     public boolean succeeded() {
@@ -31,6 +51,13 @@ public record ScriptResult(int exitCode, boolean timedOut, String output, String
             case 2, 5, 6, NOT_EXECUTED, NOT_FOUND -> !timedOut;
             default -> false;
         };
+    }
+
+    /** The error output as log messages; the run is named like "start of web". */
+    public List<Notice> errorNotices(String run) {
+        return errorOutput.stream()
+                .map(line -> new Notice(Notice.Level.WARN, "Output from " + run + ": " + line, ""))
+                .toList();
     }
 
     /** Describes the failure for operators. */

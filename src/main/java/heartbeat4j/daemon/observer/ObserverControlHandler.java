@@ -58,6 +58,7 @@ final class ObserverControlHandler implements ControlHandler {
                     ControlRequest.Administer _,
                     ControlRequest.Balancer _,
                     ControlRequest.Snapshot _,
+                    ControlRequest.ScriptErrors _,
                     ControlRequest.Weigh _,
                     ControlRequest.Restart _,
                     ControlRequest.RestartCheck _,

@@ -55,6 +55,7 @@ public final class ResourceExecutor implements AutoCloseable {
     private final AddressWorker worker;
     private final ScriptCache scripts;
     private final ResourceAdapters adapters;
+    private final FailedScripts failures = new FailedScripts(Log::write);
 
     /** Running built-in operations that were not aborted, and so may fall back to their script. */
     private final Set<JobId> mayFallBack = new TreeSet<>();
@@ -111,6 +112,11 @@ public final class ResourceExecutor implements AutoCloseable {
         if (!mayFallBack.remove(job)) {
             runner.abort(job);
         }
+    }
+
+    /** The output of the scripts that have failed; may be called on any thread. */
+    public List<String> errorOutput() {
+        return failures.lines(context.now());
     }
 
     public boolean supportsLease(Resource address) {
@@ -192,6 +198,7 @@ public final class ResourceExecutor implements AutoCloseable {
                 () -> call.leased() ? leases.with(environment) : environment,
                 job.limit(),
                 result -> {
+                    failures.record(context.now(), job, result);
                     if (address.isPresent() && job.verb() == Verb.START && result.succeeded()) {
                         vips.addedByScript(
                                 address.get(),

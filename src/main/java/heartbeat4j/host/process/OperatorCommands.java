@@ -1,5 +1,6 @@
 package heartbeat4j.host.process;
 
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
 
@@ -117,22 +118,11 @@ public final class OperatorCommands implements AutoCloseable {
      */
     public static String describe(ScriptResult result) {
         if (result.timedOut()) {
-            return readable(result.errorLine());
+            return ScriptText.truncate(result.errorLine(), DESCRIPTION_MAX);
         }
-        String said = result.errorLine().isEmpty() ? lastLine(result.output()) : result.errorLine();
+        String said = result.errorLine().isEmpty() ? result.outputLine() : result.errorLine();
         String how = result.succeeded() ? "" : "exit code " + result.exitCode();
-        return readable(how + (how.isEmpty() || said.isEmpty() ? "" : ": ") + said);
-    }
-
-    /** Removes control characters, because the text may come from a remote server. */
-    private static String readable(String describe) {
-        String shown = describe.replaceAll("\\p{Cntrl}", " ");
-        return shown.length() <= DESCRIPTION_MAX
-                ? shown
-                : shown.substring(0, DESCRIPTION_MAX) + "...";
-    }
-
-    private static String lastLine(String output) {
-        return output.lines().reduce("", (before, line) -> line.isBlank() ? before : line).strip();
+        return ScriptText.truncate(
+                how + (how.isEmpty() || said.isEmpty() ? "" : ": ") + said, DESCRIPTION_MAX);
     }
 }

@@ -1,5 +1,7 @@
 package heartbeat4j.host.process;
 
+import heartbeat4j.core.ScriptText;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -8,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,11 +27,24 @@ final class OutputFile {
     /** At this size the file is truncated after copying; writers continue at its start. */
     static final long FILE_BYTES_MAX = 1 << 20;
 
+    /** The beginning is kept too, because the first error is often the cause of the others. */
+    private static final int HEAD_BYTES_MAX = 2048;
+
+    /** An excerpt has this many lines from each end; those in between are omitted. */
+    private static final int END_LINES_MAX = 20;
+
+    /** Longer lines are truncated. */
+    private static final int LINE_CHARS_MAX = 500;
+
+    private static final String OMISSION = "[output omitted]";
+
     private static final int COPY_BYTES = 64 * 1024;
 
     private final Path file;
     private final Optional<Path> debugLog;
     private long copied;
+    private long bytesWritten;
+    private byte[] head = new byte[0];
     private byte[] tail = new byte[0];
 
     OutputFile(Path file, Optional<Path> debugLog) {
@@ -48,8 +65,11 @@ final class OutputFile {
     void copyNewOutput() {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+
             // Copy only the newest FILE_BYTES_MAX: a script may write faster than this copies.
-            copied = Math.max(copied, channel.size() - FILE_BYTES_MAX);
+            long skipped = Math.max(0, channel.size() - FILE_BYTES_MAX - copied);
+            copied += skipped;
+            bytesWritten += skipped;
             // Avoid the allocation: hundreds of scripts are polled, and most have no new output.
             int room = (int) Math.min(COPY_BYTES, channel.size() - copied);
             if (room <= 0) {
@@ -65,6 +85,7 @@ final class OutputFile {
                 copied += count;
                 taken += count;
             }
+            readHead(channel);
             // Output written since the read is lost; this affects only megabytes of output.
             if (channel.size() >= FILE_BYTES_MAX) {
                 channel.truncate(0);
@@ -76,7 +97,15 @@ final class OutputFile {
         }
     }
 
+    private void readHead(FileChannel channel) throws IOException {
+        if (head.length == 0 && bytesWritten > TAIL_BYTES_MAX) {
+            ByteBuffer buffer = ByteBuffer.allocate(HEAD_BYTES_MAX);
+            head = Arrays.copyOf(buffer.array(), Math.max(0, channel.read(buffer, 0)));
+        }
+    }
+
     private void take(byte[] news) {
+        bytesWritten += news.length;
         debugLog.ifPresent(log -> append(log, news));
         byte[] both = Arrays.copyOf(tail, tail.length + news.length);
         System.arraycopy(news, 0, both, tail.length, news.length);
@@ -86,7 +115,7 @@ final class OutputFile {
     private static void append(Path log, byte[] news) {
         try (FileChannel channel =
                 FileChannel.open(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            ByteBuffer bytes = ByteBuffer.wrap(news);
+            ByteBuffer bytes = StandardCharsets.UTF_8.encode(printable(news));
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
@@ -98,6 +127,49 @@ final class OutputFile {
 
     String tail() {
         return new String(tail, StandardCharsets.UTF_8);
+    }
+
+    /** The last line, {@linkplain ScriptText#mark marked} for use in messages. */
+    String lastLine() {
+        return ScriptText.mark(
+                ScriptText.truncate(ScriptText.lastLine(printable(tail)), LINE_CHARS_MAX));
+    }
+
+    /** The first and the last lines that are not blank. */
+    List<String> excerpt() {
+        long beforeTail = Math.max(0, bytesWritten - tail.length);
+        if (beforeTail > head.length) {
+            // The lines that border on the gap are incomplete.
+            List<String> first = lines(head);
+            List<String> last = lines(tail);
+            return ends(
+                    first.size() > 1 ? first.subList(0, first.size() - 1) : first,
+                    last.size() > 1 ? last.subList(1, last.size()) : last);
+        }
+        byte[] whole = Arrays.copyOf(head, (int) beforeTail + tail.length);
+        System.arraycopy(tail, 0, whole, (int) beforeTail, tail.length);
+        List<String> all = lines(whole);
+        return all.size() <= 2 * END_LINES_MAX ? all : ends(all, all);
+    }
+
+    private static List<String> ends(List<String> first, List<String> last) {
+        List<String> lines =
+                new ArrayList<>(first.subList(0, Math.min(first.size(), END_LINES_MAX)));
+        lines.add(OMISSION);
+        lines.addAll(last.subList(Math.max(0, last.size() - END_LINES_MAX), last.size()));
+        return lines;
+    }
+
+    private static List<String> lines(byte[] bytes) {
+        return printable(bytes)
+                .lines()
+                .filter(line -> !line.isBlank())
+                .map(line -> ScriptText.truncate(line.stripTrailing(), LINE_CHARS_MAX))
+                .toList();
+    }
+
+    private static String printable(byte[] bytes) {
+        return ScriptText.printable(new String(bytes, StandardCharsets.UTF_8));
     }
 
     /** Copies and then truncates the file, for a service that still writes to it. */

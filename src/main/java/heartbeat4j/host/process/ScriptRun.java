@@ -42,7 +42,6 @@ final class ScriptRun {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final int KILLED_EXIT_CODE = 128 + Libc.SIGKILL;
-    private static final int COMPLAINT_MAX = 500;
 
     // $1 is the record, $2 and $3 are the output files, the rest is the command. The redirections
     // are part of the exec, so that the shell's own error ("not found") is captured too.
@@ -236,23 +235,41 @@ final class ScriptRun {
     }
 
     private ScriptResult finished(int code) {
-        String complaint = lastLine(errors.tail());
+        String complaint = errors.lastLine();
         if (complaint.isEmpty() && code != 0) {
-            complaint = lastLine(output.tail());
+            complaint = output.lastLine();
         }
-        return new ScriptResult(code, false, output.tail(), complaint);
+        return new ScriptResult(
+                code,
+                false,
+                output.tail(),
+                complaint,
+                output.lastLine(),
+                code == 0 ? List.of() : errorOutput());
+    }
+
+    /** Many init scripts print errors to standard output; for status, that is the result. */
+    private List<String> errorOutput() {
+        List<String> lines = errors.excerpt();
+        return lines.isEmpty() && !is(Verb.STATUS) ? output.excerpt() : lines;
     }
 
     private ScriptResult killed(boolean timedOut, String reason) throws InterruptedException {
         boolean dead = killGroup();
         output.copyNewOutput();
         errors.copyNewOutput();
-        String last = lastLine(errors.tail());
+        String last = errors.lastLine();
         String complaint =
                 reason
                         + (dead ? "" : ", but it survived SIGKILL (check ps for state D, I/O wait)")
                         + (last.isEmpty() ? "" : "; last error output: " + last);
-        return new ScriptResult(KILLED_EXIT_CODE, timedOut, output.tail(), complaint);
+        return new ScriptResult(
+                KILLED_EXIT_CODE,
+                timedOut,
+                output.tail(),
+                complaint,
+                output.lastLine(),
+                timedOut ? errorOutput() : List.of());
     }
 
     private boolean killGroup() throws InterruptedException {
@@ -277,11 +294,5 @@ final class ScriptRun {
         } catch (ExecutionException | TimeoutException e) {
             return Optional.empty();
         }
-    }
-
-    private static String lastLine(String text) {
-        String stripped = text.strip();
-        String line = stripped.substring(stripped.lastIndexOf('\n') + 1).strip();
-        return line.length() <= COMPLAINT_MAX ? line : line.substring(0, COMPLAINT_MAX);
     }
 }

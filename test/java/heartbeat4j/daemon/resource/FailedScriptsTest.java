@@ -1,0 +1,71 @@
+package heartbeat4j.daemon.resource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+class FailedScriptsTest {
+    private static final Moment NOW = new Moment(0);
+
+    private final List<String> log = new ArrayList<>();
+    private final FailedScripts failures = new FailedScripts(it -> log.add(it.line()));
+
+    private void ended(String resource, Verb verb, int code, String... output) {
+        failures.record(
+                NOW,
+                new Action.RunScript(
+                        new JobId(1),
+                        new GroupName("g"),
+                        Resource.parse(resource),
+                        verb,
+                        Duration.ofMinutes(1),
+                        false),
+                new ScriptResult(code, false, "", "", "", List.of(output)));
+    }
+
+    @Test
+    void outputIsKeptUntilTheSameActionSucceeds() {
+        ended("web", Verb.START, 1, "cause");
+        ended("web", Verb.STOP, 0);
+        ended("web", Verb.STATUS, 3, "no pid file");
+        assertEquals(
+                List.of("g\tstart of web failed 0 s ago with this output:", "g\t  cause"),
+                failures.lines(NOW));
+
+        ended("web", Verb.START, 0);
+        assertEquals(List.of(), failures.lines(NOW));
+    }
+
+    @Test
+    void retriesAreLoggedOnce() {
+        for (int i = 0; i < 3; i++) {
+            ended("web", Verb.STOP, 1, "busy");
+            ended("web", Verb.STATUS, 4, "attempt " + i);
+        }
+
+        assertEquals(
+                List.of("Output from stop of web: busy", "Output from status of web: attempt 0"),
+                log);
+    }
+
+    @Test
+    void theOldestFailureIsDropped() {
+        for (int i = 0; i <= FailedScripts.FAILURES_MAX; i++) {
+            ended("web::" + i, Verb.START, 1, "cause " + i);
+        }
+
+        assertEquals("g\t  cause 1", failures.lines(NOW).get(1));
+    }
+}
