@@ -192,6 +192,7 @@ class MaintenanceIT {
         assertTrue(host.command("ha", "status", "--json").text().contains("(gave up early)"));
         String all = explained + host.log("ha-log") + host.log("ha-debug");
         assertFalse(all.contains("[2J") || ScriptText.isMarked(all), all);
+        assertEquals("", host.run("find", "/var/log/ha-log", "-perm", "/o=r").text());
 
         String asNobody =
                 "setpriv --reuid=65534 --regid=65534 --clear-groups "

@@ -10,10 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Captures one output stream of a script in a file. A pipe would not work, because a service
@@ -114,7 +116,11 @@ final class OutputFile {
 
     private static void append(Path log, byte[] news) {
         try (FileChannel channel =
-                FileChannel.open(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+                FileChannel.open(
+                        log,
+                        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-r-----")))) {
             ByteBuffer bytes = StandardCharsets.UTF_8.encode(printable(news));
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
