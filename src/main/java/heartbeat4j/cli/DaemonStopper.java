@@ -1,7 +1,11 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.admin.ProgressReporter;
+import heartbeat4j.cli.admin.WaitReasons;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.common.HaLog;
+import heartbeat4j.control.ControlClient;
+import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.daemon.Daemon;
 
 import java.time.Duration;
@@ -22,9 +26,14 @@ final class DaemonStopper {
         return await(pid);
     }
 
-    /** Blocks until the process has exited. */
+    /** Blocks until the process has exited, and reports what delays it. */
     static ExitCode await(long pid) {
+        long remindAt = System.nanoTime() + ProgressReporter.FIRST_REMINDER.toNanos();
         while (Daemon.isAlive(pid, Heartbeat.class.getName())) {
+            if (System.nanoTime() - remindAt >= 0) {
+                remind(pid);
+                remindAt = System.nanoTime() + ProgressReporter.REMINDER_INTERVAL.toNanos();
+            }
             try {
                 Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException _) {
@@ -33,5 +42,13 @@ final class DaemonStopper {
             }
         }
         return ExitCode.OK;
+    }
+
+    private static void remind(long pid) {
+        WaitReasons.query(ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket()))
+                .filter(status -> status.pid() == pid)
+                .flatMap(WaitReasons::of)
+                .ifPresent(
+                        why -> System.err.println("INFO: waiting for heartbeat to exit: " + why));
     }
 }

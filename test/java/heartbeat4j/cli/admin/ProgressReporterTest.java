@@ -111,10 +111,35 @@ class ProgressReporterTest {
 
     @Test
     void aScriptThatRunsOnEndsTheWaitAtTheTimeout() {
+        String reason = "group 192.0.2.11 is still stopping on secondary";
+
         assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.STOPPING)));
 
         assertEquals(
-                List.of("timed out after 60 s; the operation continues, see: ha status"), errors);
+                List.of(
+                        "timed out after 60 s: "
+                                + reason
+                                + "; the operation continues, see: ha status"),
+                errors);
+        assertEquals(
+                List.of("  3.0 s  waiting: " + reason, " 33.0 s  waiting: " + reason),
+                steps.subList(1, steps.size()));
+    }
+
+    @Test
+    void aPeerThatDoesNotConfirmIsNamed() {
+        assertEquals(ExitCode.FAILURE, disable(disabled(List.of(PEER))));
+        assertTrue(errors.getFirst().contains("secondary has not confirmed"), errors.toString());
+    }
+
+    @Test
+    void aMoveWaitsForAStartOnlyOnAnotherNodeThanItsTarget() {
+        StatusDocument status = disabled(List.of(), GroupState.STARTING);
+
+        assertEquals(
+                Optional.of("group 192.0.2.11 is still starting on secondary"),
+                WaitReasons.ofMove(status, GROUP.text(), "primary"));
+        assertEquals(Optional.empty(), WaitReasons.ofMove(status, GROUP.text(), "secondary"));
     }
 
     @Test

@@ -66,6 +66,10 @@ public final class MoveCommand implements Callable<Integer> {
                 spec,
                 OperatorRequest.move(group, node, until, reason),
                 status -> WaitGoals.runOn(WaitGoals.named(status, group), node::equalsIgnoreCase),
-                (_, _) -> ExitCode.OK);
+                (progress, err) -> {
+                    progress.moveDelay(group, node)
+                            .ifPresent(why -> err.println("ha: the move has to wait: " + why));
+                    return ExitCode.OK;
+                });
     }
 }

@@ -28,10 +28,17 @@ import java.util.function.Supplier;
 public final class ProgressReporter {
     public static final Duration TIMEOUT = Duration.ofMinutes(15);
 
+    /** After this time without a step, a command says what it is waiting for. */
+    public static final Duration FIRST_REMINDER = Duration.ofSeconds(2);
+
+    public static final Duration REMINDER_INTERVAL = Duration.ofSeconds(30);
+
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** How long the cluster must be idle before a goal is missed; a request may be in flight. */
     private static final Duration GRACE = Duration.ofSeconds(5);
+
+    private static final String UNSETTLED = "the cluster has not settled";
 
     private final DaemonEndpoint daemon;
     private final Consumer<String> out;
@@ -83,14 +90,16 @@ public final class ProgressReporter {
     private ExitCode await(Goal goal, long began, Duration limit) {
         long first = nextPoll.getAsLong();
         long busyAt = first;
+        long remindAt = first + FIRST_REMINDER.toNanos();
+        String reason = UNSETTLED;
         for (long now = first; now - began < limit.toNanos(); now = nextPoll.getAsLong()) {
             Optional<StatusDocument> status = status();
             if (status.isEmpty()) {
                 return failure;
             }
-            if (status.get().admin().unconfirmed().isEmpty()) {
-                // Until then a peer's groups would be shown as if it had acted already.
-                show(status.get(), now - began);
+            // Without its confirmation, a peer's groups would be shown as if it had acted already.
+            if (status.get().admin().unconfirmed().isEmpty() && show(status.get(), now - began)) {
+                remindAt = now + FIRST_REMINDER.toNanos();
             }
             Optional<GroupView> missed = goal.missed(status.get());
             if (busy(status.get())) {
@@ -103,11 +112,28 @@ public final class ProgressReporter {
                                 .formatted(missed.get().name(), state(status.get(), missed.get())));
                 return ExitCode.FAILURE;
             }
+            reason = reason(status.get(), missed);
+            if (now - remindAt >= 0) {
+                print(now - began, "waiting: " + reason);
+                remindAt = now + REMINDER_INTERVAL.toNanos();
+            }
         }
         onError.accept(
-                "timed out after %d s; the operation continues, see: ha status"
-                        .formatted(limit.toSeconds()));
+                "timed out after %d s: %s; the operation continues, see: ha status"
+                        .formatted(limit.toSeconds(), reason));
         return ExitCode.FAILURE;
+    }
+
+    private static String reason(StatusDocument status, Optional<GroupView> missed) {
+        return missed.flatMap(group -> WaitReasons.activity(status, group))
+                .or(() -> WaitReasons.of(status))
+                .or(() -> missed.map(it -> "group " + it.name() + " is not in the requested state"))
+                .orElse(UNSETTLED);
+    }
+
+    /** Why a move that the daemon has accepted cannot begin yet. */
+    Optional<String> moveDelay(String group, String node) {
+        return WaitReasons.query(daemon).flatMap(it -> WaitReasons.ofMove(it, group, node));
     }
 
     /** Polls until all live peers have the settings, or the limit is over; returns the status. */
@@ -121,7 +147,8 @@ public final class ProgressReporter {
         return status;
     }
 
-    private void show(StatusDocument status, long nanos) {
+    /** Prints the new steps, and returns whether there were any. */
+    private boolean show(StatusDocument status, long nanos) {
         List<String> lines = new ArrayList<>();
         for (GroupView group : status.groups()) {
             String state = state(status, group);
@@ -135,7 +162,12 @@ public final class ProgressReporter {
                 lines.add(wait);
             }
         }
-        lines.forEach(it -> out.accept(String.format(Locale.ROOT, "%5.1f s  %s", nanos / 1e9, it)));
+        lines.forEach(line -> print(nanos, line));
+        return !lines.isEmpty();
+    }
+
+    private void print(long nanos, String line) {
+        out.accept(String.format(Locale.ROOT, "%5.1f s  %s", nanos / 1e9, line));
     }
 
     private static String state(StatusDocument status, GroupView group) {

@@ -1,0 +1,76 @@
+package heartbeat4j.cli.admin;
+
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.control.status.AdminView;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusDocument.GroupView;
+import heartbeat4j.control.status.StatusJson;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Describes what a command is waiting for. */
+public final class WaitReasons {
+    /** Further reasons are only counted. */
+    private static final int REASONS_MAX = 3;
+
+    private WaitReasons() {}
+
+    /** Everything that the cluster is working on or waiting for, as clauses; may be empty. */
+    public static Optional<String> of(StatusDocument status) {
+        List<String> reasons = new ArrayList<>();
+        AdminView admin = status.admin();
+        admin.unconfirmed().forEach(node -> reasons.add(node + " has not confirmed the settings"));
+        status.fences().forEach(it -> reasons.add(it.node() + " has not been fenced yet"));
+        status.groups().forEach(group -> activity(status, group).ifPresent(reasons::add));
+        if (admin.probing()) {
+            reasons.add("the nodes are checking which resources run after maintenance");
+        }
+        reasons.addAll(status.condition().waits());
+        if (reasons.isEmpty()) {
+            return Optional.empty();
+        }
+        String first = reasons.stream().limit(REASONS_MAX).collect(Collectors.joining("; "));
+        int more = reasons.size() - REASONS_MAX;
+        return Optional.of(more > 0 ? first + "; and " + more + " more" : first);
+    }
+
+    /** The start or stop of this group that is in progress on any node. */
+    static Optional<String> activity(StatusDocument status, GroupView group) {
+        return status.admin().transitions().stream()
+                .filter(it -> it.group().equals(group.name()))
+                .filter(it -> it.state().equals("starting") || it.state().equals("stopping"))
+                .findFirst()
+                .map(
+                        it ->
+                                "group %s is still %s on %s"
+                                        .formatted(it.group(), it.state(), it.node()));
+    }
+
+    /** A move lets a running start finish first, unless that start is on the target. */
+    static Optional<String> ofMove(StatusDocument status, String name, String target) {
+        return status.group(name)
+                .filter(group -> startsElsewhere(status, group, target))
+                .flatMap(group -> activity(status, group));
+    }
+
+    private static boolean startsElsewhere(StatusDocument status, GroupView group, String node) {
+        return status.admin().transitions().stream()
+                .filter(it -> it.group().equals(group.name()) && it.state().equals("starting"))
+                .anyMatch(it -> !it.node().equalsIgnoreCase(node));
+    }
+
+    /** Queries the status for a note; a failure is not an error of the command. */
+    public static Optional<StatusDocument> query(DaemonEndpoint daemon) {
+        return daemon.ask(new ControlRequest.Status())
+                                instanceof ControlResult.Answered(List<String> lines)
+                        && StatusJson.read(String.join("", lines))
+                                instanceof StatusJson.Read.Valid(StatusDocument status)
+                ? Optional.of(status)
+                : Optional.empty();
+    }
+}
