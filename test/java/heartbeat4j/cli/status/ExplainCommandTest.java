@@ -48,7 +48,8 @@ class ExplainCommandTest {
                   check         web is passing: exit code 1: refused (failed 1 of 3 times)
                   notified      MASTER to /etc/tell all: exit code 0
                   last decisions
-                    60 s ago: take over 192.0.2.10, because this node is preferred
+                    60 s ago: take over 192.0.2.10
+                      why: this node is preferred
                 """,
                 out.toString());
     }
@@ -151,7 +152,8 @@ class ExplainCommandTest {
                   heartbeat4j   would run it on primary: nobody holds it
                   announced by  unknown
                   last decisions
-                    60 s ago: node secondary: is dead, because it was silent
+                    60 s ago: node secondary: is dead
+                      why: it was silent
                 """,
                 out.toString());
     }

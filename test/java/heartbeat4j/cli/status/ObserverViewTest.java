@@ -53,7 +53,8 @@ class ObserverViewTest {
                 192.0.2.11  unknown       secondary  wait               nobody holds it
 
                 LAST DECISIONS
-                  60 s ago: node secondary: is dead, because it was silent
+                  60 s ago: node secondary: is dead
+                    why: it was silent
 
                 Different from heartbeat4j
                   nobody has it

@@ -94,7 +94,8 @@ class StatusCommandTest {
                 192.0.2.10  MASTER    3.0 s ago  /etc/tell all  exit code 0
 
                 LAST DECISIONS
-                  60 s ago: take over 192.0.2.10, because this node is preferred
+                  60 s ago: take over 192.0.2.10
+                    why: this node is preferred
 
                 DROPPED PACKETS  3 wrong signature
                 """,

@@ -162,13 +162,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
                         .toList();
         lines.add(newest.isEmpty() ? "  no decisions yet" : "  last decisions");
         for (Decision decision : newest) {
-            String because = decision.because().isEmpty() ? "" : ", because " + decision.because();
-            lines.add(
-                    "    "
-                            + StatusView.ago(decision.agoMillis())
-                            + ": "
-                            + decision.what()
-                            + because);
+            StatusView.decision("    ", decision, lines);
         }
     }
 

@@ -228,8 +228,16 @@ public record StatusView(StatusDocument document, boolean coloured) {
         lines.add("");
         lines.add(paint(BOLD, "LAST DECISIONS"));
         for (StatusDocument.Decision decision : newest) {
-            String because = decision.because().isEmpty() ? "" : ", because " + decision.because();
-            lines.add("  " + ago(decision.agoMillis()) + ": " + decision.what() + because);
+            decision("  ", decision, lines);
+        }
+    }
+
+    /** The decision is a log line, so its reason cannot continue the sentence. */
+    static void decision(String indent, StatusDocument.Decision decision, StringJoiner lines) {
+        lines.add(
+                indent + ago(decision.agoMillis()) + ": " + TextLayout.printable(decision.what()));
+        if (!decision.because().isEmpty()) {
+            lines.add(indent + "  why: " + TextLayout.printable(decision.because()));
         }
     }
 

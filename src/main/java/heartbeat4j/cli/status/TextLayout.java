@@ -3,6 +3,7 @@ package heartbeat4j.cli.status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringTokenizer;
+import java.util.regex.Pattern;
 
 /** Fits sentences and tables into a terminal of 80 columns. */
 final class TextLayout {
@@ -13,6 +14,11 @@ final class TextLayout {
 
     /** The space that the other columns leave to a table's last one. */
     private static final int LAST_COLUMN_MIN = 14;
+
+    /** Finds IPv4 and IPv6 addresses, but not the "::" between a script and its argument. */
+    private static final Pattern ADDRESS =
+            Pattern.compile(
+                    "\\d\\.\\d+\\.\\d+\\.\\d|\\b\\p{XDigit}{4}:\\p{XDigit}{0,4}:\\p{XDigit}");
 
     private TextLayout() {}
 
@@ -47,9 +53,25 @@ final class TextLayout {
         return new String(characters);
     }
 
-    /** Omits the middle, because similar names usually differ at one of their ends. */
+    /** Omits whole words from the middle of a message, so that no name or address is cut. */
     static String shorten(String text, int width) {
         if (text.length() <= width) {
+            return text;
+        }
+        int half = (width - ELLIPSIS.length()) / 2;
+        int headEnd = text.lastIndexOf(' ', half - 1) + 1;
+        int tailStart = text.indexOf(' ', text.length() - half);
+        return text.substring(0, headEnd)
+                + ELLIPSIS
+                + (tailStart < 0 ? "" : text.substring(tailStart));
+    }
+
+    /**
+     * Omits the middle, because similar names usually differ at one of their ends. A cell with an
+     * address stays whole, because a part of it would read like another address.
+     */
+    private static String shortenCell(String text, int width) {
+        if (text.length() <= width || ADDRESS.matcher(text).find()) {
             return text;
         }
         int head = (width - ELLIPSIS.length()) / 2;
@@ -86,7 +108,7 @@ final class TextLayout {
         for (List<String> row : rows) {
             List<String> cells = new ArrayList<>();
             for (int i = 0; i < widths.length; i++) {
-                cells.add(shorten(row.get(i), widths[i]));
+                cells.add(shortenCell(row.get(i), widths[i]));
             }
             fitted.add(cells);
         }

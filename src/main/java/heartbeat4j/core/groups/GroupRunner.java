@@ -600,7 +600,7 @@ public final class GroupRunner {
             if (!line.unchanged(failed.get().getKey())) {
                 outbox.decide(
                         CRIT, "Giving up resources due to failure of " + resource.text(), why);
-                giveUp(now, "start of %s: %s".formatted(resource, why));
+                giveUp(now, failed.get().getValue().describeFailure(Verb.START, resource));
                 return;
             }
             // A dependent resource that cannot be restored does not cost the group its new address.

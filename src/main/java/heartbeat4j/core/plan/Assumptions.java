@@ -44,7 +44,7 @@ final class Assumptions {
             all.add("No maintenance, standby or disabled setting expires.");
         }
         if (snapshot.claims().stream().anyMatch(it -> !it.failedOn().isEmpty())) {
-            all.add("Nodes remain ineligible for groups that recently failed to start there.");
+            all.add("No recent start failure expires or is cleared.");
         }
         List<GroupName> kept =
                 snapshot.claims().stream()
@@ -70,7 +70,7 @@ final class Assumptions {
         if (policy.health().preemptDelay().isPositive()
                 || policy.health().failbackHours().isPresent()
                 || !policy.flaps().off()) {
-            all.add("No preempt_delay, failback_window or flap_damping postpones a failback.");
+            all.add("No preempt_delay, auto_failback window or flap_damping postpones a failback.");
         }
     }
 

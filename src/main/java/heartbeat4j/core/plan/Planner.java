@@ -118,7 +118,7 @@ public final class Planner {
                 || !now.health().failbackHours().equals(policyAfter.health().failbackHours())) {
             throw new NoPlanException(
                     "a failback may be pending, and the new configuration changes preempt_delay,"
-                            + " failback_window or flap_damping");
+                            + " the auto_failback window or flap_damping");
         }
     }
 

@@ -60,7 +60,14 @@ public record ScriptResult(
                 .toList();
     }
 
-    /** Describes the failure for operators. */
+    /** A clause such as "the start of db failed with exit code 1 (disk full)". */
+    public String describeFailure(Verb verb, Resource resource) {
+        String how = timedOut ? "timed out" : "failed with exit code " + exitCode;
+        String clause = "the %s of %s %s".formatted(verb.word(), resource, how);
+        return errorLine.isEmpty() ? clause : clause + " (" + errorLine + ")";
+    }
+
+    /** Describes the failure in the wording of Heartbeat's log. */
     public String explained(Verb verb) {
         String how =
                 timedOut ? verb.word() + " timed out and was killed" : "Return code " + exitCode;
