@@ -4,6 +4,7 @@ import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.AuthKeys.Method;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.ConfigText.Piece;
+import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.config.syntax.ValueParser.Int;
 import heartbeat4j.diagnostics.Problems;
@@ -201,9 +202,7 @@ final class AuthKeysParser {
         }
         AuthKeys.Key key = keys.get(signing);
         if (key.method() == Method.SHA256 || key.method() == Method.SHA512) {
-            selectedAt.note(
-                    "Heartbeat 3 does not support %s; all nodes must run heartbeat4j",
-                    key.method().word());
+            Heartbeat3Notes.add(selectedAt, key.method().word());
         }
         return Optional.of(new AuthKeys(signing, List.copyOf(new ArrayList<>(keys.values()))));
     }

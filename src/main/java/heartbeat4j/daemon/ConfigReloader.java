@@ -2,6 +2,7 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.core.NodeUuid;
@@ -52,7 +53,10 @@ final class ConfigReloader {
     }
 
     private ControlAnswer apply(Engine engine, ConfigResult checked) {
-        checked.problems().forEach(problem -> ConfigProblemLog.log(problem));
+        ConfigProblemLog.log(
+                checked.problems(),
+                engine.peers().stream()
+                        .anyMatch(it -> Heartbeat3Notes.areRelevantTo(it.version())));
         return switch (checked) {
             case ConfigResult.Rejected(List<Problem> problems) -> keepOld(first(problems));
             case ConfigResult.Accepted(Configuration changed, List<Problem> problems) ->

@@ -139,7 +139,7 @@ public final class Daemon {
     }
 
     private void logStart(ConfigResult.Accepted files) {
-        ConfigProblemLog.log(files);
+        ConfigProblemLog.log(files, options.verbose());
         process.log(INFO, "Configuration validated. Starting heartbeat " + Version.text());
         process.log(INFO, "heartbeat: version " + Version.text());
         if (options.verbose()) {
@@ -209,7 +209,7 @@ public final class Daemon {
         ConfigResult checked = ConfigReader.read(options.paths().configuration(), Optional.empty());
         return switch (checked) {
             case ConfigResult.Rejected(List<Problem> problems) -> {
-                problems.forEach(problem -> ConfigProblemLog.log(problem));
+                ConfigProblemLog.log(problems, options.verbose());
                 throw new StartRefusal(
                         EXIT_CONFIGURATION, ERROR, "Configuration error, heartbeat not started.");
             }

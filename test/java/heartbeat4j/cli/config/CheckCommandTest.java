@@ -53,14 +53,17 @@ class CheckCommandTest {
 
     @Test
     void verdictAndProblemsPrecedeAnAlignedSummary() throws IOException {
-        write(HA_CF + "auto_failback after 60s\nwitness carol\nmonitor web\ntrack_file /run/x\n");
+        write(
+                HA_CF
+                        + "auto_failback after 60s\nwitness carol\nmonitor web\n"
+                        + "track_file /run/x\nbcast lo\n");
 
         assertEquals(0, check("--node", "alice"), out.toString());
 
         String[] parts = out.toString().split("\n\n", -1);
         List<String> head = parts[0].lines().toList();
-        assertEquals(folder + ": valid: 0 errors, 0 warnings, 4 notes", head.getFirst());
-        assertEquals(4, head.stream().filter(line -> line.startsWith("ha.cf:")).count());
+        assertEquals(folder + ": valid: 0 errors, 0 warnings, 1 note", head.getFirst());
+        assertEquals(1, head.stream().filter(line -> line.startsWith("ha.cf:")).count());
         assertEquals(2, parts.length);
         assertEquals(
                 """
@@ -76,6 +79,22 @@ class CheckCommandTest {
                 """
                         .formatted(Guarantee.QUORUM.description()),
                 parts[1]);
+    }
+
+    @Test
+    void settingsThatHeartbeat3RefusesShareOneNoteInVerboseOutput() throws IOException {
+        write(HA_CF + "auto_failback after 60s\nmonitor web\nkeepalive 2s\n");
+
+        check("--node", "alice");
+        assertFalse(out.toString().contains("Heartbeat 3"), out.toString());
+        check("--node", "alice", "-v");
+
+        assertEquals(
+                List.of(
+                        "ha.cf: note: Heartbeat 3 would not start, because it does not"
+                                + " support auto_failback after (ha.cf:5), monitor (ha.cf:6),"
+                                + " the unit of 2s (ha.cf:7)"),
+                out.toString().lines().filter(line -> line.contains("would not start")).toList());
     }
 
     @Test

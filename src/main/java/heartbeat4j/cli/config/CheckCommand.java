@@ -7,6 +7,7 @@ import heartbeat4j.cli.common.CompletionPlaceholders;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.explain.ConfigSummary;
 import heartbeat4j.config.explain.Explanation;
+import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
@@ -68,7 +69,9 @@ public final class CheckCommand implements Callable<Integer> {
             description = "Validate as if running on this node.")
     private Optional<String> node = Optional.empty();
 
-    @Option(names = "--verbose", description = "Also explain each setting and its effect.")
+    @Option(
+            names = {"-v", "--verbose"},
+            description = "Also explain each setting and its effect.")
     private boolean verbose;
 
     @Option(names = "--json", description = "Print one JSON object.")
@@ -80,50 +83,56 @@ public final class CheckCommand implements Callable<Integer> {
     public Integer call() {
         Path from = folder.orElseGet(CheckCommand::defaultDirectory);
         boolean live = folder.isEmpty() && node.isEmpty();
-        ConfigResult files = ConfigReader.readWithAgents(from, node);
-        ConfigResult checked = live ? withDirectories(files) : files;
+        ConfigResult checked = ConfigReader.readWithAgents(from, node);
+        Optional<StatusDocument> daemon = live ? status() : Optional.empty();
+        boolean migrating = daemon.filter(CheckCommand::hasHeartbeat3Peer).isPresent();
+        List<Problem> problems =
+                new ArrayList<>(Heartbeat3Notes.fold(checked.problems(), verbose || migrating));
+        if (live && checked instanceof ConfigResult.Accepted accepted) {
+            unwritableDirectory(accepted).ifPresent(problems::add);
+        }
         List<Verdict> balancers = DirectorFiles.read(from, checked, live);
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            printJson(out, checked, balancers);
+            printJson(out, checked, problems, balancers);
         } else {
-            out.println(from + ": " + verdict(checked));
+            out.println(from + ": " + verdict(checked) + ": " + counts(problems));
             balancers.forEach(balancer -> out.println(verdict(balancer, checked)));
-            checked.problems().forEach(out::println);
+            problems.forEach(out::println);
             balancers.forEach(balancer -> balancer.problems().forEach(out::println));
-            if (live) {
-                running().forEach(out::println);
-            }
+            daemon.stream()
+                    .flatMap(CheckCommand::concerns)
+                    .forEach(concern -> out.println("running now: " + concern));
             describe(out, checked, balancers);
         }
         out.flush();
-        return exitCode(checked, balancers);
+        return exitCode(problems, balancers);
     }
 
-    /** Adds a warning if the daemon could not write its state; the files stay valid. */
-    private static ConfigResult withDirectories(ConfigResult files) {
-        if (!(files instanceof ConfigResult.Accepted accepted)) {
-            return files;
-        }
-        List<Problem> problems = new ArrayList<>(accepted.problems());
-        WriteProbe.unwritable(RuntimePaths.of(System.getenv()), accepted.configuration())
+    /** A warning if the daemon could not write its state; the files stay valid. */
+    private static Optional<Problem> unwritableDirectory(ConfigResult.Accepted files) {
+        return WriteProbe.unwritable(RuntimePaths.of(System.getenv()), files.configuration())
                 .map(why -> "heartbeat would not start: " + why)
-                .ifPresent(
-                        text -> problems.add(new Problem("this host", 0, Severity.WARNING, text)));
-        return new ConfigResult.Accepted(accepted.configuration(), problems);
+                .map(text -> new Problem("this host", 0, Severity.WARNING, text));
     }
 
-    /** What the running daemon reports: pending waits, and mismatches with other nodes' files. */
-    private static List<String> running() {
+    /** The status of the running daemon, if there is one. */
+    private static Optional<StatusDocument> status() {
         Path socket = RuntimePaths.of(System.getenv()).controlSocket();
         return switch (ControlClient.ask(socket, new ControlRequest.Status())) {
             case ControlResult.Answered(List<String> lines) ->
                     StatusJson.read(String.join("", lines))
                                     instanceof StatusJson.Read.Valid(StatusDocument document)
-                            ? concerns(document).map(it -> "running now: " + it).toList()
-                            : List.of();
-            case ControlResult.Unanswered _ -> List.of();
+                            ? Optional.of(document)
+                            : Optional.empty();
+            case ControlResult.Unanswered _ -> Optional.empty();
         };
+    }
+
+    private static boolean hasHeartbeat3Peer(StatusDocument document) {
+        return document.nodes().stream()
+                .flatMap(peer -> peer.version().stream())
+                .anyMatch(Heartbeat3Notes::areRelevantTo);
     }
 
     /** The daemon may lack what this command has, such as a capability. */
@@ -177,12 +186,10 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private static String verdict(ConfigResult checked) {
-        String verdict =
-                switch (checked) {
-                    case ConfigResult.Accepted _ -> "valid";
-                    case ConfigResult.Rejected _ -> "INVALID, heartbeat would not start";
-                };
-        return verdict + ": " + counts(checked.problems());
+        return switch (checked) {
+            case ConfigResult.Accepted _ -> "valid";
+            case ConfigResult.Rejected _ -> "INVALID, heartbeat would not start";
+        };
     }
 
     private static String counts(List<Problem> problems) {
@@ -202,10 +209,14 @@ public final class CheckCommand implements Callable<Integer> {
         return problems.stream().filter(p -> p.severity() == severity).count();
     }
 
-    private static void printJson(PrintWriter out, ConfigResult checked, List<Verdict> balancers) {
+    private static void printJson(
+            PrintWriter out,
+            ConfigResult checked,
+            List<Problem> problems,
+            List<Verdict> balancers) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("valid", checked instanceof ConfigResult.Accepted);
-        object.put("problems", checked.problems().stream().map(CheckCommand::jsonOf).toList());
+        object.put("problems", problems.stream().map(CheckCommand::jsonOf).toList());
         if (checked instanceof ConfigResult.Accepted accepted) {
             object.putAll(Explanation.values(accepted.configuration()));
         }
@@ -239,14 +250,14 @@ public final class CheckCommand implements Callable<Integer> {
      * An unused load balancer file does not affect the exit code. A missing one is a warning, like
      * a missing script, because only its resource fails.
      */
-    private int exitCode(ConfigResult checked, List<Verdict> balancers) {
+    private int exitCode(List<Problem> problems, List<Verdict> balancers) {
         List<Verdict> used = balancers.stream().filter(Verdict::used).toList();
         boolean wrong = used.stream().anyMatch(b -> count(b.problems(), Severity.ERROR) > 0);
-        if (checked instanceof ConfigResult.Rejected || wrong) {
+        if (count(problems, Severity.ERROR) > 0 || wrong) {
             return INVALID;
         }
         long warnings =
-                count(checked.problems(), Severity.WARNING)
+                count(problems, Severity.WARNING)
                         + used.stream().mapToLong(b -> count(b.problems(), Severity.WARNING)).sum();
         return strict && warnings > 0 ? WARNED : 0;
     }

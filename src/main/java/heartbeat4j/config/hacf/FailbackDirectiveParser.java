@@ -2,6 +2,7 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HealthConfig.Window;
+import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.diagnostics.Problems.Place;
 
@@ -81,9 +82,7 @@ final class FailbackDirectiveParser {
         }
         if (delayed == draft.health.failbackAfter.isPresent()
                 && timed == draft.health.failbackWindow.isPresent()) {
-            place.note(
-                    "Heartbeat 3 supports only auto_failback on, off and legacy, and would not"
-                            + " start");
+            Heartbeat3Notes.add(place, "auto_failback " + (delayed ? "after" : "window"));
         }
         return List.of("on");
     }

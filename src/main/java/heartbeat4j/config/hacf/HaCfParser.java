@@ -4,6 +4,7 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.ConfigText.Piece;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Directive.Effect;
+import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.Typography;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.diagnostics.Problems.Place;
@@ -150,7 +151,7 @@ public final class HaCfParser {
         }
         if (directive.effect() == Effect.OWN) {
             if (notedExtensions.add(directive.name())) {
-                place.note("Heartbeat 3 does not support %s and would not start", directive.name());
+                Heartbeat3Notes.add(place, directive.name());
             }
         } else if (directive.effect() == Effect.NONE) {
             place.note("%s is accepted and has no effect here", directive.name());

@@ -2,6 +2,7 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.AddressRules;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.config.syntax.ValueParser.Int;
 import heartbeat4j.core.NodeName;
@@ -119,8 +120,7 @@ final class ValueDirectives {
         } else {
             draft.millis.put(name, millis.getAsLong());
             if (ValueParser.millis(value).isEmpty()) {
-                place.note(
-                        "Heartbeat 3 does not support the unit of %s and would not start", value);
+                Heartbeat3Notes.add(place, "the unit of " + value);
             }
         }
     }

@@ -11,7 +11,7 @@ public final class PeerVersion {
     /** The version of both releases that advertise none. */
     private static final String UNADVERTISED = "4.0.0-SNAPSHOT (heartbeat4j)";
 
-    private static final String HEARTBEAT_3 = "3 or older (Heartbeat)";
+    public static final String HEARTBEAT_3 = "3 or older (Heartbeat)";
 
     private PeerVersion() {}
 

@@ -1,25 +1,32 @@
 package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.log.Log;
+
+import java.util.List;
 
 /** Writes the problems of a configuration to the log. */
 public final class ConfigProblemLog {
     private ConfigProblemLog() {}
 
     /** Logs the warnings and notes of a valid configuration, and Heartbeat's legacy warning. */
-    public static void log(ConfigResult.Accepted files) {
+    public static void log(ConfigResult.Accepted files, boolean verbose) {
         if (files.configuration().policy().failback() == Failback.LEGACY) {
             String line = "Deprecated 'legacy' auto_failback option selected.";
             Log.write(new Notice(Notice.Level.WARN, line, ""));
         }
-        files.problems().forEach(problem -> log(problem));
+        log(files.problems(), verbose);
     }
 
-    public static void log(Problem problem) {
+    public static void log(List<Problem> problems, boolean withHeartbeat3Note) {
+        Heartbeat3Notes.fold(problems, withHeartbeat3Note).forEach(problem -> log(problem));
+    }
+
+    private static void log(Problem problem) {
         Notice.Level level =
                 switch (problem.severity()) {
                     case ERROR -> Notice.Level.ERROR;

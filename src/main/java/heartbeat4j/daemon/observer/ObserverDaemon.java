@@ -111,7 +111,7 @@ public final class ObserverDaemon implements TapListener {
     }
 
     private Configuration accepted(ObserverConfiguration files) throws StartRefusal {
-        files.checked().problems().forEach(problem -> ConfigProblemLog.log(problem));
+        ConfigProblemLog.log(files.checked().problems(), true);
         return switch (files.checked()) {
             case ConfigResult.Rejected(List<Problem> _) ->
                     throw new StartRefusal(
