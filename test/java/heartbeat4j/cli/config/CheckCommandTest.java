@@ -214,6 +214,16 @@ class CheckCommandTest {
     }
 
     @Test
+    void loadBalancerFileWithoutAServiceIsAWarning() throws IOException {
+        write(HA_CF);
+        Files.writeString(folder.resolve("haresources"), "alice director::ldirectord.cf\n");
+        Files.writeString(folder.resolve("ldirectord.cf"), "");
+
+        assertEquals(6, check("--node", "alice", "--strict"), out.toString());
+        assertTrue(out.toString().contains("defines no virtual service"), out.toString());
+    }
+
+    @Test
     void excessProblemsOfALoadBalancerFileAreCounted() throws IOException {
         write(HA_CF);
         Files.writeString(folder.resolve("ldirectord.cf"), "nonsense = 1\n".repeat(803));

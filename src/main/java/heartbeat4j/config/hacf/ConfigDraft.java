@@ -57,6 +57,7 @@ public final class ConfigDraft {
     int nodeCount;
 
     public final List<MediumConfig> media = new ArrayList<>();
+    final Map<MediumConfig, Place> mediumPlaces = new HashMap<>();
     int mediaCount;
 
     /** The udpport in effect at the first use of each medium type; the type keeps that port. */
@@ -122,6 +123,7 @@ public final class ConfigDraft {
             place.note("duplicate medium; this line is ignored");
         } else if (mediaCount <= MEDIA_MAX) {
             media.add(medium);
+            mediumPlaces.put(medium, place);
         }
     }
 

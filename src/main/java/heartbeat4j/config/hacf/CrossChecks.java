@@ -37,6 +37,7 @@ public final class CrossChecks {
         CrossChecks checks = new CrossChecks(draft);
         checks.media();
         checks.nodes();
+        UnicastChecks.run(draft);
         checks.pairOnly();
         FenceConfigValidator.run(draft);
         checks.pingNodes();

@@ -14,6 +14,11 @@ public interface HostFacts {
     /** As {@code uname -n} prints it, unless a nodeinfo file says otherwise. */
     String nodeName();
 
+    /** False if the files are validated for another node, whose addresses are unknown here. */
+    default boolean isNamedNode() {
+        return true;
+    }
+
     /** Finds an interface by its primary or an alternative name; the result has the primary. */
     Optional<NetworkInterface> networkInterface(String name);
 

@@ -127,16 +127,7 @@ public final class DirectorFiles {
         try {
             read = read(file, new ServiceCache());
         } catch (IOException e) {
-            Problem problem =
-                    e instanceof NoSuchFileException
-                            ? new Problem(
-                                    name,
-                                    0,
-                                    Severity.WARNING,
-                                    "there is no such file; starting its resource fails")
-                            : new Problem(
-                                    name, 0, Severity.ERROR, "cannot be read: " + e.getMessage());
-            return new Verdict(file, used, false, List.of(problem), List.of());
+            return new Verdict(file, used, false, List.of(readFailure(name, e)), List.of());
         }
         List<Problem> findings = new ArrayList<>(read.problems());
         boolean valid = read instanceof DirectorFile.Read.Accepted;
@@ -145,6 +136,12 @@ public final class DirectorFiles {
         if (read instanceof DirectorFile.Read.Accepted(DirectorFile all, _)) {
             findings.addAll(builtIn ? all.limits() : List.of());
             valid = !builtIn || all.supported();
+            if (used && valid && all.services().isEmpty()) {
+                String text =
+                        "the file defines no virtual service, so nothing is balanced; add a"
+                                + " \"virtual = ADDRESS:PORT\" section";
+                findings.add(new Problem(name, 0, Severity.WARNING, text));
+            }
             boolean nftables = builtIn && used && all.dataPlane() == DataPlaneKind.NFTABLES;
             firewall = nftables && live ? firewall(name, all) : firewall;
             if (nftables && NFT.stream().noneMatch(Files::isExecutable)) {
@@ -166,6 +163,16 @@ public final class DirectorFiles {
                                 firewall.stream())
                         .toList();
         return new Verdict(file, used, valid, problems, description);
+    }
+
+    private static Problem readFailure(String name, IOException failure) {
+        return failure instanceof NoSuchFileException
+                ? new Problem(
+                        name,
+                        0,
+                        Severity.WARNING,
+                        "there is no such file; starting its resource fails")
+                : new Problem(name, 0, Severity.ERROR, "cannot be read: " + failure.getMessage());
     }
 
     private static List<Problem> firewall(String name, DirectorFile file) {

@@ -56,8 +56,16 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public String nodeName() {
-        return nodeName.orElseGet(
-                () -> HostFacts.nodeName(HostName.read(), read(directory.resolve("nodeinfo"))));
+        return nodeName.orElseGet(this::ownName);
+    }
+
+    @Override
+    public boolean isNamedNode() {
+        return nodeName().equalsIgnoreCase(ownName());
+    }
+
+    private String ownName() {
+        return HostFacts.nodeName(HostName.read(), read(directory.resolve("nodeinfo")));
     }
 
     @Override

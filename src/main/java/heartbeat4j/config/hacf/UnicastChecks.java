@@ -1,0 +1,116 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.MediumConfig;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.diagnostics.Problems.Place;
+
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Warns if the unicast lines cannot reach every other member. The lines do not say whose address
+ * they name, so the destinations are counted.
+ */
+final class UnicastChecks {
+    private final ConfigDraft draft;
+    private final Set<InetAddress> ownAddresses = new HashSet<>();
+
+    /** By directive and interface, such as "ucast eth0". */
+    private final Map<String, Destinations> links = new LinkedHashMap<>();
+
+    /** The destinations of one link: this node, and the other hosts. */
+    private record Destinations(Place place, Set<String> own, Set<String> others) {}
+
+    private UnicastChecks(ConfigDraft draft) {
+        this.draft = draft;
+        if (draft.hostFacts.isNamedNode()) {
+            draft.hostFacts.addresses().forEach(own -> ownAddresses.add(own.address()));
+        }
+    }
+
+    static void run(ConfigDraft draft) {
+        boolean unicast = draft.occurred("ucast") || draft.occurred("ucast6");
+        // A line with an error is missing from the media, and is already reported.
+        if (unicast && draft.nodes.size() > 1 && !draft.problems.failed(draft.file)) {
+            new UnicastChecks(draft).check();
+        }
+    }
+
+    private void check() {
+        boolean onlyUnicast = true;
+        for (MediumConfig medium : draft.media) {
+            if (medium instanceof MediumConfig.Ucast it) {
+                add(it, "ucast " + it.networkInterface(), it.host(), it.address());
+            } else if (medium instanceof MediumConfig.Ucast6 it) {
+                add(it, "ucast6 " + it.networkInterface(), "", Optional.of(it.address()));
+            } else if (medium.link().isPresent()) {
+                onlyUnicast = false;
+            }
+        }
+        links.forEach(UnicastChecks::warnIfOnlyOwn);
+        int reached = reachedMax();
+        if (onlyUnicast && reached > 0 && reached < draft.nodes.size() - 1) {
+            warnOfUnreachedMember(reached);
+        }
+    }
+
+    private void add(
+            MediumConfig medium,
+            String link,
+            String host,
+            Optional<? extends InetAddress> address) {
+        Place place = draft.mediumPlaces.get(medium);
+        Destinations all =
+                links.computeIfAbsent(
+                        link, _ -> new Destinations(place, new HashSet<>(), new HashSet<>()));
+        boolean own =
+                host.equalsIgnoreCase(draft.self.text())
+                        || address.filter(it -> it.isLoopbackAddress() || ownAddresses.contains(it))
+                                .isPresent();
+        (own ? all.own() : all.others()).add(address.map(InetAddress::getHostAddress).orElse(host));
+    }
+
+    private static void warnIfOnlyOwn(String link, Destinations destinations) {
+        if (destinations.others().isEmpty()) {
+            destinations
+                    .place()
+                    .warn(
+                            "%s sends heartbeats only to this node itself; add a line with the"
+                                    + " address of each other node",
+                            ConfigText.visible(link));
+        }
+    }
+
+    /**
+     * Links that all name this node too are parallel networks, each of which lists its members.
+     * Otherwise, each link may be a cable to a different member.
+     */
+    private int reachedMax() {
+        boolean parallel = links.values().stream().noneMatch(link -> link.own().isEmpty());
+        var counts = links.values().stream().mapToInt(link -> link.others().size());
+        return parallel ? counts.max().orElse(0) : counts.sum();
+    }
+
+    private void warnOfUnreachedMember(int reached) {
+        List<String> others =
+                draft.nodes.stream()
+                        .filter(node -> !node.equals(draft.self))
+                        .map(NodeName::text)
+                        .toList();
+        String directive = draft.occurred("ucast") ? "ucast" : "ucast6";
+        draft.placeOf(directive)
+                .warn(
+                        "heartbeats reach only %d of the %d other members (%s); add a %s line with"
+                                + " the address of each node and witness",
+                        reached,
+                        others.size(),
+                        ConfigText.visible(String.join(", ", others)),
+                        directive);
+    }
+}
