@@ -24,6 +24,7 @@ class ReloadIT {
             onlyAnAddedNotifyCommandGetsTheCurrentRole(cluster, cluster.primary, "MASTER");
             onlyAnAddedNotifyCommandGetsTheCurrentRole(cluster, cluster.secondary, "BACKUP");
             anAddedResourceStartsAndARemovedOneStops(cluster);
+            anAddressThatCannotStartDoesNotReplaceAWorkingOne(cluster.primary);
             anAddedGroupStarts(cluster);
             changedLinksAreUsedAtOnce(cluster);
             keysAreRotatedWithoutAGap(cluster);
@@ -65,6 +66,21 @@ class ReloadIT {
         assertEquals(1, log.count("primary", "p", "start"));
         assertEquals(0, log.count("primary", "p", "stop"));
         log.assertNeverOnTwoHosts();
+    }
+
+    private static void anAddressThatCannotStartDoesNotReplaceAWorkingOne(LabHost host) {
+        String working = Cluster.FLOATING + "/24/eth0";
+        host.run("ip", "route", "del", "default").mustSucceed();
+        for (String wrong : List.of(Cluster.FLOATING + "/24/eth7", "203.0.113.77")) {
+            host.write("ha.d/haresources", "rw-r--r--", Cluster.RESOURCES.replace(working, wrong));
+
+            Shell.Output refused = host.command("ha", "reload");
+
+            assertEquals(1, refused.exit(), refused::text);
+            assertTrue(
+                    refused.text().contains("haresources:1: the working address"), refused::text);
+        }
+        assertTrue(host.run("ip", "-o", "addr").text().contains(Cluster.FLOATING));
     }
 
     private static void anAddedGroupStarts(Cluster cluster) {

@@ -80,7 +80,7 @@ public record ConfigFiles(
         Configuration configuration =
                 ConfigurationFactory.of(draft, keys.get(), groups, health, timeouts);
         SerialChecks.run(draft, configuration);
-        return new ConfigResult.Accepted(configuration, problems.sorted());
+        return new ConfigResult.Accepted(configuration, problems.sorted(), draft.addressFaults);
     }
 
     /** A heartbeat carries a limited number of groups; further groups get no votes. */

@@ -2,20 +2,39 @@ package heartbeat4j.config;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.config.model.AddressFault;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** The result of validating a configuration, with all problems by file and line. */
 public sealed interface ConfigResult {
     List<Problem> problems();
 
+    /** The problems for a validation in advance, in which a malformed virtual IP is an error. */
+    default List<Problem> findings() {
+        List<Problem> findings = new ArrayList<>(problems());
+        if (this instanceof Accepted accepted) {
+            for (AddressFault fault : accepted.addressFaults().reversed()) {
+                if (fault.malformed()) {
+                    findings.remove(fault.warning());
+                    findings.addFirst(fault.asError());
+                }
+            }
+        }
+        return findings;
+    }
+
     /** The configuration is usable; its problems are warnings and notes. */
-    record Accepted(Configuration configuration, List<Problem> problems) implements ConfigResult {
+    record Accepted(
+            Configuration configuration, List<Problem> problems, List<AddressFault> addressFaults)
+            implements ConfigResult {
         public Accepted {
             problems = List.copyOf(problems);
+            addressFaults = List.copyOf(addressFaults);
             check(
                     problems.stream().noneMatch(p -> p.severity() == Severity.ERROR),
                     "accepted with an error: %s",

@@ -1,6 +1,5 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.model.StartupSettings;
@@ -9,7 +8,6 @@ import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.config.ConfigProblemLog;
-import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.engine.Engine;
@@ -44,27 +42,22 @@ final class ConfigReloader {
                 .daemon()
                 .start(
                         () -> {
-                            ConfigResult checked =
-                                    ConfigReader.read(
-                                            context.options().paths().configuration(),
-                                            Optional.empty());
-                            context.loop().post(engine -> reply.accept(apply(engine, checked)));
+                            ConfigOnDisk disk = ConfigOnDisk.read(context);
+                            context.loop().post(engine -> reply.accept(apply(engine, disk)));
                         });
     }
 
-    private ControlAnswer apply(Engine engine, ConfigResult checked) {
+    private ControlAnswer apply(Engine engine, ConfigOnDisk disk) {
+        List<Problem> problems = disk.files().problems();
         ConfigProblemLog.log(
-                checked.problems(),
+                problems,
                 engine.peers().stream()
                         .anyMatch(it -> Heartbeat3Notes.areRelevantTo(it.version())));
-        return switch (checked) {
-            case ConfigResult.Rejected(List<Problem> problems) -> keepOld(first(problems));
-            case ConfigResult.Accepted(Configuration changed, List<Problem> problems) ->
-                    switch (activate(engine, changed)) {
-                        case ControlAnswer.Ok _ -> accepted(problems);
-                        case ControlAnswer refused -> refused;
-                    };
-        };
+        ControlAnswer answer =
+                disk.usable()
+                        .map(changed -> activate(engine, changed))
+                        .orElseGet(() -> keepOld(disk.error().orElseThrow().toString()));
+        return answer instanceof ControlAnswer.Ok ? accepted(problems) : answer;
     }
 
     /** The success reply, with the warnings that {@code ha check} would print. */
@@ -76,14 +69,6 @@ final class ConfigReloader {
                                         .filter(it -> it.severity() == Severity.WARNING)
                                         .map(Problem::toString))
                         .toList());
-    }
-
-    private static String first(List<Problem> problems) {
-        return problems.stream()
-                .filter(problem -> problem.severity() == Severity.ERROR)
-                .findFirst()
-                .map(Problem::toString)
-                .orElse("no problem");
     }
 
     private ControlAnswer keepOld(String reason) {

@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.config.Judged;
 import heartbeat4j.config.model.Guarantee;
+import heartbeat4j.daemon.config.ConfigReader;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import picocli.CommandLine;
 
@@ -22,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 class CheckCommandTest {
     private static final String SECRET = "correct-horse-battery-staple";
@@ -128,6 +133,25 @@ class CheckCommandTest {
                                 + " notes",
                         "ha.cf:5: unknown directive \"deadtme\", did you mean \"deadtime\"?"),
                 out.toString().lines().toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "198.51.100.1000/24/lo",
+                "198.51.100/24/lo",
+                "198.51.100.1O0",
+                "IPaddr2::198.51.100.9/33/lo",
+                "IPv6addr::2001:db8:0:0:0:0:0:g/64/lo"
+            })
+    void malformedVirtualIpIsAnErrorThatDoesNotStopTheDaemon(String address) throws IOException {
+        write(HA_CF);
+        Files.writeString(folder.resolve("haresources"), "alice " + address + " web\n");
+
+        assertEquals(5, check("--node", "alice"), out.toString());
+        assertTrue(
+                out.toString().contains("a virtual IP would not start: 1 error"), out.toString());
+        Judged.accepted(ConfigReader.read(folder, Optional.of("alice")));
     }
 
     @Test

@@ -70,6 +70,9 @@ class CheckLabIT {
             }
         }
 
+        // The daemon starts with a malformed virtual IP, but the command reports an error.
+        expected.put("hr-bad-ip", false);
+
         Map<String, Boolean> verdicts = new TreeMap<>();
         for (String line : run(command.toArray(String[]::new)).lines().toList()) {
             String[] words = line.split(" ");

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
         exitCodeList = {
             "0:valid",
             "2:usage error",
-            "5:invalid: heartbeat or its load balancer would not start",
+            "5:invalid: heartbeat, a virtual IP or the load balancer would not start",
             "6:valid, but --strict was given and there are warnings"
         })
 public final class CheckCommand implements Callable<Integer> {
@@ -87,7 +87,7 @@ public final class CheckCommand implements Callable<Integer> {
         Optional<StatusDocument> daemon = live ? status() : Optional.empty();
         boolean migrating = daemon.filter(CheckCommand::hasHeartbeat3Peer).isPresent();
         List<Problem> problems =
-                new ArrayList<>(Heartbeat3Notes.fold(checked.problems(), verbose || migrating));
+                new ArrayList<>(Heartbeat3Notes.fold(checked.findings(), verbose || migrating));
         if (live && checked instanceof ConfigResult.Accepted accepted) {
             unwritableDirectory(accepted).ifPresent(problems::add);
         }
@@ -96,7 +96,7 @@ public final class CheckCommand implements Callable<Integer> {
         if (json) {
             printJson(out, checked, problems, balancers);
         } else {
-            out.println(from + ": " + verdict(checked) + ": " + counts(problems));
+            out.println(from + ": " + verdict(checked, problems) + ": " + counts(problems));
             balancers.forEach(balancer -> out.println(verdict(balancer, checked)));
             problems.forEach(out::println);
             balancers.forEach(balancer -> balancer.problems().forEach(out::println));
@@ -185,9 +185,12 @@ public final class CheckCommand implements Callable<Integer> {
         return balancer.file() + ": " + verdict + ": " + counts(balancer.problems()) + use;
     }
 
-    private static String verdict(ConfigResult checked) {
+    private static String verdict(ConfigResult checked, List<Problem> problems) {
         return switch (checked) {
-            case ConfigResult.Accepted _ -> "valid";
+            case ConfigResult.Accepted _ ->
+                    count(problems, Severity.ERROR) > 0
+                            ? "INVALID, a virtual IP would not start"
+                            : "valid";
             case ConfigResult.Rejected _ -> "INVALID, heartbeat would not start";
         };
     }
@@ -215,7 +218,7 @@ public final class CheckCommand implements Callable<Integer> {
             List<Problem> problems,
             List<Verdict> balancers) {
         Map<String, Object> object = new LinkedHashMap<>();
-        object.put("valid", checked instanceof ConfigResult.Accepted);
+        object.put("valid", count(problems, Severity.ERROR) == 0);
         object.put("problems", problems.stream().map(CheckCommand::jsonOf).toList());
         if (checked instanceof ConfigResult.Accepted accepted) {
             object.putAll(Explanation.values(accepted.configuration()));

@@ -156,11 +156,14 @@ public final class PlanCommand implements Callable<Integer> {
                 .filter(DirectorFiles.Verdict::used)
                 .forEach(it -> problems.addAll(it.problems()));
         problems.removeIf(it -> it.severity() == Severity.NOTE);
-        if (!(checked instanceof ConfigResult.Accepted(Configuration changed, _))
+        if (!(checked instanceof ConfigResult.Accepted(Configuration changed, _, _))
                 || problems.stream().anyMatch(it -> it.severity() == Severity.ERROR)) {
             return noPlan("the configuration in " + directory + " is invalid", INVALID);
         }
-        Optional<String> refusal = input.startup().refusal(changed, input.watchdogOpen());
+        Optional<String> refusal =
+                ConfigReader.reloadError(directory, checked, input.snapshot().policy())
+                        .map(Problem::toString)
+                        .or(() -> input.startup().refusal(changed, input.watchdogOpen()));
         if (refusal.isPresent()) {
             return noPlan("a reload would be refused: " + refusal.get(), INVALID);
         }

@@ -1,5 +1,6 @@
 package heartbeat4j.config.hacf;
 
+import heartbeat4j.config.model.AddressFault;
 import heartbeat4j.config.model.Configuration.ApiPermission;
 import heartbeat4j.config.model.Configuration.Client;
 import heartbeat4j.config.model.FenceMethod;
@@ -79,6 +80,8 @@ public final class ConfigDraft {
     public final Set<NodeName> tiebreakers = new LinkedHashSet<>();
 
     public final Map<String, String> env = new LinkedHashMap<>();
+
+    public final List<AddressFault> addressFaults = new ArrayList<>();
 
     public ConfigDraft(String file, HostFacts hostFacts, Problems problems, NodeName self) {
         this.file = file;

@@ -83,7 +83,7 @@ final class ResourceWarnings {
             return;
         }
         List<String> missing = prerequisites.missingFiles(resource);
-        missing.forEach(finding -> place.warn("%s", finding));
+        missing.forEach(finding -> addresses.onMissingScript(place, resource, finding));
         Optional<String> path = prerequisites.script(resource);
         if (path.isEmpty()) {
             if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
@@ -144,6 +144,8 @@ final class ResourceWarnings {
     void finish(List<Group> groups) {
         crossings(groups);
         OwnAddresses.check(draft, addresses.all());
+        addresses.checkRoutes();
+        draft.addressFaults.addAll(addresses.faults());
     }
 
     /** Heartbeat merges two lines if the first resource of one also occurs in the other. */

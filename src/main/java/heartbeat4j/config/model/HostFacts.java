@@ -4,6 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.net.Inet4Address;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -94,6 +95,11 @@ public interface HostFacts {
 
     /** All addresses of this host; those of one interface are in the order of their addition. */
     default List<HostAddress> addresses() {
+        return List.of();
+    }
+
+    /** Those of the addresses to which this host has no route; empty if that is unknown. */
+    default List<InetAddress> withoutRoute(List<InetAddress> addresses) {
         return List.of();
     }
 

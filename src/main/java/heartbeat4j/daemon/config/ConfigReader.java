@@ -2,11 +2,16 @@ package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.haresources.AddressReload;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -27,6 +32,20 @@ public final class ConfigReader {
     /** As {@link #read}, and runs agents for their metadata, which is too slow for a daemon. */
     public static ConfigResult readWithAgents(Path folder, Optional<String> node) {
         return check(folder, new LocalHostFacts(folder, node, true));
+    }
+
+    /** The first error for which a daemon that runs with this policy refuses to load the files. */
+    public static Optional<Problem> reloadError(Path folder, ConfigResult files, Policy running) {
+        return switch (files) {
+            case ConfigResult.Rejected(List<Problem> problems) ->
+                    problems.stream().filter(it -> it.severity() == Severity.ERROR).findFirst();
+            case ConfigResult.Accepted accepted ->
+                    AddressReload.refusal(
+                            running,
+                            accepted.configuration().policy(),
+                            accepted.addressFaults(),
+                            new LocalHostFacts(folder, Optional.empty()));
+        };
     }
 
     private static ConfigResult check(Path folder, LocalHostFacts host) {

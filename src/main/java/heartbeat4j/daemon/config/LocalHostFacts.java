@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -298,6 +299,21 @@ public final class LocalHostFacts implements HostFacts {
     @Override
     public List<HostAddress> addresses() {
         return LocalAddresses.read();
+    }
+
+    @Override
+    public List<InetAddress> withoutRoute(List<InetAddress> addresses) {
+        if (addresses.isEmpty() || !isNamedNode()) {
+            return List.of();
+        }
+        try (Netlink netlink = Netlink.open()) {
+            var routes = netlink.routes(addresses).orThrow();
+            return addresses.stream()
+                    .filter(address -> routes.stream().noneMatch(route -> route.covers(address)))
+                    .toList();
+        } catch (IOException _) {
+            return List.of();
+        }
     }
 
     @Override

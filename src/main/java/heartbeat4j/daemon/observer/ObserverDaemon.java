@@ -118,7 +118,7 @@ public final class ObserverDaemon implements TapListener {
                             Daemon.EXIT_CONFIGURATION,
                             ERROR,
                             "Configuration error, observer not started.");
-            case ConfigResult.Accepted(Configuration configuration, _) -> {
+            case ConfigResult.Accepted(Configuration configuration, _, _) -> {
                 if (configuration.nodes().size() != 2) {
                     throw new StartRefusal(
                             Daemon.EXIT_CONFIGURATION,

@@ -1,0 +1,100 @@
+package heartbeat4j.config.haresources;
+
+import heartbeat4j.config.model.AddressFault;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceKey;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.diagnostics.Severity;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Refuses a reload that would trade a working virtual IP for one that cannot start. */
+public final class AddressReload {
+    private AddressReload() {}
+
+    /** The reason to refuse the files. A fault that the daemon already runs with is none. */
+    public static Optional<Problem> refusal(
+            Policy running, Policy next, List<AddressFault> faults, HostFacts host) {
+
+        Set<ResourceKey> known = keys(running);
+        List<AddressFault> added =
+                faults.stream().filter(fault -> !known.contains(fault.resource().key())).toList();
+        Optional<AddressFault> malformed =
+                added.stream().filter(AddressFault::malformed).findFirst();
+        if (malformed.isPresent()) {
+            return malformed.map(AddressFault::asError);
+        }
+        return added.stream()
+                .filter(fault -> wouldFailHere(fault.resource(), next, known))
+                .findFirst()
+                .flatMap(
+                        fault ->
+                                removedAddress(running, next, host)
+                                        .map(old -> replacing(old, fault.warning())));
+    }
+
+    private static Set<ResourceKey> keys(Policy policy) {
+        return policy.groups().stream()
+                .flatMap(group -> group.resources().stream())
+                .map(Resource::key)
+                .collect(Collectors.toSet());
+    }
+
+    /** A new script to the left of the address may create its interface or route. */
+    private static boolean wouldFailHere(Resource address, Policy next, Set<ResourceKey> known) {
+        for (Group group : ownableGroups(next)) {
+            int position = group.resources().indexOf(address);
+            if (position >= 0) {
+                return group.resources().subList(0, position).stream()
+                        .allMatch(
+                                it ->
+                                        known.contains(it.key())
+                                                || AddressArgument.of(it).isPresent());
+            }
+        }
+        return false;
+    }
+
+    private static List<Group> ownableGroups(Policy policy) {
+        return policy.groups().stream()
+                .filter(group -> policy.candidates(group).contains(policy.self()))
+                .toList();
+    }
+
+    /** The first virtual IP that the reload removes although this host can start it. */
+    private static Optional<Resource> removedAddress(Policy running, Policy next, HostFacts host) {
+        Set<ResourceKey> kept = keys(next);
+        return ownableGroups(running).stream()
+                .flatMap(group -> group.resources().stream())
+                .filter(resource -> !kept.contains(resource.key()))
+                .filter(resource -> isUsableAddress(resource, host))
+                .findFirst();
+    }
+
+    private static boolean isUsableAddress(Resource resource, HostFacts host) {
+        Optional<AddressArgument> argument = AddressArgument.of(resource);
+        if (argument.isEmpty()) {
+            return false;
+        }
+        AddressWarnings warnings = new AddressWarnings(host);
+        warnings.on(new Problems().at(0), resource, argument.get());
+        warnings.checkRoutes();
+        return warnings.faults().isEmpty();
+    }
+
+    private static Problem replacing(Resource old, Problem cause) {
+        String text =
+                "the working address %s would be replaced by one that cannot start: %s"
+                        .formatted(ConfigText.quoted(old.text()), cause.text());
+        return new Problem(cause.file(), cause.line(), Severity.ERROR, text);
+    }
+}

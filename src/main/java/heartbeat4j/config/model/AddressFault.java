@@ -1,0 +1,17 @@
+package heartbeat4j.config.model;
+
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
+
+/**
+ * A virtual IP of haresources that cannot start. The daemon only warns about it at startup, because
+ * its other groups can run.
+ *
+ * @param malformed whether it is wrong on every host; otherwise this host lacks something now
+ */
+public record AddressFault(Resource resource, Problem warning, boolean malformed) {
+    public Problem asError() {
+        return new Problem(warning.file(), warning.line(), Severity.ERROR, warning.text());
+    }
+}

@@ -1,0 +1,33 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The configuration files as a running daemon finds them.
+ *
+ * @param error why they must not replace the configuration in effect
+ */
+record ConfigOnDisk(ConfigResult files, Optional<Problem> error) {
+    /** May block on the disk or on DNS. */
+    static ConfigOnDisk read(DaemonContext context) {
+        Path directory = context.options().paths().configuration();
+        ConfigResult files = ConfigReader.read(directory, Optional.empty());
+        return new ConfigOnDisk(
+                files,
+                ConfigReader.reloadError(directory, files, context.configuration().policy()));
+    }
+
+    /** Empty if there is an error. */
+    Optional<Configuration> usable() {
+        return error.isEmpty() && files instanceof ConfigResult.Accepted accepted
+                ? Optional.of(accepted.configuration())
+                : Optional.empty();
+    }
+}
