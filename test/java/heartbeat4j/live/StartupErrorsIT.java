@@ -1,6 +1,7 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,7 @@ class StartupErrorsIT {
                     sandbox.run(user[0], user[1], user[2], user[3], program, "-f");
             assertEquals(4, unreadable.exit(), unreadable::text);
             assertTrue(unreadable.text().contains("start heartbeat as root"), unreadable::text);
+            checkNamesWhatTheUserCannotRead(sandbox, Path.of(program).resolveSibling("ha"));
 
             sandbox.run("chown", "65534", sandbox.folder("etc") + "/authkeys").mustSucceed();
             Shell.Output unwritable =
@@ -96,6 +98,38 @@ class StartupErrorsIT {
             assertTrue(unwritable.text().contains("start heartbeat as root"), unwritable::text);
             assertEquals(List.of(), sandbox.leftBehind());
         }
+    }
+
+    private static void checkNamesWhatTheUserCannotRead(Sandbox sandbox, Path ha) {
+        String[] check = {
+            "setpriv",
+            "--reuid=65534",
+            "--regid=65534",
+            "--clear-groups",
+            ha.toString(),
+            "check",
+            "-v"
+        };
+        String resources = sandbox.read("etc/haresources");
+        Path hidden = sandbox.folder("hidden");
+        sandbox.write("hidden/notify", "rwx------", "#!/bin/sh\n");
+        sandbox.run("chmod", "700", hidden.toString()).mustSucceed();
+        sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + "notify " + hidden + "/notify\n");
+        sandbox.write("etc/haresources", "rw-r--r--", resources.strip() + " director::lb.cf\n");
+        sandbox.write("etc/lb.cf", "rw-------", "");
+
+        String partly = sandbox.run(check).mustSucceed().text();
+        sandbox.write("etc/ha.cf", "rw-------", sandbox.haCf());
+        Shell.Output unchecked = sandbox.run(check);
+
+        for (String file : List.of("authkeys", "hidden/notify", "lb.cf")) {
+            assertTrue(partly.contains(file + ": warning: this user cannot read"), partly);
+        }
+        assertFalse(partly.contains("INVALID") || partly.contains("signed with key"), partly);
+        assertEquals(4, unchecked.exit(), unchecked::text);
+        assertTrue(unchecked.text().contains("ha.cf: warning: this user"), unchecked::text);
+        sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf());
+        sandbox.write("etc/haresources", "rw-r--r--", resources);
     }
 
     @Test

@@ -14,9 +14,9 @@ import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.daemon.config.DirectorFiles.Verdict;
+import heartbeat4j.daemon.config.ReadableConfig;
 import heartbeat4j.daemon.config.WriteProbe;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
@@ -46,10 +46,12 @@ import java.util.stream.Stream;
         exitCodeList = {
             "0:valid",
             "2:usage error",
+            "4:this user may not read ha.cf or haresources",
             "5:invalid: heartbeat, a virtual IP or the load balancer would not start",
             "6:valid, but --strict was given and there are warnings"
         })
 public final class CheckCommand implements Callable<Integer> {
+    static final int NOT_PERMITTED = 4;
     static final int INVALID = 5;
     static final int WARNED = 6;
 
@@ -82,28 +84,48 @@ public final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Path from = folder.orElseGet(CheckCommand::defaultDirectory);
+        ReadableConfig files = ReadableConfig.read(from, node);
+        return files.result()
+                .map(checked -> report(from, files, checked))
+                .orElseGet(() -> reportUnreadable(from, files));
+    }
+
+    private int reportUnreadable(Path from, ReadableConfig files) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            printJson(out, files, files.warnings(), List.of());
+        } else {
+            out.println(from + ": not checked: permission denied");
+            files.warnings().forEach(out::println);
+        }
+        out.flush();
+        return NOT_PERMITTED;
+    }
+
+    private int report(Path from, ReadableConfig files, ConfigResult checked) {
         boolean live = folder.isEmpty() && node.isEmpty();
-        ConfigResult checked = ConfigReader.readWithAgents(from, node);
         Optional<StatusDocument> daemon = live ? status() : Optional.empty();
         boolean migrating = daemon.filter(CheckCommand::hasHeartbeat3Peer).isPresent();
         List<Problem> problems =
                 new ArrayList<>(Heartbeat3Notes.fold(checked.findings(), verbose || migrating));
+        problems.addAll(files.warnings());
         if (live && checked instanceof ConfigResult.Accepted accepted) {
             unwritableDirectory(accepted).ifPresent(problems::add);
         }
         List<Verdict> balancers = DirectorFiles.read(from, checked, live);
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            printJson(out, checked, problems, balancers);
+            printJson(out, files, problems, balancers);
         } else {
-            out.println(from + ": " + verdict(checked, problems) + ": " + counts(problems));
+            String scope = files.unreadable().isEmpty() ? "" : " (only partly checked)";
+            out.println(from + ": " + verdict(checked, problems) + scope + ": " + counts(problems));
             balancers.forEach(balancer -> out.println(verdict(balancer, checked)));
             problems.forEach(out::println);
             balancers.forEach(balancer -> balancer.problems().forEach(out::println));
             daemon.stream()
                     .flatMap(CheckCommand::concerns)
                     .forEach(concern -> out.println("running now: " + concern));
-            describe(out, checked, balancers);
+            describe(out, checked, files.keysKnown(), balancers);
         }
         out.flush();
         return exitCode(problems, balancers);
@@ -149,11 +171,16 @@ public final class CheckCommand implements Callable<Integer> {
         return Path.of(set == null || set.isEmpty() ? "/etc/ha.d" : set);
     }
 
-    private void describe(PrintWriter out, ConfigResult checked, List<Verdict> balancers) {
+    private void describe(
+            PrintWriter out, ConfigResult checked, boolean keysKnown, List<Verdict> balancers) {
         if (checked instanceof ConfigResult.Accepted accepted) {
             paragraph(out, ConfigSummary.of(accepted.configuration()));
             if (verbose) {
-                paragraph(out, Explanation.of(accepted.configuration()));
+                paragraph(
+                        out,
+                        keysKnown
+                                ? Explanation.of(accepted.configuration())
+                                : Explanation.withoutKeys(accepted.configuration()));
             }
         }
         if (verbose) {
@@ -173,11 +200,11 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private static String verdict(Verdict balancer, ConfigResult checked) {
-        // Only a missing file is unusable without an error; see exitCode.
+        // Only a missing or unreadable file is unusable without an error; see exitCode.
         String unusable =
                 count(balancer.problems(), Severity.ERROR) > 0
                         ? "INVALID, the load balancer would not start"
-                        : "missing";
+                        : balancer.isUnreadable() ? "not checked" : "missing";
         String verdict = balancer.valid() ? "valid" : unusable;
         // A rejected configuration has no groups, so whether one uses the file is unknown.
         boolean unused = !balancer.used() && checked instanceof ConfigResult.Accepted;
@@ -214,13 +241,17 @@ public final class CheckCommand implements Callable<Integer> {
 
     private static void printJson(
             PrintWriter out,
-            ConfigResult checked,
+            ReadableConfig files,
             List<Problem> problems,
             List<Verdict> balancers) {
         Map<String, Object> object = new LinkedHashMap<>();
-        object.put("valid", count(problems, Severity.ERROR) == 0);
+        object.put("valid", files.result().isPresent() && count(problems, Severity.ERROR) == 0);
         object.put("problems", problems.stream().map(CheckCommand::jsonOf).toList());
-        if (checked instanceof ConfigResult.Accepted accepted) {
+        if (!files.unreadable().isEmpty()) {
+            object.put("unreadable", files.unreadable());
+        }
+        if (files.result().isPresent()
+                && files.result().get() instanceof ConfigResult.Accepted accepted) {
             object.putAll(Explanation.values(accepted.configuration()));
         }
         if (!balancers.isEmpty()) {

@@ -35,6 +35,13 @@ public final class Explanation {
         return new Explanation(configuration).lines();
     }
 
+    /** The description for a user who may not read authkeys. */
+    public static List<String> withoutKeys(Configuration configuration) {
+        Explanation explanation = new Explanation(configuration);
+        String keys = explanation.keys();
+        return explanation.lines().stream().filter(line -> !line.equals(keys)).toList();
+    }
+
     private List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add(

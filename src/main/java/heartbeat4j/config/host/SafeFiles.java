@@ -13,7 +13,7 @@ public final class SafeFiles {
      * @param executed whether the file is executed rather than only read
      */
     public static void warn(HostFacts host, Place place, String path, boolean executed) {
-        if (host.user(host.runsAs()).isPresent()) {
+        if (!host.isHidden(path) && host.user(host.runsAs()).isPresent()) {
             SafeProgram.check(host, host.runsAs(), path, executed)
                     .errors()
                     .forEach(error -> place.warn("%s", error));

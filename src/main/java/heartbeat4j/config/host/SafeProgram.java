@@ -84,7 +84,9 @@ public final class SafeProgram {
             }
             Optional<Entry> next = host.entry(at + "/" + name);
             if (next.isEmpty()) {
-                errors.add(missing(at + "/" + name));
+                if (!host.isHidden(at + "/" + name)) {
+                    errors.add(missing(at + "/" + name));
+                }
                 return;
             }
             folder = step(folder, name, next.get());

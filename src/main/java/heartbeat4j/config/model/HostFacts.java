@@ -32,6 +32,11 @@ public interface HostFacts {
 
     FileKind file(String path);
 
+    /** Whether only the caller's lack of privileges hides the path; it is then assumed valid. */
+    default boolean isHidden(String path) {
+        return false;
+    }
+
     /** False for a hypothetical host, on which every named file is assumed to be valid. */
     default boolean filesAreKnown() {
         return true;

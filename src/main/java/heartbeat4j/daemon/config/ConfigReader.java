@@ -58,7 +58,7 @@ public final class ConfigReader {
     }
 
     /** Reads at most one byte beyond the limit, so that an oversized file is detected. */
-    private static Optional<String> text(Path path) {
+    static Optional<String> text(Path path) {
         try (InputStream in = Files.newInputStream(path)) {
             return Optional.of(ConfigFiles.text(in.readNBytes(ConfigFiles.BYTES_MAX + 1)));
         } catch (IOException _) {

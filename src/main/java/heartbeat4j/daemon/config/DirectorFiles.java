@@ -60,6 +60,11 @@ public final class DirectorFiles {
             problems = List.copyOf(problems);
             description = List.copyOf(description);
         }
+
+        /** Whether the file was skipped, because the calling user may not read it. */
+        public boolean isUnreadable() {
+            return problems.contains(ReadableConfig.warning(file.getFileName().toString()));
+        }
     }
 
     /**
@@ -127,7 +132,11 @@ public final class DirectorFiles {
         try {
             read = read(file, new ServiceCache());
         } catch (IOException e) {
-            return new Verdict(file, used, false, List.of(readFailure(name, e)), List.of());
+            Problem problem =
+                    LocalHostFacts.needsRoot(file.toString())
+                            ? ReadableConfig.warning(name)
+                            : readFailure(name, e);
+            return new Verdict(file, used, false, List.of(problem), List.of());
         }
         List<Problem> findings = new ArrayList<>(read.problems());
         boolean valid = read instanceof DirectorFile.Read.Accepted;

@@ -17,6 +17,8 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -28,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Queries this host, on demand, for the facts that configuration validation needs. */
@@ -37,6 +41,7 @@ public final class LocalHostFacts implements HostFacts {
     private final Path directory;
     private final Optional<String> nodeName;
     private final boolean runsAgents;
+    private final Set<String> hidden = new TreeSet<>();
     private final Map<String, Optional<AgentInterface>> metadata = new HashMap<>();
 
     /**
@@ -137,7 +142,7 @@ public final class LocalHostFacts implements HostFacts {
             return FileKind.MISSING;
         }
         if (!Files.exists(path)) {
-            return FileKind.MISSING;
+            return isHidden(name) ? FileKind.EXECUTABLE : FileKind.MISSING;
         }
         if (Files.isDirectory(path)) {
             return FileKind.DIRECTORY;
@@ -146,6 +151,33 @@ public final class LocalHostFacts implements HostFacts {
             return anyMayExecute(path) ? FileKind.EXECUTABLE : FileKind.PLAIN;
         }
         return isTerminal(path) ? FileKind.TERMINAL : FileKind.DEVICE;
+    }
+
+    /** Never for the daemon, which must be able to read its files whichever user it runs as. */
+    @Override
+    public boolean isHidden(String name) {
+        if (runsAgents && needsRoot(name)) {
+            hidden.add(name);
+        }
+        return hidden.contains(name);
+    }
+
+    /** The paths that validation had to skip so far. */
+    List<String> hiddenPaths() {
+        return List.copyOf(hidden);
+    }
+
+    /** Whether this process does not run as root and has no permission to read the file. */
+    static boolean needsRoot(String name) {
+        try {
+            Path path = Path.of(name);
+            path.getFileSystem().provider().checkAccess(path, AccessMode.READ);
+            return false;
+        } catch (AccessDeniedException _) {
+            return !"root".equals(System.getProperty("user.name"));
+        } catch (IOException | java.nio.file.InvalidPathException _) {
+            return false;
+        }
     }
 
     @Override

@@ -1,0 +1,60 @@
+package heartbeat4j.daemon.config;
+
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A configuration, validated as far as the calling user may read it. It is only for display,
+ * because a placeholder replaces unreadable keys.
+ *
+ * @param result empty if ha.cf or haresources is unreadable; neither can be validated alone
+ * @param unreadable the paths that were skipped
+ */
+public record ReadableConfig(
+        Optional<ConfigResult> result, List<String> unreadable, boolean keysKnown) {
+    private static final String PLACEHOLDER_KEYS =
+            "auth 1\n1 sha1 placeholder-for-unreadable-keys\n";
+
+    /** Validates like {@link ConfigReader#readWithAgents}. */
+    public static ReadableConfig read(Path directory, Optional<String> node) {
+        LocalHostFacts host = new LocalHostFacts(directory, node, true);
+        Path haCf = directory.resolve(ConfigFiles.HA_CF);
+        Path authkeys = directory.resolve(ConfigFiles.AUTHKEYS);
+        Path haresources = directory.resolve(ConfigFiles.HARESOURCES);
+        List<Path> hidden =
+                Stream.of(haCf, authkeys, haresources)
+                        .filter(file -> host.isHidden(file.toString()))
+                        .toList();
+        boolean keysKnown = !hidden.contains(authkeys);
+        if (hidden.contains(haCf) || hidden.contains(haresources)) {
+            return new ReadableConfig(Optional.empty(), host.hiddenPaths(), keysKnown);
+        }
+        Optional<String> keys =
+                keysKnown ? ConfigReader.text(authkeys) : Optional.of(PLACEHOLDER_KEYS);
+        ConfigResult result =
+                new ConfigFiles(ConfigReader.text(haCf), keys, ConfigReader.text(haresources))
+                        .check(host);
+        return new ReadableConfig(Optional.of(result), host.hiddenPaths(), keysKnown);
+    }
+
+    /** One warning for each unreadable path. */
+    public List<Problem> warnings() {
+        return unreadable.stream().map(ReadableConfig::warning).toList();
+    }
+
+    static Problem warning(String file) {
+        return new Problem(
+                ConfigText.visible(file),
+                0,
+                Severity.WARNING,
+                "this user cannot read the file, so it was not checked; run ha check as root");
+    }
+}
