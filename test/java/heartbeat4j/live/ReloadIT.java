@@ -81,6 +81,8 @@ class ReloadIT {
                     refused.text().contains("haresources:1: the working address"), refused::text);
         }
         assertTrue(host.run("ip", "-o", "addr").text().contains(Cluster.FLOATING));
+        String status = host.command("ha", "status", "--json").text();
+        assertTrue(status.contains("configuration_invalid"), status);
     }
 
     private static void anAddedGroupStarts(Cluster cluster) {

@@ -57,6 +57,7 @@ final class ConfigReloader {
                 disk.usable()
                         .map(changed -> activate(engine, changed))
                         .orElseGet(() -> keepOld(disk.error().orElseThrow().toString()));
+        components.diskCheck().recordReload(disk, answer);
         return answer instanceof ControlAnswer.Ok ? accepted(problems) : answer;
     }
 

@@ -106,6 +106,8 @@ public final class Daemon {
         listenToSignals(context, components, reload);
         process.closeAtEnd(components.metrics());
         components.metrics().start();
+        process.closeAtEnd(components.diskCheck());
+        components.diskCheck().start();
         // All slow steps come before the engine first reads the clock.
         enableRealtime(context);
         components.services().watchdog().open();

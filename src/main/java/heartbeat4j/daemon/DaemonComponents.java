@@ -71,6 +71,7 @@ final class DaemonComponents implements LinkListener {
     private final VipManager vips;
     private final GroupAges groupAges = new GroupAges();
     private final MetricsService metrics;
+    private final DiskCheck diskCheck;
     private final HistoryService history;
 
     private final AtomicLong loopedBack = new AtomicLong();
@@ -109,6 +110,7 @@ final class DaemonComponents implements LinkListener {
         vips = new VipManager(context, history::announced);
         leases = new KernelLeases(context, vips);
         metrics = new MetricsService(context, this);
+        diskCheck = new DiskCheck(context, director);
     }
 
     @Override
@@ -169,6 +171,10 @@ final class DaemonComponents implements LinkListener {
 
     MetricsService metrics() {
         return metrics;
+    }
+
+    DiskCheck diskCheck() {
+        return diskCheck;
     }
 
     KernelLeases leases() {
@@ -321,7 +327,8 @@ final class DaemonComponents implements LinkListener {
                         carried,
                         Stream.concat(
                                         services().view(status, engine.unarmed()).stream(),
-                                        metrics.view().stream())
+                                        Stream.concat(
+                                                metrics.view().stream(), diskCheck.view().stream()))
                                 .toList(),
                         director().summary(),
                         vips.view(engine),

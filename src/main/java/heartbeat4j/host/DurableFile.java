@@ -67,13 +67,19 @@ public final class DurableFile {
 
     /** Describes the cause and remedy of a failed write, for the log. */
     public static String explain(Path file, IOException failure) {
+        String cause = cause(failure);
+        return "cannot write " + file + ": " + cause + "; " + fix(file, cause);
+    }
+
+    /** The cause of a failed write, without the file's name. */
+    public static String cause(IOException failure) {
         String cause = String.valueOf(failure.getMessage());
         if (failure instanceof AccessDeniedException) {
             cause = "permission denied";
         } else if (failure instanceof FileSystemException about && about.getReason() != null) {
             cause = about.getReason();
         }
-        return "cannot write " + file + ": " + cause + "; " + fix(file, cause);
+        return cause;
     }
 
     private static String fix(Path file, String cause) {

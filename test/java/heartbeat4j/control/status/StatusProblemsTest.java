@@ -60,6 +60,10 @@ class StatusProblemsTest {
                     [{name:'watchdog /dev/w',state:s,reason:r,attention:true}]
                     warning respawn_failed primary | helpers | \
                     [{name:'failfast root x',state:s,reason:r,attention:true}]
+                    warning configuration_invalid primary | helpers | \
+                    [{name:'configuration on disk',state:s,reason:r,attention:true}]
+                    warning state_unwritable primary | helpers | \
+                    [{name:'state directory',state:s,reason:r,attention:true}]
                     warning takeover_at_risk primary | helpers | \
                     [{name:'takeover of group web',state:s,reason:r,attention:true}]
                     warning fence_device_failed primary | helpers | \

@@ -97,6 +97,14 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "the metrics listener of %s cannot use its address",
                 "free the port, or change metrics in ha.cf and reload"),
+        CONFIGURATION_INVALID(
+                SubjectType.NODE,
+                "the configuration files of %s cannot be loaded",
+                "run ha check as root on %s, correct the files and run ha reload"),
+        STATE_UNWRITABLE(
+                SubjectType.NODE,
+                "the state directory of %s is full or not writable",
+                "free space in the state directory of %s, or make it writable"),
         SETTINGS_IGNORED(
                 SubjectType.NODE,
                 "node %s ignores maintenance, standby and disabled groups",

@@ -257,6 +257,8 @@ public record StatusProblems(List<StatusProblem> list) {
                         case "watchdog" -> Code.WATCHDOG_FAILED;
                         case "respawn", "failfast" -> Code.RESPAWN_FAILED;
                         case "metrics" -> Code.METRICS_NOT_LISTENING;
+                        case "configuration" -> Code.CONFIGURATION_INVALID;
+                        case "state" -> Code.STATE_UNWRITABLE;
                         case "takeover" -> Code.TAKEOVER_AT_RISK;
                         default -> Code.FENCE_DEVICE_FAILED;
                     };

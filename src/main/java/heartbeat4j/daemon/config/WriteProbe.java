@@ -4,11 +4,14 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.host.DurableFile;
 
+import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -32,6 +35,34 @@ public final class WriteProbe {
                         : Optional.empty();
         return state.or(() -> probe(paths.controlSocket().toAbsolutePath().getParent()))
                 .or(() -> probe(paths.pidFile().toAbsolutePath().getParent()));
+    }
+
+    /**
+     * Why the running daemon cannot write its state. This test is repeated, so it never syncs.
+     *
+     * @param alwaysWrite whether to write even if permissions and free space look sufficient; only
+     *     that finds an exhausted quota or inode table
+     */
+    public static Optional<String> stateUnwritable(RuntimePaths paths, boolean alwaysWrite) {
+        Path state = paths.state();
+        File disk = state.toFile();
+        if (!Files.isDirectory(state)) {
+            return Optional.of("there is no directory " + state + "; restore it");
+        }
+        if (alwaysWrite || !Files.isWritable(state) || disk.getUsableSpace() < PROBE_BYTES) {
+            Path file = state.resolve("heartbeat-write-test");
+            try (OutputStream out =
+                    Files.newOutputStream(
+                            file, StandardOpenOption.CREATE, StandardOpenOption.DELETE_ON_CLOSE)) {
+                out.write(0);
+            } catch (IOException e) {
+                return Optional.of("cannot write to %s: %s".formatted(state, DurableFile.cause(e)));
+            }
+        }
+        // Some file systems report no size at all.
+        return disk.getTotalSpace() > 0 && disk.getFreeSpace() < PROBE_BYTES
+                ? Optional.of("less than %d KiB is free in %s".formatted(PROBE_BYTES / 1024, state))
+                : unusableFile(paths);
     }
 
     private static synchronized Optional<String> probe(Path directory) {

@@ -116,6 +116,12 @@ public final class DirectorManager implements AutoCloseable {
     private final Map<Path, ServiceCache> known = new HashMap<>();
     private final Map<Path, Optional<FileTime>> readAt = new ConcurrentHashMap<>();
 
+    /** The modification time of each configured file when it was last loaded or validated. */
+    private final Map<Path, Optional<FileTime>> validatedAt = new ConcurrentHashMap<>();
+
+    /** The files that cannot be loaded as they are on disk; read on other threads. */
+    private final Set<Path> refused = ConcurrentHashMap.newKeySet();
+
     /** The files that the running load balancer has received; read on other threads. */
     private volatile Set<Path> used = Set.of();
 
@@ -180,6 +186,8 @@ public final class DirectorManager implements AutoCloseable {
     private void changed(List<Path> wanted, List<Path> left) {
         files.keySet().retainAll(wanted);
         known.keySet().retainAll(wanted);
+        validatedAt.keySet().retainAll(wanted);
+        refused.retainAll(wanted);
         if (wanted.isEmpty()) {
             running.ifPresent(Director::close);
             running = Optional.empty();
@@ -192,14 +200,52 @@ public final class DirectorManager implements AutoCloseable {
 
     /** Loads a file; an invalid one changes nothing. */
     private void load(Path file) {
-        readAt.put(file, changedAt(file));
+        Optional<FileTime> modified = changedAt(file);
+        readAt.put(file, modified);
         DirectorFile.Read read = read(file);
         Optional<String> obstacle = obstacle(file, read);
+        recordValidation(file, modified, obstacle);
         if (obstacle.isPresent()) {
             log(true, file + " is not used: " + obstacle.get());
         } else if (read instanceof DirectorFile.Read.Accepted(DirectorFile good, _)) {
             files.put(file, good);
         }
+    }
+
+    /** Validates edited files without loading them; may block on the disk. */
+    public void validateChangedFiles() {
+        for (Path file : validatedAt.keySet()) {
+            if (isEdited(file)) {
+                fileReader.execute(() -> validate(file));
+            }
+        }
+    }
+
+    private boolean isEdited(Path file) {
+        return validatedAt.containsKey(file) && !changedAt(file).equals(validatedAt.get(file));
+    }
+
+    private void validate(Path file) {
+        if (isEdited(file)) {
+            Optional<FileTime> modified = changedAt(file);
+            recordValidation(file, modified, obstacle(file, read(file)));
+        }
+    }
+
+    /** A missing file does not count, because it may be on a disk that only the owner mounts. */
+    private void recordValidation(
+            Path file, Optional<FileTime> modified, Optional<String> obstacle) {
+        validatedAt.put(file, modified);
+        if (modified.isPresent() && obstacle.isPresent()) {
+            refused.add(file);
+        } else {
+            refused.remove(file);
+        }
+    }
+
+    /** The first file that cannot be loaded as it is on disk. */
+    public Optional<Path> refusedFile() {
+        return refused.stream().min(Path::compareTo);
     }
 
     /** How many real servers fit into the heap, which the launcher sizes by the same figures. */

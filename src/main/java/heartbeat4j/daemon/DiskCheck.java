@@ -1,0 +1,181 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.StartupSettings;
+import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Notice;
+import heartbeat4j.daemon.config.WriteProbe;
+import heartbeat4j.daemon.resource.DirectorManager;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Reports configuration files that cannot be loaded and a state directory that cannot be written,
+ * before the next start fails because of them. It has no effect on ownership. The disk is examined
+ * on a thread of its own; the findings belong to the event loop.
+ */
+final class DiskCheck implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    /** Unchanged files are validated too, because a script or user that they name may vanish. */
+    private static final int ROUNDS_PER_FULL_CHECK = 12;
+
+    private static final List<String> FILES =
+            List.of(ConfigFiles.HA_CF, ConfigFiles.AUTHKEYS, ConfigFiles.HARESOURCES, "nodeinfo");
+
+    private final DaemonContext context;
+    private final DirectorManager director;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("disk check").factory());
+
+    // Used only by that thread, once it has started.
+    private List<Map<String, Object>> validatedAttributes;
+    private long rounds;
+
+    // Written only by the event loop.
+    private final AtomicInteger reloads = new AtomicInteger();
+    private volatile Optional<String> configurationFinding = Optional.empty();
+    private volatile Optional<String> stateFinding = Optional.empty();
+
+    /** Why the last reload was refused although the files have no error. */
+    private Optional<String> refusedChange = Optional.empty();
+
+    DiskCheck(DaemonContext context, DirectorManager director) {
+        this.context = context;
+        this.director = director;
+        validatedAttributes = attributes();
+    }
+
+    void start() {
+        long seconds = INTERVAL.toSeconds();
+        var _ = thread.scheduleWithFixedDelay(this::check, seconds, seconds, TimeUnit.SECONDS);
+    }
+
+    private void check() {
+        rounds++;
+        boolean full = rounds % ROUNDS_PER_FULL_CHECK == 0;
+        Optional<String> unwritable =
+                WriteProbe.stateUnwritable(
+                        context.options().paths(), full || stateFinding.isPresent());
+        context.loop().post(_ -> reportState(unwritable));
+        director.validateChangedFiles();
+        List<Map<String, Object>> attributes = attributes();
+        if (full || configurationFinding.isPresent() || !attributes.equals(validatedAttributes)) {
+            validate(attributes);
+        }
+    }
+
+    private List<Map<String, Object>> attributes() {
+        Path directory = context.options().paths().configuration();
+        return FILES.stream().map(directory::resolve).map(DiskCheck::attributesOf).toList();
+    }
+
+    /** The change time also covers the owner and the permissions. */
+    private static Map<String, Object> attributesOf(Path file) {
+        try {
+            return Files.readAttributes(file, "unix:ino,size,ctime");
+        } catch (IOException _) {
+            return Map.of();
+        }
+    }
+
+    /** Discards the result if the files were edited or reloaded meanwhile. */
+    private void validate(List<Map<String, Object>> attributes) {
+        int reloadsBefore = reloads.get();
+        ConfigOnDisk disk = ConfigOnDisk.read(context);
+        if (attributes.equals(attributes())) {
+            validatedAttributes = attributes;
+            context.loop()
+                    .post(
+                            _ -> {
+                                if (reloads.get() == reloadsBefore) {
+                                    reportConfiguration(disk);
+                                }
+                            });
+        }
+    }
+
+    /** Takes the outcome of a reload, so that the status shows it at once. */
+    void recordReload(ConfigOnDisk disk, ControlAnswer answer) {
+        reloads.incrementAndGet();
+        refusedChange =
+                disk.error().isEmpty() && answer instanceof ControlAnswer.Refused(String reason)
+                        ? Optional.of("the reload was refused: " + reason)
+                        : Optional.empty();
+        reportConfiguration(disk);
+    }
+
+    private void reportConfiguration(ConfigOnDisk disk) {
+        if (disk.usable().filter(this::isAlwaysReloadable).isPresent()) {
+            refusedChange = Optional.empty();
+        }
+        Optional<String> found = disk.error().map(DiskCheck::position).or(() -> refusedChange);
+        if (found.isPresent() && !found.equals(configurationFinding)) {
+            String cause = disk.error().map(Problem::toString).orElse(found.get());
+            context.log(Notice.Level.WARN, "The configuration on disk is unusable: " + cause);
+        } else if (found.isEmpty() && configurationFinding.isPresent()) {
+            context.log(Notice.Level.INFO, "The configuration on disk is usable again");
+        }
+        configurationFinding = found;
+    }
+
+    /** Valid files are refused only for a change of the members or of a startup setting. */
+    private boolean isAlwaysReloadable(Configuration changed) {
+        Configuration running = context.configuration();
+        return changed.nodes().equals(running.nodes())
+                && StartupSettings.of(running).refusal(changed, true).isEmpty();
+    }
+
+    /** Any user may read the status, and the text of an error may quote a password. */
+    private static String position(Problem error) {
+        return error.file()
+                + " has an error"
+                + (error.line() == 0 ? "" : " in line " + error.line());
+    }
+
+    private void reportState(Optional<String> found) {
+        if (found.isPresent() && stateFinding.isEmpty()) {
+            context.log(Notice.Level.WARN, "The state directory is not writable: " + found.get());
+        } else if (found.isEmpty() && stateFinding.isPresent()) {
+            context.log(Notice.Level.INFO, "The state directory is writable again");
+        }
+        stateFinding = found;
+    }
+
+    /** One row for each finding. */
+    List<StatusDocument.Helper> view() {
+        List<StatusDocument.Helper> rows = new ArrayList<>();
+        configurationFinding
+                .or(() -> director.refusedFile().map(file -> "the load balancer refuses " + file))
+                .map(
+                        why ->
+                                new StatusDocument.Helper(
+                                        "configuration on disk", "unusable", why, true))
+                .ifPresent(rows::add);
+        stateFinding
+                .map(why -> new StatusDocument.Helper("state directory", "not writable", why, true))
+                .ifPresent(rows::add);
+        return rows;
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}
