@@ -124,7 +124,8 @@ final class VmLab {
     }
 
     private static String diagnostics() {
-        String script = "systemctl --failed; journalctl -n 80 -t heartbeat -t dopd -t kernel";
+        String script =
+                "systemctl --failed; journalctl -n 120 -t heartbeat -t dopd -t kernel -t systemd";
         return HOSTS.stream()
                 .map(host -> "--- " + host + "\n" + attempt(host, script).text())
                 .collect(Collectors.joining("\n"));
