@@ -58,3 +58,21 @@ tests:
           - {labels: '{alertname="HeartbeatFailover",job="c",group="web",node="alice"}', value: 1}
           - {labels: '{alertname="HeartbeatGroupDown",job="c",group="mail"}', value: 1}
           - {labels: '{alertname="HeartbeatNodeDead",job="c",node="bob"}', value: 1}
+
+  - name: a group that runs nowhere causes one alert, whether or not it has an owner
+    interval: 4m
+    input_series:
+      - series: 'heartbeat_problems{job="owned",code="group_not_running",severity="critical"}'
+        values: 1x3
+      - series: 'heartbeat_group_owner{job="owned",group="web",node="alice"}'
+        values: 1x3
+      - series: 'heartbeat_problems{job="free",code="group_not_running",severity="critical"}'
+        values: 1x3
+      - series: 'heartbeat_group_owner{job="free",group="web",node="alice"}'
+        values: 0x3
+    promql_expr_test:
+      - eval_time: 8m
+        expr: count by (alertname, job) (ALERTS{alertstate="firing",severity="critical"})
+        exp_samples:
+          - {labels: '{alertname="HeartbeatProblem",job="owned"}', value: 1}
+          - {labels: '{alertname="HeartbeatGroupDown",job="free"}', value: 1}

@@ -96,7 +96,10 @@ groups:
       - alert: HeartbeatProblem
         # Everything else that ha status reports; the alert inherits the label severity.
         # It includes group_multiple_owners, because HeartbeatSplitBrain misses an owner without metrics.
-        expr: heartbeat_problems{code!~"node_dead|ping_node_dead|group_not_running"} > 0
+        # It includes group_not_running where HeartbeatGroupDown does not apply, as during maintenance.
+        expr: >-
+          heartbeat_problems{code!~"node_dead|ping_node_dead|group_not_running"} > 0
+          or (heartbeat_problems{code="group_not_running"} > 0 unless on (job) ALERTS{alertname="HeartbeatGroupDown"})
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} reports the problem {{ $labels.code }}"

@@ -70,6 +70,7 @@ class TidyTest {
             core.ownership      core.*
             core.heartbeat3     core.*
             core.observer       core.*
+            core.assessment     core.*
             core.node           core.*
             core.plan           core.*
             auth

@@ -66,9 +66,11 @@ class StatusIT {
         assertEquals("primary", problem.get("subject").getAsString());
         assertTrue(age(json, 0) < age(json, 1), "only the group that moved is young: " + json);
 
-        Shell.Output group = status(host, "Svc::p").mustSucceed();
+        Shell.Output group = status(host, "Svc::p");
+        assertEquals(6, group.exit(), group::text);
+        assertTrue(group.text().contains("no node ready to take over"), group::text);
         assertTrue(
-                group.text().startsWith("OK: group " + WEB + " is running on secondary, age "),
+                group.text().startsWith("WARNING: group " + WEB + " is running on secondary, age "),
                 group::text);
         assertTrue(status(host, "--verbose").text().contains("holds all groups, settled"));
     }

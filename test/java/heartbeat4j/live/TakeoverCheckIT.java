@@ -1,6 +1,7 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -64,11 +65,24 @@ class TakeoverCheckIT {
         standby.remove("ha.d/resource.d/App");
 
         assertReported(cluster, standby, "App::s", "there is no executable script \"App\"");
+        cluster.lab.await(
+                "the owner knows that it has no standby",
+                () ->
+                        cluster.secondary
+                                .command("ha", "status", "--json")
+                                .text()
+                                .matches(
+                                        "(?s).*no_standby.*reports the problem takeover_at_risk.*"));
 
         standby.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.svc());
         standby.command("ha", "reload").mustSucceed();
 
-        cluster.lab.await("status is healthy", () -> standby.command("ha", "status").exit() == 0);
+        cluster.lab.await(
+                "the group is healthy",
+                () -> standby.command("ha", "status", "App::s").exit() == 0);
+        String status = standby.command("ha", "status", "--json").text();
+        assertFalse(status.contains("\"code\":\"takeover_at_risk\""), status);
+        assertTrue(status.contains("\"code\":\"peer_problem\""), status);
         assertTrue(standby.log("ha-log").contains("Takeover is no longer at risk"));
     }
 }

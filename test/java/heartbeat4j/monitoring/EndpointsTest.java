@@ -110,6 +110,19 @@ class EndpointsTest {
         assertTrue(metrics.lines().anyMatch(line::equals), () -> line + " is not in\n" + metrics);
     }
 
+    @ParameterizedTest
+    @CsvSource({"partial, 503", "incomplete, 503", "unmanaged, 200", "no_standby, 200"})
+    void ownerOfAPartlyStartedGroupIsUnavailable(String finding, int expected)
+            throws InterruptedException {
+        daemon.document =
+                new StatusEditor()
+                        .group("primary", "192.0.2.10 db")
+                        .finding(finding, "192.0.2.10")
+                        .document();
+
+        assertEquals(expected, status(OWNER));
+    }
+
     @Test
     void onlyTheOwnerAnswersWithOk() throws InterruptedException {
         assertEquals(200, status(OWNER));

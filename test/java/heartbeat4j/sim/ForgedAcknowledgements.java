@@ -61,7 +61,8 @@ final class ForgedAcknowledgements {
                         status.files(),
                         status.reception(),
                         status.admin(),
-                        status.members()),
+                        status.members(),
+                        status.services()),
                 message.extra());
     }
 

@@ -60,7 +60,8 @@ final class ForgedVotes {
                                 status.files(),
                                 status.reception(),
                                 status.admin(),
-                                status.members()),
+                                status.members(),
+                                status.services()),
                         message.extra())
                 : message;
     }

@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.auth.Method;
+import heartbeat4j.config.DefaultPolicy;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Holdings;
@@ -72,6 +73,7 @@ final class Scenario {
     private final HealthSettings health = new HealthSettings();
     private OptionalInt stonith = OptionalInt.empty();
     private Duration initdead = TIMING.initdead();
+    private boolean defaultTimeouts;
     private Duration fenceDelay = Duration.ZERO;
     private StopFailure stopFailure = StopFailure.BLOCK;
     private Optional<World> world = Optional.empty();
@@ -128,6 +130,7 @@ final class Scenario {
                             StopFailure.valueOf(
                                     words[1].toUpperCase(Locale.ROOT).replace('-', '_'));
             case "initdead" -> initdead = Duration.ofSeconds(Integer.parseInt(words[1]));
+            case "script_timeout" -> defaultTimeouts = words[1].equals("default");
             case "fence_delay" -> fenceDelay = Duration.ofSeconds(Integer.parseInt(words[1]));
             case "group" ->
                     groups.add(World.group(words[1], Arrays.copyOfRange(words, 2, words.length)));
@@ -192,6 +195,9 @@ final class Scenario {
                                     sabotage,
                                     Method.SHA1,
                                     this::happened));
+            if (defaultTimeouts) {
+                world.get().setLimits(DefaultPolicy.POLICY.limits());
+            }
             world.get().watch(pings);
             world.get().setLease(lease);
             world.get().setSelfFence(selfFence);
@@ -286,6 +292,8 @@ final class Scenario {
             case "remove" -> machine(words[3]).leases().remove(new GroupName(words[1]));
             case "run" -> run(words[1]);
             case "status" -> world().machines().forEach(this::showStatus);
+            case "verdict" ->
+                    world().machines().forEach(it -> output.addAll(Verdicts.describe(it)));
             case "roles" -> world().machines().forEach(this::showRoles);
             default -> throw new IllegalArgumentException("no such command: " + words[0]);
         }

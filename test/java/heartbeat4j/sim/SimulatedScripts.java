@@ -27,7 +27,7 @@ final class SimulatedScripts {
     /** A failure or hang that is injected into the next calls of a script. */
     record InjectedFailure(int times, boolean hangs) {}
 
-    private record RunningOperation(Verb verb, TreeSet<ResourceSlot> places) {}
+    private record RunningOperation(Verb verb, boolean strayCheck, TreeSet<ResourceSlot> places) {}
 
     /** A start script adds its address within this time, long before it ends. */
     private static final long ADDS_WITHIN = 100 * Time.MILLISECOND;
@@ -48,6 +48,7 @@ final class SimulatedScripts {
     private final Map<ResourceSlot, Integer> deaths = new TreeMap<>();
     private final Map<Verb, Long> failedAt = new EnumMap<>(Verb.class);
     private final TreeSet<ResourceSlot> dying = new TreeSet<>();
+    private final Set<ResourceSlot> failedLastStart = new TreeSet<>();
     private final Map<String, Long> delays = new TreeMap<>();
 
     /** For each running script, what ends it early. */
@@ -207,6 +208,11 @@ final class SimulatedScripts {
         return places(group).stream().mapToInt(it -> deaths.getOrDefault(it, 0)).sum();
     }
 
+    /** Whether the last start script of one of its resources has failed here. */
+    boolean hasFailedLastStart(GroupName group) {
+        return places(group).stream().anyMatch(failedLastStart::contains);
+    }
+
     /** Whether a script with this verb has failed or timed out since that time. */
     boolean failedSince(Verb verb, long time) {
         return failedAt.getOrDefault(verb, Long.MIN_VALUE) >= time;
@@ -217,6 +223,7 @@ final class SimulatedScripts {
      */
     boolean changing(GroupName group) {
         return busy.entrySet().stream()
+                .filter(it -> !it.getValue().strayCheck())
                 .anyMatch(
                         it ->
                                 it.getValue().verb() != Verb.STATUS
@@ -231,7 +238,7 @@ final class SimulatedScripts {
 
     void run(Action.RunScript job, Consumer<ScriptResult> whenDone) {
         ResourceSlot place = placeOf(job);
-        world.verifier().launched(machine, job.group(), place, job.verb(), hasTurn(job, place));
+        register(job, place);
         Long slow = delays.remove(job.resource() + " " + job.verb().word());
         long length =
                 (slow == null ? 0 : slow)
@@ -267,6 +274,18 @@ final class SimulatedScripts {
                 });
     }
 
+    private void register(Action.RunScript job, ResourceSlot place) {
+        if (isStrayCheck(job)) {
+            world.verifier().strayCheckLaunched(machine, place, hasTurn(job, place));
+        } else {
+            world.verifier().launched(machine, job.group(), place, job.verb(), hasTurn(job, place));
+        }
+    }
+
+    private static boolean isStrayCheck(Action.RunScript job) {
+        return job.purpose() == Action.RunScript.Purpose.STRAY_CHECK;
+    }
+
     /** The script dies after a delay, in which it may still add its address or finish. */
     void abort(JobId job) {
         Runnable abort = aborts.get(job);
@@ -293,7 +312,8 @@ final class SimulatedScripts {
     private boolean hasTurn(Action.RunScript job, ResourceSlot place) {
         RunningOperation turn =
                 busy.computeIfAbsent(
-                        job.group(), _ -> new RunningOperation(job.verb(), new TreeSet<>()));
+                        job.group(),
+                        _ -> new RunningOperation(job.verb(), isStrayCheck(job), new TreeSet<>()));
         boolean first = turn.places().isEmpty();
         turn.places().add(place);
         return first
@@ -314,7 +334,9 @@ final class SimulatedScripts {
         turn.places().remove(place);
         if (turn.places().isEmpty()) {
             busy.remove(group);
-            world.verifier().attention().ended(machine, group);
+            if (!turn.strayCheck()) {
+                world.verifier().attention().ended(machine, group);
+            }
         }
     }
 
@@ -355,6 +377,11 @@ final class SimulatedScripts {
         world.trace(
                 machine.name(),
                 job.verb().word() + " " + job.resource() + " " + !fails + " " + text);
+        if (job.verb() == Verb.START && fails) {
+            failedLastStart.add(place);
+        } else if (job.verb() == Verb.START) {
+            failedLastStart.remove(place);
+        }
         if (fails) {
             failedAt.put(job.verb(), world.now());
         } else if (job.verb() != Verb.STATUS) {

@@ -276,6 +276,7 @@ final class Simulation {
         leftOut.ifPresent(this::awaitMajority);
         awaitLiveness();
         recovery.end();
+        world.verifier().verdicts().requireNoAlarm();
         if (topology.isPresent()) {
             requireServiceUnderOneWayCut();
             return;

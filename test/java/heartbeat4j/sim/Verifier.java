@@ -38,6 +38,7 @@ final class Verifier {
     private final RoleNotificationSafety roles;
     private final AdminSafety admin;
     private final ModelConformance model;
+    private final VerdictCheck verdicts;
     private Consumer<Operation> observer = _ -> {};
 
     Verifier(World world) {
@@ -48,6 +49,7 @@ final class Verifier {
         this.admin = new AdminSafety(world);
         this.model = new ModelConformance(world);
         this.attention = new ActivityHistory(world);
+        this.verdicts = new VerdictCheck(world, reception, attention);
         this.liveness = new Liveness(world);
         this.lease = new LeaseSafety(world, acquisitions, reception::sinceAlive);
         this.fence = new FenceSafety(world, attention, reception::sinceAlive);
@@ -83,6 +85,10 @@ final class Verifier {
 
     ModelConformance model() {
         return model;
+    }
+
+    VerdictCheck verdicts() {
+        return verdicts;
     }
 
     FenceSafety fence() {
@@ -164,6 +170,12 @@ final class Verifier {
         attention.launched(machine, group, place, verb);
     }
 
+    /** Unlike other scripts, this check excuses no delay and begins no acquisition. */
+    void strayCheckLaunched(Machine machine, ResourceSlot place, boolean onlyOne) {
+        require(onlyOne, "%s: two scripts of %s at once", machine.name(), place.group());
+        admin.launched(machine, place.group(), place, Verb.STATUS);
+    }
+
     /** Whether all resources in that index range are built-in addresses, added in parallel. */
     private boolean together(Machine machine, Group line, int from, int to) {
         return IntStream.rangeClosed(from, to)
@@ -186,6 +198,7 @@ final class Verifier {
         GroupName group = place.group();
         int index = place.index();
         world.trace(machine.name(), group + "[" + index + "] " + (on ? "runs" : "stopped"));
+        verdicts.resourcesChanged();
         if (!on) {
             attention.stopped(machine, place);
             return;

@@ -197,6 +197,8 @@ class DatabaseIT {
                             () -> succeeds(standby, "dmesg | grep 'Need access to UpToDate'"));
                     awaitOwner(owner);
                     control("link", standby, "eth1", "up");
+                    // Its failed start remains a warning until it is cleared.
+                    run(standby, "ha clear drbddisk::r0");
                 });
     }
 

@@ -7,6 +7,7 @@ import heartbeat4j.core.status.Status;
 import heartbeat4j.daemon.config.AgentMetadata;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.resource.TakeoverCheck;
+import heartbeat4j.engine.Engine;
 import heartbeat4j.fencing.Fencer;
 import heartbeat4j.fencing.Reboot;
 import heartbeat4j.fencing.WatchdogManager;
@@ -20,7 +21,6 @@ import heartbeat4j.runtime.SystemdNotifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The services that run alongside the event loop: watchdog, fence device, respawned programs, route
@@ -93,6 +93,10 @@ final class AuxiliaryServices {
         return watchdog;
     }
 
+    TakeoverCheck takeover() {
+        return takeover;
+    }
+
     Fencer fencer() {
         return fencer;
     }
@@ -134,10 +138,10 @@ final class AuxiliaryServices {
         programs.beginShutdown();
     }
 
-    List<StatusDocument.Helper> view(Status status, Optional<String> unarmed) {
+    List<StatusDocument.Helper> view(List<Status.Fence> pendingFences, Engine engine) {
         List<StatusDocument.Helper> all = new ArrayList<>();
-        watchdog.view(unarmed).ifPresent(all::add);
-        fencer.view(status).ifPresent(all::add);
+        watchdog.view(engine.unarmed()).ifPresent(all::add);
+        fencer.view(pendingFences, engine.peers()).ifPresent(all::add);
         programs.view().forEach(program -> all.add(view(program)));
         all.addAll(takeover.view());
         return all;

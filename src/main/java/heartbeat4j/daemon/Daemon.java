@@ -174,6 +174,7 @@ public final class Daemon {
             Engine engine,
             Configuration configuration)
             throws InterruptedException {
+        new HostProblemRelay(context, components).schedule();
         context.loop()
                 .run(
                         engine,

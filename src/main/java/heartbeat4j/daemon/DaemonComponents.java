@@ -38,6 +38,7 @@ import heartbeat4j.vip.VipManager;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /**
  * Creates the daemon's components and wires them together. Only code that coordinates all of them
@@ -325,11 +325,7 @@ final class DaemonComponents implements LinkListener {
                         ProcessHandle.current().pid(),
                         parameters(),
                         carried,
-                        Stream.concat(
-                                        services().view(status, engine.unarmed()).stream(),
-                                        Stream.concat(
-                                                metrics.view().stream(), diskCheck.view().stream()))
-                                .toList(),
+                        helpers(status.fences(), engine),
                         director().summary(),
                         vips.view(engine),
                         health.watches()::nextMillis,
@@ -338,6 +334,13 @@ final class DaemonComponents implements LinkListener {
                         ignored(engine));
         groupAges.update(now, observeGroups(engine, now));
         return StatusDocument.of(status, now, surroundings, groupAges);
+    }
+
+    List<StatusDocument.Helper> helpers(List<Status.Fence> pendingFences, Engine engine) {
+        List<StatusDocument.Helper> helpers = new ArrayList<>(services.view(pendingFences, engine));
+        helpers.addAll(metrics.view().stream().toList());
+        helpers.addAll(diskCheck.view());
+        return helpers;
     }
 
     private SortedMap<String, Long> ignored(Engine engine) {

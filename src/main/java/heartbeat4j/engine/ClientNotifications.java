@@ -1,5 +1,6 @@
 package heartbeat4j.engine;
 
+import heartbeat4j.core.LinkName;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.wire.Field;
@@ -22,6 +23,15 @@ final class ClientNotifications {
             fields.add(Field.text("info", kind));
         }
         return fields;
+    }
+
+    /** The fields of Heartbeat's local ifstat message, which scripts rely on. */
+    static List<Message.Text> linkTexts(NodeName node, LinkName link, boolean up) {
+        return List.of(
+                new Message.Text("t", "ifstat"),
+                new Message.Text("node", node.text()),
+                new Message.Text("ifname", link.text()),
+                new Message.Text("st", up ? "up" : "dead"));
     }
 
     static List<Field> of(List<Message.Text> texts) {

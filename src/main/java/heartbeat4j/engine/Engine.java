@@ -268,6 +268,10 @@ public final class Engine implements EventLoop.Driven {
         step(now, result);
     }
 
+    public void hostExamined(Moment now, Event.HostExamined result) {
+        step(now, result);
+    }
+
     /** The failback window has opened or closed. */
     public void failbackWindow(Moment now, boolean open) {
         step(now, new Event.FailbackWindow(open));
@@ -484,7 +488,7 @@ public final class Engine implements EventLoop.Driven {
             case Action.RunHandler(String type, Message message) ->
                     handle(type, MessageCodec.texts(stamped(message)));
             case Action.NotifyLink(NodeName node, LinkName link, boolean up) ->
-                    notifyLink(linkTexts(node, link, up));
+                    notifyLink(ClientNotifications.linkTexts(node, link, up));
             case Action.NotifyRole role -> effects.notifyRole(role);
             case Action.NotifyClients(ClientEvent news) -> notifyClients(news);
             case Action.Reply(RequestId request, boolean accepted, String text) ->
@@ -510,15 +514,6 @@ public final class Engine implements EventLoop.Driven {
     private void notifyLink(List<Message.Text> texts) {
         handle("ifstat", texts);
         effects.notifyClients(() -> ClientNotifications.of(texts), true);
-    }
-
-    /** The fields of Heartbeat's local ifstat message, which scripts rely on. */
-    private static List<Message.Text> linkTexts(NodeName node, LinkName link, boolean up) {
-        return List.of(
-                new Message.Text("t", "ifstat"),
-                new Message.Text("node", node.text()),
-                new Message.Text("ifname", link.text()),
-                new Message.Text("st", up ? "up" : "dead"));
     }
 
     private void fed(Event.WatchdogReport report) {
@@ -679,7 +674,7 @@ public final class Engine implements EventLoop.Driven {
         watchdog = Optional.empty();
         PreviousGeneration former = node.remember(joined);
         node = new Node(now, setup.policy(), setup.uuid(), generation, active, former);
-        node.continueRolesOf(previous);
+        node.continueFrom(previous);
         node.restore(
                 now,
                 effects.storedPeerGenerations(),

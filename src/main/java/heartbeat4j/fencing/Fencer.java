@@ -12,6 +12,7 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.FenceId;
@@ -304,19 +305,19 @@ public final class Fencer implements AutoCloseable {
     }
 
     /** The row for {@code ha status}; empty without a device. */
-    public Optional<StatusDocument.Helper> view(Status status) {
-        return method().map(known -> view(known, status));
+    public Optional<StatusDocument.Helper> view(List<Status.Fence> pending, List<Peer> peers) {
+        return method().map(known -> view(known, pending, peers));
     }
 
-    private StatusDocument.Helper view(FenceMethod method, Status status) {
+    private StatusDocument.Helper view(
+            FenceMethod method, List<Status.Fence> pending, List<Peer> peers) {
         String name = method.name();
-        List<Status.Fence> pending = status.fences();
         if (!pending.isEmpty()) {
             String nodes = pending.stream().map(it -> it.node().text()).collect(joining(", "));
             String how = pending.stream().map(Fencer::explanation).collect(joining("; "));
             return new StatusDocument.Helper(name, "resetting " + nodes, how, true);
         }
-        Optional<String> distrust = refusal(method).or(() -> wrongMachine(status));
+        Optional<String> distrust = refusal(method).or(() -> wrongMachine(peers));
         if (distrust.isPresent()) {
             return new StatusDocument.Helper(
                     name, StatusDocument.Helper.UNSAFE, distrust.get(), true);
@@ -337,8 +338,8 @@ public final class Fencer implements AutoCloseable {
     }
 
     /** A daemon that keeps sending heartbeats does not run on the machine that is off. */
-    private Optional<String> wrongMachine(Status status) {
-        for (Status.Node node : status.nodes()) {
+    private Optional<String> wrongMachine(List<Peer> peers) {
+        for (Peer node : peers) {
             OffReport report = reportedOff.get(node.name());
             if (report == null || !report.generation().equals(node.generation())) {
                 continue;
@@ -348,7 +349,7 @@ public final class Fencer implements AutoCloseable {
                     context.now()
                             .since(report.at())
                             .minus(context.configuration().timing().deadtime());
-            if (node.silentMillis().orElse(Long.MAX_VALUE) < since.toMillis()) {
+            if (node.heard() && context.now().since(node.lastStatus()).compareTo(since) < 0) {
                 return Optional.of(
                         "it reports %s as off, but that node is running; correct plug= or ip="
                                 .formatted(node.name()));

@@ -175,7 +175,8 @@ record PublicStatus(
 
     /**
      * A group that has lost a resource, or whose addresses an isolated node has removed, is
-     * reported to the peers as stopped. Maintenance changes nothing.
+     * reported to the peers as stopped, except in maintenance. A partly started one is not running
+     * either.
      */
     private static String localState(StatusDocument document, GroupView group) {
         var lost = new AdminView.Transition(group.name(), document.self(), "stopped");
@@ -183,7 +184,8 @@ record PublicStatus(
                 group.state().equals("running")
                         && document.admin().transitions().contains(lost)
                         && !document.admin().unmanaged().contains(group.name());
-        return incomplete ? "stopped" : group.state();
+        boolean partial = group.state().equals("running") && document.isPartial(group);
+        return incomplete || partial ? "stopped" : group.state();
     }
 
     private static Node node(StatusSource.NodeState state, StatusDocument.Node node) {

@@ -72,7 +72,8 @@ final class BodyReader {
                 ConfigDigestFields.read(map),
                 ReceptionFields.read(map),
                 AdminFields.read(map),
-                MemberFields.read(map));
+                MemberFields.read(map),
+                ServiceFields.read(map));
     }
 
     private static OptionalInt lease(FieldMap map) {

@@ -129,6 +129,7 @@ final class BodyWriter {
         status.reception().ifPresent(reception -> ReceptionFields.write(reception, fields));
         status.admin().ifPresent(report -> AdminFields.write(report, fields));
         status.members().ifPresent(report -> MemberFields.write(report, fields));
+        status.services().ifPresent(report -> ServiceFields.write(report, fields));
     }
 
     private void report(Body.ResourceReport report) {

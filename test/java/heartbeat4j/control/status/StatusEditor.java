@@ -55,6 +55,13 @@ public final class StatusEditor {
         return this;
     }
 
+    /** Replaces the findings by one of this kind. */
+    public StatusEditor finding(String kind, String subject) {
+        return set(
+                "condition.findings",
+                "[{kind:%s,subject:'%s',text:'the finding'}]".formatted(kind, subject));
+    }
+
     public StatusEditor peerDead() {
         return set("nodes.1.state", "dead")
                 .set("nodes.1.links.0.state", "dead")

@@ -168,6 +168,7 @@ public final class StatusFixture {
                                 "1 of 2 tie-breakers answer here, 1 needed",
                                 List.of("Group 192.0.2.11 is not taken yet: it may run in 4.8 s"),
                                 new TreeMap<>(),
+                                List.of(),
                                 List.of()),
                         CHECKS,
                         admin,

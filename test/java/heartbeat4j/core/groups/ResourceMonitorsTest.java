@@ -137,7 +137,7 @@ class ResourceMonitorsTest {
         assertEquals(Optional.empty(), runner.services().unhealthy());
         assertEquals(
                 "status: unknown, Return code 4 (HTTP 500)",
-                runner.view().resources().get(1).lastRun());
+                runner.inspect().view().resources().get(1).lastRun());
     }
 
     @Test

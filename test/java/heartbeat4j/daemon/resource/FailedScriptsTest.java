@@ -30,8 +30,7 @@ class FailedScriptsTest {
                         new GroupName("g"),
                         Resource.parse(resource),
                         verb,
-                        Duration.ofMinutes(1),
-                        false),
+                        Duration.ofMinutes(1)),
                 new ScriptResult(code, false, "", "", "", List.of(output)));
     }
 

@@ -41,6 +41,11 @@ public final class WaitReasons {
 
     /** The start or stop of this group that is in progress on any node. */
     static Optional<String> activity(StatusDocument status, GroupView group) {
+        return status.activity(group).or(() -> transition(status, group));
+    }
+
+    /** For a node that does not report its running scripts. */
+    private static Optional<String> transition(StatusDocument status, GroupView group) {
         return status.admin().transitions().stream()
                 .filter(it -> it.group().equals(group.name()))
                 .filter(it -> it.state().equals("starting") || it.state().equals("stopping"))

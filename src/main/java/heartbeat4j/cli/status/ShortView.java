@@ -50,6 +50,7 @@ final class ShortView {
         lines.add(verdict(counts + (document.settled() ? "" : ", in transition")));
         notes(SettingsView.lines(document), lines);
         notes(document.condition().waits(), lines);
+        notes(document.notes(), lines);
         problems(lines);
         lines.add("");
         nodes(lines);
@@ -82,6 +83,7 @@ final class ShortView {
                 switch (it.state()) {
                     case "maintenance" -> "is in maintenance";
                     case "unknown" -> "is in an unknown state";
+                    case "partial" -> "is only partly running";
                     case "failed" -> "has failed";
                     default -> "is " + it.state();
                 };

@@ -24,9 +24,10 @@ public record StatusView(StatusDocument document, boolean coloured) {
         StringJoiner lines = new StringJoiner("\n");
         lines.add(headline());
         lines.add("");
-        List<String> settings = SettingsView.lines(document);
-        settings.forEach(line -> lines.add(paint(YELLOW, line)));
-        if (!settings.isEmpty()) {
+        List<String> notes = new ArrayList<>(SettingsView.lines(document));
+        notes.addAll(document.notes());
+        notes.forEach(line -> lines.add(paint(YELLOW, line)));
+        if (!notes.isEmpty()) {
             lines.add("");
         }
         nodes(lines);

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.status.MemberObstacle;
 import heartbeat4j.core.status.Status;
 
@@ -34,6 +35,17 @@ final class ConditionJson {
         if (!obstacles.isEmpty()) {
             json.add("member_obstacles", obstacles);
         }
+        if (!condition.findings().isEmpty()) {
+            json.add("findings", StatusJson.array(condition.findings(), ConditionJson::write));
+        }
+        return json;
+    }
+
+    private static JsonObject write(Finding finding) {
+        JsonObject json = new JsonObject();
+        json.addProperty("kind", finding.kind().name().toLowerCase(Locale.ROOT));
+        json.addProperty("subject", finding.subject());
+        json.addProperty("text", finding.text());
         return json;
     }
 
@@ -66,7 +78,17 @@ final class ConditionJson {
                 json.get("tiebreaker").getAsString(),
                 waits,
                 unheard,
-                obstacles(json));
+                obstacles(json),
+                json.has("findings")
+                        ? StatusJson.list(json, "findings", ConditionJson::readFinding)
+                        : List.of());
+    }
+
+    private static Finding readFinding(JsonObject json) {
+        return new Finding(
+                Finding.Kind.valueOf(json.get("kind").getAsString().toUpperCase(Locale.ROOT)),
+                json.get("subject").getAsString(),
+                json.get("text").getAsString());
     }
 
     private static List<MemberObstacle> obstacles(JsonObject condition) {

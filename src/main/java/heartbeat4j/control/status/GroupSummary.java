@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 /**
  * A group's state in the cluster, as opposed to its state on this node.
  *
- * @param state running, starting, stopping, stopped, failed, blocked, disabled, maintenance, or
- *     unknown, as when its owner is dead
+ * @param state running, partial, starting, stopping, stopped, failed, blocked, disabled,
+ *     maintenance, or unknown, as when its owner is dead
  * @param nodes where it is in that state; empty if it is stopped or disabled
  */
 public record GroupSummary(GroupView group, String state, List<String> nodes) {
@@ -39,7 +39,8 @@ public record GroupSummary(GroupView group, String state, List<String> nodes) {
             return new GroupSummary(group, "unknown", owners);
         }
         if (document.admin().unmanaged().contains(group.name())) {
-            return new GroupSummary(group, "maintenance", owners);
+            return new GroupSummary(
+                    group, document.isPartial(group) ? "partial" : "maintenance", owners);
         }
         if (!owners.isEmpty()) {
             String state =
@@ -48,7 +49,8 @@ public record GroupSummary(GroupView group, String state, List<String> nodes) {
                             .map(AdminView.Transition::state)
                             .findFirst()
                             .orElse(owners.contains(document.self()) ? group.state() : "running");
-            return new GroupSummary(group, state, owners);
+            boolean partial = state.equals("running") && document.isPartial(group);
+            return new GroupSummary(group, partial ? "partial" : state, owners);
         }
         for (String state : WITHOUT_OWNER) {
             if (group.state().equals(state)) {

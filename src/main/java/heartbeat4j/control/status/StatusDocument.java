@@ -10,6 +10,7 @@ import heartbeat4j.core.resource.GroupFinder;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.status.Status;
 
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The answer to {@code status}: the state of the core and of the daemon, in plain strings and
@@ -473,6 +475,40 @@ public record StatusDocument(
                         .flatMap(Holdings::parse)
                         .filter(h -> preferred ? h.local() : h.foreign())
                         .isPresent();
+    }
+
+    /** The findings of one kind. */
+    public List<Finding> findings(Finding.Kind kind) {
+        return condition.findings().stream().filter(it -> it.kind() == kind).toList();
+    }
+
+    /** The running scripts and the failure counts, which inform but are no problems. */
+    public List<String> notes() {
+        return Stream.of(Finding.Kind.TRANSITION, Finding.Kind.RESTARTED)
+                .flatMap(it -> findings(it).stream())
+                .map(Finding::text)
+                .toList();
+    }
+
+    /** The text of the group's first finding of that kind. */
+    public Optional<String> finding(Finding.Kind kind, GroupView group) {
+        for (Finding finding : condition.findings()) {
+            if (finding.kind() == kind && finding.subject().equals(group.name())) {
+                return Optional.of(finding.text());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The script for which a start or stop of the group waits, with its node and age. */
+    public Optional<String> activity(GroupView group) {
+        return finding(Finding.Kind.TRANSITION, group);
+    }
+
+    /** Whether the group's owner is known to run only some of its resources. */
+    public boolean isPartial(GroupView group) {
+        return finding(Finding.Kind.PARTIAL, group).isPresent()
+                || finding(Finding.Kind.INCOMPLETE, group).isPresent();
     }
 
     /** The most recent decisions, newest first. */

@@ -178,7 +178,41 @@ public record StatusProblem(Code code, Severity severity, String subject, String
         OBSERVER_DIFFERENCE(
                 SubjectType.NODE,
                 "the cluster differs from what heartbeat4j would do, as observed on %s",
-                "run ha explain --observe before you migrate");
+                "run ha explain --observe before you migrate"),
+        GROUP_INCOMPLETE(
+                SubjectType.GROUP,
+                "group %s is not running completely",
+                "on the node that has it, run ha explain %s"),
+        GROUP_NOT_STOPPED(
+                SubjectType.GROUP,
+                "group %s is disabled, but has not stopped",
+                "on the node that has it, run ha explain %s"),
+        GROUP_UNMANAGED(
+                SubjectType.GROUP,
+                "group %s is in maintenance",
+                "when the work is done, end it with ha maintenance --off"),
+        STRAY_RESOURCE(
+                SubjectType.GROUP,
+                "a resource of group %s runs outside the cluster's control",
+                "stop that copy manually, then check the data; the log of its node names it"),
+        STANDBY_FAILED(
+                SubjectType.GROUP,
+                "group %s has failed on a node that should be able to take it over",
+                "fix the cause on that node, and there run ha clear %s"),
+        NO_STANDBY(
+                SubjectType.GROUP,
+                "no node is ready to take over group %s",
+                "bring another node online, or fix what its own status reports"),
+        CONFIGURATION_DIFFERS(
+                SubjectType.NODE,
+                "the configuration of %s differs",
+                "give this node and %s the same files, then on both run ha reload"),
+        RELOAD_INCOMPLETE(
+                SubjectType.NODE,
+                "the resources on %s do not match its haresources",
+                "reload all nodes, or find the resource that does not stop with ha explain"),
+        PEER_PROBLEM(
+                SubjectType.NODE, "node %s reports a problem of its own", "run ha status on %s");
 
         private final SubjectType subjectType;
         private final String summary;

@@ -8,9 +8,11 @@ import heartbeat4j.control.status.StatusDocument.Helper;
 import heartbeat4j.control.status.StatusDocument.Node;
 import heartbeat4j.control.status.StatusProblem.Code;
 import heartbeat4j.control.status.StatusProblem.Severity;
+import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.status.MemberObstacle;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -19,10 +21,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The problems of a status document, critical ones first. They are derived from the document's
- * other values, so a daemon of an earlier release has them too.
+ * The problems of a status document, critical ones first: the failures that this node observes, and
+ * every other difference between the wanted and the actual state (see {@link FindingProblems}).
  */
 public record StatusProblems(List<StatusProblem> list) {
+    private static final Set<Code> AFFECT_ALL_GROUPS =
+            Set.of(
+                    Code.NO_QUORUM,
+                    Code.OBSERVER_DIFFERENCE,
+                    Code.CONFIGURATION_DIFFERS,
+                    Code.MEMBERS_DIFFER,
+                    Code.REMOVED_NODE_ALIVE,
+                    Code.NODE_UNACCOUNTED,
+                    Code.OMITTED_BY_PEER,
+                    Code.MEMBER_CHANGE_PENDING,
+                    Code.PEER_HOLDS_STARTS);
+
     /** The overall state: that of the most severe problem. */
     public enum Verdict {
         OK,
@@ -42,8 +56,14 @@ public record StatusProblems(List<StatusProblem> list) {
     public static StatusProblems of(StatusDocument document) {
         Finder finder = new Finder(document);
         document.observed().ifPresentOrElse(finder::differences, finder::all);
-        finder.critical.addAll(finder.warnings);
-        return new StatusProblems(finder.critical);
+        return withFindings(finder.problems, document.condition().findings());
+    }
+
+    private static StatusProblems withFindings(List<StatusProblem> causes, List<Finding> findings) {
+        List<StatusProblem> all = new ArrayList<>(causes);
+        all.addAll(FindingProblems.of(findings, causes));
+        all.sort(Comparator.comparing(StatusProblem::severity).reversed());
+        return new StatusProblems(all);
     }
 
     public Verdict verdict() {
@@ -59,8 +79,12 @@ public record StatusProblems(List<StatusProblem> list) {
 
     /** The problems that affect one group of the document. */
     public StatusProblems about(StatusDocument document, GroupView group) {
-        return new StatusProblems(
-                list.stream().filter(it -> affects(it, document, group)).toList());
+        // A dead standby is not a problem of the group, so its effect is listed instead.
+        return withFindings(
+                list.stream().filter(it -> affects(it, document, group)).toList(),
+                document.findings(Finding.Kind.NO_STANDBY).stream()
+                        .filter(it -> it.subject().equals(group.name()))
+                        .toList());
     }
 
     private static boolean affects(
@@ -78,8 +102,7 @@ public record StatusProblems(List<StatusProblem> list) {
                                             it.address().equals(subject)
                                                     && it.group().equals(group.name()));
             case NODE ->
-                    problem.code() == Code.NO_QUORUM
-                            || problem.code() == Code.OBSERVER_DIFFERENCE
+                    AFFECT_ALL_GROUPS.contains(problem.code())
                             || (document.dead(subject) && document.owners(group).contains(subject));
             case SERVICE -> false;
         };
@@ -88,8 +111,7 @@ public record StatusProblems(List<StatusProblem> list) {
     /** Collects the problems of one document. */
     private static final class Finder {
         private final StatusDocument document;
-        private final List<StatusProblem> critical = new ArrayList<>();
-        private final List<StatusProblem> warnings = new ArrayList<>();
+        private final List<StatusProblem> problems = new ArrayList<>();
         private final Set<String> blockedOnPeers = new HashSet<>();
 
         Finder(StatusDocument document) {
@@ -115,11 +137,22 @@ public record StatusProblems(List<StatusProblem> list) {
             document.nodes().stream().filter(Finder::lost).forEach(this::pendingTakeover);
             document.admin().transitions().forEach(this::blockedOnPeer);
             document.groups().forEach(group -> group(group, ownerExpected));
-            document.helpers().stream().filter(Helper::attention).forEach(this::helper);
-            document.balancer().ifPresent(this::balancer);
-            document.addresses().stream().filter(it -> it.attention()).forEach(this::address);
+            // The pending fencing operations are problems of their own.
+            List<Helper> helpers =
+                    document.helpers().stream()
+                            .filter(
+                                    it ->
+                                            document.fences().isEmpty()
+                                                    || !it.state().startsWith("resetting "))
+                            .toList();
+            problems.addAll(
+                    HostProblems.of(
+                            document.self(),
+                            helpers,
+                            document.balancer(),
+                            document.addresses(),
+                            document.notified()));
             document.checks().stream().filter(HealthCheckStatus::failing).forEach(this::check);
-            document.notified().stream().filter(NotifyStatus::failed).forEach(this::notified);
             if (!document.admin().settings().isEmpty()) {
                 document.admin().ignoring().forEach(this::ignoring);
             }
@@ -226,7 +259,7 @@ public record StatusProblems(List<StatusProblem> list) {
             if (group.state().equals("blocked")) {
                 add(Code.GROUP_BLOCKED, CRITICAL, name, subject + " is blocked: " + group.reason());
             } else if (group.state().equals("failed")) {
-                String text = subject + " is failed: " + group.reason();
+                String text = subject + " has failed: " + group.reason();
                 add(Code.GROUP_FAILED, down ? CRITICAL : WARNING, name, text);
             } else if (owners.size() > 1 && document.settled()) {
                 String text = subject + " runs on " + String.join(" and ", owners);
@@ -245,46 +278,6 @@ public record StatusProblems(List<StatusProblem> list) {
                     add(Code.RESOURCE_UNKNOWN, WARNING, name, text);
                 }
             }
-        }
-
-        private void helper(Helper helper) {
-            if (helper.state().startsWith("resetting ") && !document.fences().isEmpty()) {
-                // The pending fencing operations are problems of their own.
-                return;
-            }
-            Code code =
-                    switch (helper.name().split(" ", 2)[0]) {
-                        case "watchdog" -> Code.WATCHDOG_FAILED;
-                        case "respawn", "failfast" -> Code.RESPAWN_FAILED;
-                        case "metrics" -> Code.METRICS_NOT_LISTENING;
-                        case "configuration" -> Code.CONFIGURATION_INVALID;
-                        case "state" -> Code.STATE_UNWRITABLE;
-                        case "takeover" -> Code.TAKEOVER_AT_RISK;
-                        default -> Code.FENCE_DEVICE_FAILED;
-                    };
-            String text = helper.name() + " is " + helper.state() + ": " + helper.reason();
-            Severity severity = helper.state().equals(Helper.UNSAFE) ? CRITICAL : WARNING;
-            add(code, severity, document.self(), text);
-        }
-
-        private void balancer(StatusDocument.Balancer balancer) {
-            for (String service : balancer.idle()) {
-                String text = "service " + service + " has no server";
-                add(Code.SERVICE_WITHOUT_SERVER, CRITICAL, service, text);
-            }
-            for (String problem : balancer.problems()) {
-                add(
-                        Code.LOAD_BALANCER_FAILED,
-                        WARNING,
-                        document.self(),
-                        "load balancer: " + problem);
-            }
-        }
-
-        private void address(StatusDocument.Address address) {
-            boolean unusable = Set.of("conflict", "missing", "not kept").contains(address.state());
-            String text = "address " + address.address() + ": " + address.reason();
-            add(Code.ADDRESS_FAILED, unusable ? CRITICAL : WARNING, address.address(), text);
         }
 
         private void check(HealthCheckStatus check) {
@@ -313,25 +306,13 @@ public record StatusProblems(List<StatusProblem> list) {
                     .findFirst();
         }
 
-        private void notified(NotifyStatus status) {
-            String text =
-                    "notify command %s failed for %s (%s): %s"
-                            .formatted(
-                                    status.command(),
-                                    status.group(),
-                                    status.role(),
-                                    status.outcome());
-            add(Code.NOTIFY_FAILED, WARNING, status.group(), text);
-        }
-
         private void ignoring(String node) {
             String text = "node " + node + " ignores maintenance, standby and disabled groups";
             add(Code.SETTINGS_IGNORED, WARNING, node, text);
         }
 
         private void add(Code code, Severity severity, String subject, String text) {
-            (severity == CRITICAL ? critical : warnings)
-                    .add(new StatusProblem(code, severity, subject, text));
+            problems.add(new StatusProblem(code, severity, subject, text));
         }
     }
 }

@@ -113,7 +113,8 @@ public final class AddressMachine {
         if (job.verb() == Verb.START) {
             unavailable.unblock(job.group());
             enqueue(job).sentinel = vip.isPresent() ? Optional.empty() : sentinel(now, job);
-        } else if (vip.isEmpty()) {
+        } else if (vip.isEmpty() || job.purpose() == RunScript.Purpose.STRAY_CHECK) {
+            // A query would adopt a stray address, and renew its lease.
             context.emit(new AddressAction.Run(job));
         } else if (job.verb() == Verb.STOP) {
             unavailable.stopping(vip.get());
@@ -448,7 +449,7 @@ public final class AddressMachine {
 
     private void refuse(RunScript job, String reason) {
         advance(job, State.ABSENT);
-        finish(job, failure(reason));
+        finished.add(new Event.ScriptFinished(job.job(), failure(reason), true));
     }
 
     private static ScriptResult failure(String reason) {

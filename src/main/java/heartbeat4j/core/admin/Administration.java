@@ -250,6 +250,11 @@ public final class Administration {
         return restrictions;
     }
 
+    /** The result of the last {@link #settle}. */
+    public Restrictions currentRestrictions() {
+        return restrictions;
+    }
+
     /** Stops the disabled resources of lines that also have enabled ones. */
     public void limitLines(Restrictions applied) {
         resources.setFirstDisabled(applied.firstDisabled());

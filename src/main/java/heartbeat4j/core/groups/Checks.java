@@ -167,6 +167,15 @@ public final class Checks {
         return false;
     }
 
+    public boolean isAnyFailing() {
+        for (CheckState state : states.values()) {
+            if (state.failing()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether the group has virtual IPs and the checks of all their interfaces fail. */
     boolean unreachable(GroupName group) {
         List<Check> its = interfaces.stream().filter(check -> check.concerns(group)).toList();

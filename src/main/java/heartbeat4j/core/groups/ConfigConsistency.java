@@ -465,12 +465,25 @@ public final class ConfigConsistency {
         return all;
     }
 
-    private void compare(NodeName node, ConfigDigest files, List<String> all) {
+    /** The files that differ from those of the peer: haresources, ha.cf or both. */
+    public List<String> differingFiles(Peer peer) {
+        SortedMap<String, String> theirs =
+                lastDigest(peer).map(it -> it.files().sums()).orElse(sums);
+        List<String> kinds = differingKinds(theirs);
+        List<String> files = new ArrayList<>();
+        if (kinds.remove(ConfigDigest.GROUPS)) {
+            files.add("haresources");
+        }
+        if (!kinds.isEmpty()) {
+            files.add("ha.cf (%s)".formatted(String.join(", ", kinds)));
+        }
+        return files;
+    }
+
+    private List<String> differingKinds(SortedMap<String, String> theirs) {
         List<String> kinds = new ArrayList<>();
-        files.sums().keySet().stream()
-                .filter(kind -> differs(files.sums(), kind))
-                .forEach(kinds::add);
-        if (ConfigChecksums.differInSize(sums, files.sums())) {
+        theirs.keySet().stream().filter(kind -> differs(theirs, kind)).forEach(kinds::add);
+        if (ConfigChecksums.differInSize(sums, theirs)) {
             // The lines cannot be compared until the node lists match.
             kinds.removeAll(List.of(ConfigDigest.GROUPS, ConfigDigest.MOVES));
         }
@@ -478,6 +491,11 @@ public final class ConfigConsistency {
             // The default mode is derived from haresources.
             kinds.remove(ConfigDigest.MOVES);
         }
+        return kinds;
+    }
+
+    private void compare(NodeName node, ConfigDigest files, List<String> all) {
+        List<String> kinds = differingKinds(files.sums());
         // The peer lists its lines only with its next heartbeat.
         if (kinds.remove(ConfigDigest.GROUPS) && files.held().isPresent()) {
             String lines = lines(files.held().get());

@@ -18,6 +18,7 @@ final class GroupRunState {
     private final Outbox outbox;
     private GroupState state = GroupState.UNKNOWN;
     private String reason = "it has not been probed yet";
+    private Moment enteredAt = Moment.LONG_AGO;
     private boolean knownToRun;
     private boolean complete;
     private Moment retryAt = Moment.NEVER;
@@ -29,6 +30,10 @@ final class GroupRunState {
 
     GroupState state() {
         return state;
+    }
+
+    Moment enteredAt() {
+        return enteredAt;
     }
 
     boolean is(GroupState one) {
@@ -73,6 +78,7 @@ final class GroupRunState {
 
     void enter(GroupState next, String because) {
         state = next;
+        enteredAt = outbox.now();
         reason = because;
         switch (next) {
             case RUNNING, BLOCKED -> knownToRun = true;

@@ -19,7 +19,6 @@ import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.StatusText;
 import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.Status;
 import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
@@ -57,7 +56,7 @@ public final class GroupRunner {
     static final Duration RECHECK = Duration.ofSeconds(10);
 
     private static final String CHANGED = "its haresources line has changed";
-    private static final String CUT_OFF = "its interface is down and no peer is reachable";
+    static final String CUT_OFF = "its interface is down and no peer is reachable";
 
     private final Outbox outbox;
     private final boolean leftRunning;
@@ -683,17 +682,7 @@ public final class GroupRunner {
         return scripts.busy();
     }
 
-    Status.GroupView view() {
-        return new Status.GroupView(
-                group().name(),
-                group().preferred(),
-                target == TargetState.WANTED || (target == TargetState.UNMANAGED && mayRun()),
-                runState.state(),
-                target == TargetState.ISOLATED
-                        ? CUT_OFF
-                        : services.unhealthy().filter(_ -> mayRun()).orElse(runState.reason()),
-                Optional.empty(),
-                Optional.empty(),
-                scripts.views(group()));
+    GroupInspection inspect() {
+        return new GroupInspection(line, runState, scripts, services, target, lost);
     }
 }

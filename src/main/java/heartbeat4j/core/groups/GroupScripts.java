@@ -1,5 +1,6 @@
 package heartbeat4j.core.groups;
 
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.policy.ScriptLimits;
 import heartbeat4j.core.resource.Group;
@@ -11,6 +12,7 @@ import heartbeat4j.core.resource.StatusText;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Action.RunScript.Purpose;
 import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
@@ -65,6 +67,7 @@ final class GroupScripts {
     private final ResourceStates states;
     private Optional<Work> work = Optional.empty();
     private List<Resource> resources = List.of();
+    private Moment launchedAt = Moment.LONG_AGO;
     private boolean aborted;
 
     /** The resource index of each running job. */
@@ -96,6 +99,15 @@ final class GroupScripts {
 
     boolean busy() {
         return work.isPresent();
+    }
+
+    /** The script that is running, or the first one of a batch. */
+    Optional<RunningScript> running() {
+        if (work.isEmpty()) {
+            return Optional.empty();
+        }
+        Resource resource = resources.get(open.values().iterator().next());
+        return Optional.of(new RunningScript(resource, work.get().verb(), launchedAt));
     }
 
     /** The results of the last batch, left to right. */
@@ -135,6 +147,7 @@ final class GroupScripts {
             Group group, Work next, List<Integer> indexes, Function<Resource, Duration> limit) {
         work = Optional.of(next);
         resources = group.resources();
+        launchedAt = outbox.now();
         aborted = false;
         open.clear();
         results.clear();
@@ -149,7 +162,7 @@ final class GroupScripts {
                             resource,
                             next.verb(),
                             limit.apply(resource),
-                            next == Work.MONITOR));
+                            next == Work.MONITOR ? Purpose.MONITOR : Purpose.TRANSITION));
         }
     }
 

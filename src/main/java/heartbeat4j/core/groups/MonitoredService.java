@@ -45,6 +45,10 @@ final class MonitoredService {
     private int streak;
     private boolean down;
     private int restarts;
+
+    /** The restarts since the last successful check. */
+    private int unsuccessfulRestarts;
+
     private Moment retryAt = Moment.NEVER;
     private Moment failedAt = Moment.LONG_AGO;
     private Optional<Moment> checkedAt = Optional.empty();
@@ -131,6 +135,7 @@ final class MonitoredService {
         if (streak >= (healthy ? monitor.fall() : monitor.rise())) {
             toggle(now, result);
         }
+        unsuccessfulRestarts = runs ? 0 : unsuccessfulRestarts;
         if (!runs) {
             failedAt = now;
         } else if (now.reached(failedAt.plus(FAILURE_EXPIRY))) {
@@ -175,11 +180,13 @@ final class MonitoredService {
     /** Counts a restart; returns its reason, with the restart count or the next attempt. */
     String restart(Moment now) {
         String left;
-        if (exhausted()) {
+        boolean exhausted = exhausted();
+        restarts++;
+        unsuccessfulRestarts++;
+        if (exhausted) {
             retryAt = now.plus(GroupRunner.RETRY);
             left = "next attempt in " + Formats.minutesOrSeconds(GroupRunner.RETRY);
         } else {
-            restarts++;
             healthy = true;
             changedAt = now;
             left = "restart %d of %d".formatted(restarts, monitor.restarts());
@@ -213,6 +220,7 @@ final class MonitoredService {
         }
         if (now.reached(failedAt.plus(FAILURE_EXPIRY))) {
             restarts = 0;
+            unsuccessfulRestarts = 0;
         }
     }
 
@@ -222,6 +230,7 @@ final class MonitoredService {
         streak = 0;
         down = false;
         restarts = 0;
+        unsuccessfulRestarts = 0;
     }
 
     // ---- derived state ----
@@ -229,6 +238,15 @@ final class MonitoredService {
     /** Whether the resource has failed with no restart left, so that the group should move. */
     boolean unhealthy() {
         return !healthy && exhausted();
+    }
+
+    /** Whether its last check has failed, or a restart has already failed to repair it. */
+    boolean isInDoubt() {
+        return down || unsuccessfulRestarts > 1;
+    }
+
+    int failureCount() {
+        return restarts;
     }
 
     /** The last failure, as a clause. */

@@ -265,7 +265,7 @@ final class Regrouping {
     }
 
     /** The resources to the left of the first disabled one. */
-    private List<Resource> enabled(Group line) {
+    List<Resource> enabled(Group line) {
         Resource end = firstDisabled.get(line.name());
         int at = end == null ? -1 : line.resources().indexOf(end);
         return at > 0 ? line.resources().subList(0, at) : line.resources();

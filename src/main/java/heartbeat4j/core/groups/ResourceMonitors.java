@@ -4,6 +4,7 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.policy.Monitor;
@@ -11,10 +12,12 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.GroupCondition;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.StateChange;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -46,7 +49,7 @@ final class ResourceMonitors {
     void setRules(List<Resource> resources, List<Monitor> monitors) {
         List<MonitoredService> next = new ArrayList<>();
         for (int i = 0; i < resources.size(); i++) {
-            Optional<Monitor> monitor = of(resources.get(i), monitors);
+            Optional<Monitor> monitor = ruleFor(group, resources.get(i), monitors);
             if (monitor.isPresent()) {
                 var service = new MonitoredService(i, resources.get(i), monitor.get());
                 next.add(services.stream().filter(service::equivalent).findFirst().orElse(service));
@@ -58,7 +61,7 @@ final class ResourceMonitors {
     }
 
     /** A resource's own rule overrides that of its group. */
-    private Optional<Monitor> of(Resource resource, List<Monitor> monitors) {
+    static Optional<Monitor> ruleFor(GroupName group, Resource resource, List<Monitor> monitors) {
         List<Monitor> ours = monitors.stream().filter(m -> m.group().equals(group)).toList();
         return ours.stream()
                 .filter(m -> m.resource().equals(Optional.of(resource)))
@@ -191,6 +194,43 @@ final class ResourceMonitors {
             wake = Moment.earlier(wake, service.wakeAt(monitored));
         }
         return wake;
+    }
+
+    /** What the checks say about a group whose resources have all been started. */
+    GroupCondition condition() {
+        if (unhealthy().isPresent()) {
+            return GroupCondition.PARTLY_FAILED;
+        }
+        GroupCondition condition = GroupCondition.RUNNING;
+        for (MonitoredService service : services) {
+            if (service.isInDoubt()) {
+                return GroupCondition.UNCONFIRMED;
+            }
+            if (service.starting()) {
+                condition = GroupCondition.IN_GRACE;
+            }
+        }
+        return condition;
+    }
+
+    /** The longest grace period of the resources up to that index. */
+    Duration longestGraceUpTo(int index) {
+        Duration longest = Duration.ZERO;
+        for (MonitoredService service : services) {
+            if (service.index() <= index && !service.isInDoubt()) {
+                longest = Durations.longer(longest, service.grace());
+            }
+        }
+        return longest;
+    }
+
+    /** The restarts of each resource that have neither expired nor been cleared. */
+    Map<Resource, Integer> failureCounts() {
+        Map<Resource, Integer> counts = new LinkedHashMap<>();
+        services.stream()
+                .filter(it -> it.failureCount() > 0)
+                .forEach(it -> counts.put(it.resource(), it.failureCount()));
+        return counts;
     }
 
     List<Status.CheckView> views(Moment now) {

@@ -36,13 +36,15 @@ public final class ResourceTable {
     private final TreeSet<GroupName> onHold = new TreeSet<>();
     private final Outbox outbox;
     private final SharedResources shared;
+    private final StrayChecks strayChecks;
+    private final FailedStarts failedStarts = new FailedStarts();
     private Policy policy;
     private Predicate<GroupName> cutOff = _ -> false;
     private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
     private long lastJob;
 
-    /** The group of each running job. */
-    private final Map<JobId, GroupName> jobs = new TreeMap<>();
+    /** The calls of the groups that have not ended. */
+    private final Map<JobId, Action.RunScript> jobs = new TreeMap<>();
 
     /**
      * Starts from what the previous daemon left running, possibly under a different haresources.
@@ -54,6 +56,7 @@ public final class ResourceTable {
         this.policy = policy;
         this.outbox = outbox;
         this.shared = new SharedResources(outbox, new Users());
+        this.strayChecks = new StrayChecks(outbox, shared::submit);
         this.regrouping = new Regrouping(policy, runners, consistency, shared);
         for (Group group : leftRunning) {
             add(group, true);
@@ -72,8 +75,8 @@ public final class ResourceTable {
                         leftRunning,
                         policy.limits(),
                         outbox,
-                        () -> job(group.name()),
-                        shared::submit,
+                        this::nextJob,
+                        this::submit,
                         resource -> builtIn.includes(resource));
         runners.put(group.name(), runner);
     }
@@ -97,10 +100,13 @@ public final class ResourceTable {
         }
     }
 
-    private JobId job(GroupName group) {
-        JobId next = new JobId(++lastJob);
-        jobs.put(next, group);
-        return next;
+    private JobId nextJob() {
+        return new JobId(++lastJob);
+    }
+
+    private void submit(Action.RunScript call) {
+        jobs.put(call.job(), call);
+        strayChecks.submit(call);
     }
 
     /** Applies to new jobs; running ones are not affected. */
@@ -117,6 +123,8 @@ public final class ResourceTable {
                 .filter(group -> !runners.containsKey(group.name()))
                 .forEach(group -> add(group, false));
         regrouping.setPolicy(changed);
+        strayChecks.setPolicy(changed);
+        failedStarts.retain(changed.groups());
     }
 
     /** Runs each of these lines only up to that resource. Call before {@link #wantEach}. */
@@ -228,11 +236,19 @@ public final class ResourceTable {
 
     /**
      * Continues from the previous generation of this process. The results of its monitors may still
-     * arrive, and must match no job of this table. Its groups are not probed again, because a slow
-     * status script would outlast the watchdog.
+     * arrive, and must match no job of this table.
      */
     public void continueFrom(ResourceTable previous) {
         lastJob = previous.lastJob;
+        strayChecks.continueFrom(previous.strayChecks);
+        failedStarts.continueFrom(previous.failedStarts);
+    }
+
+    /**
+     * Adopts the groups of the previous generation without probing them again, because a slow
+     * status script would outlast the watchdog.
+     */
+    public void adoptGroups(ResourceTable previous) {
         runners.forEach((name, runner) -> previous.find(name).ifPresent(runner::continueFrom));
     }
 
@@ -297,14 +313,35 @@ public final class ResourceTable {
     }
 
     public void finished(Moment now, List<Event.ScriptFinished> all) {
-        all.forEach(it -> finished(now, it.job(), it.result()));
+        for (Event.ScriptFinished end : all) {
+            observe(end);
+            finished(now, end.job(), end.result());
+        }
     }
 
     void finished(Moment now, JobId job, ScriptResult result) {
         check(job.number() <= lastJob, "job %d was never started", job.number());
-        shared.takeStop(job).ifPresent(this::restoreForOtherGroups);
-        shared.finished(job, result, () -> deliver(now, job, result));
+        if (strayChecks.isRunning(job)) {
+            strayChecks.finished(now, result);
+        } else {
+            shared.takeStop(job).ifPresent(this::restoreForOtherGroups);
+            shared.finished(job, result, () -> deliver(now, job, result));
+        }
         finishSkippedStops(now);
+    }
+
+    /** A call that was refused or aborted says nothing about the scripts on this node. */
+    private void observe(Event.ScriptFinished end) {
+        Action.RunScript call = jobs.get(end.job());
+        if (call != null && !end.refused() && !runners.get(call.group()).aborted()) {
+            strayChecks.observe(call, end.result());
+            failedStarts.record(call, end.result());
+        }
+    }
+
+    /** The state of the groups as the status needs it. */
+    public LocalServices services() {
+        return new LocalServices(runners, regrouping, strayChecks, failedStarts, this::nextJob);
     }
 
     private void restoreForOtherGroups(Action.RunScript stop) {
@@ -323,7 +360,7 @@ public final class ResourceTable {
 
     private void deliver(Moment now, JobId job, ScriptResult result) {
         Optional.ofNullable(jobs.remove(job))
-                .flatMap(this::find)
+                .flatMap(call -> find(call.group()))
                 .ifPresent(runner -> runner.finished(now, job, result));
     }
 
@@ -340,6 +377,8 @@ public final class ResourceTable {
     /** Clears a group's failures on this node; returns the error if there is no such group. */
     public Optional<String> clear(GroupName name) {
         find(name).ifPresent(GroupRunner::clear);
+        failedStarts.clear(regrouping.configured(name));
+        strayChecks.clear(regrouping.configured(name));
         return runners.containsKey(name)
                 ? Optional.empty()
                 : Optional.of(name.notFoundMessage(runners.keySet()));
@@ -598,7 +637,7 @@ public final class ResourceTable {
     }
 
     private Status.GroupView view(GroupRunner runner) {
-        Status.GroupView view = runner.view();
+        Status.GroupView view = runner.inspect().view();
         return regrouping
                 .heldBack(view.name())
                 .filter(_ -> runner.wanted())

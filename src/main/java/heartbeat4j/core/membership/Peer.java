@@ -14,6 +14,7 @@ import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.FencingState;
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.ServiceReport;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Policy;
 
@@ -101,6 +102,7 @@ public final class Peer {
     private FencingState fence = FencingState.NONE;
     private HealthReport health = HealthReport.HEALTHY;
     private Optional<AdminReport> admin = Optional.empty();
+    private Optional<ServiceReport> services = Optional.empty();
     private String version = "";
     private Optional<Duration> startupWait = Optional.empty();
 
@@ -188,6 +190,11 @@ public final class Peer {
     /** From its last heartbeat; Heartbeat 3 and earlier releases send none. */
     public Optional<AdminReport> admin() {
         return admin;
+    }
+
+    /** From its last heartbeat. */
+    public Optional<ServiceReport> services() {
+        return services;
     }
 
     /** Its software version; empty while unknown. */
@@ -372,6 +379,7 @@ public final class Peer {
         health = status.health();
         advertisesReception = status.reception().isPresent();
         admin = status.admin();
+        services = status.services();
     }
 
     private void enter(String next) {

@@ -43,7 +43,8 @@ public sealed interface Body {
             ConfigDigest files,
             Optional<ReceptionReport> reception,
             Optional<AdminReport> admin,
-            Optional<MemberReport> members)
+            Optional<MemberReport> members,
+            Optional<ServiceReport> services)
             implements Body {
         /** A heartbeat without health, fencing or configuration data. */
         public Status(
@@ -63,6 +64,7 @@ public sealed interface Body {
                     HealthReport.HEALTHY,
                     FencingState.NONE,
                     ConfigDigest.NONE,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
@@ -100,7 +102,8 @@ public sealed interface Body {
                     files,
                     reception,
                     admin,
-                    members);
+                    members,
+                    services);
         }
 
         /** A copy with this health report. */
@@ -117,7 +120,8 @@ public sealed interface Body {
                     files,
                     reception,
                     admin,
-                    members);
+                    members,
+                    services);
         }
 
         public Status withOwnership(OwnershipReport said) {
@@ -133,7 +137,8 @@ public sealed interface Body {
                     files,
                     reception,
                     admin,
-                    members);
+                    members,
+                    services);
         }
 
         public Status withFence(FencingState value) {
@@ -149,7 +154,8 @@ public sealed interface Body {
                     files,
                     reception,
                     admin,
-                    members);
+                    members,
+                    services);
         }
 
         public Status withFiles(ConfigDigest value) {
@@ -165,7 +171,8 @@ public sealed interface Body {
                     value,
                     reception,
                     admin,
-                    members);
+                    members,
+                    services);
         }
 
         /** Adds the parts that are composed only for a heartbeat that is really sent. */
@@ -182,7 +189,8 @@ public sealed interface Body {
                     files,
                     Optional.of(accepted),
                     report,
-                    members);
+                    members,
+                    services);
         }
 
         public Status withMembers(MemberReport list) {
@@ -198,7 +206,25 @@ public sealed interface Body {
                     files,
                     reception,
                     admin,
-                    Optional.of(list));
+                    Optional.of(list),
+                    services);
+        }
+
+        public Status withServices(ServiceReport report) {
+            return new Status(
+                    state,
+                    deadtimeMillis,
+                    protocol,
+                    claim,
+                    ownership,
+                    addresses,
+                    health,
+                    fence,
+                    files,
+                    reception,
+                    admin,
+                    members,
+                    Optional.of(report));
         }
 
         /** A copy that asks the peers to tolerate a silence of this length. */
@@ -216,7 +242,8 @@ public sealed interface Body {
                     files,
                     reception,
                     admin,
-                    members);
+                    members,
+                    services);
         }
 
         /** Whether both report the same state, ignoring acknowledgements. */

@@ -3,6 +3,7 @@ package heartbeat4j.core.node;
 import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.assessment.ClusterAssessment;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.RollbackDetector;
@@ -29,6 +30,7 @@ final class HeartbeatSender {
     private final RollbackDetector rollback;
     private final ReportCompactor compactor;
     private final StallDetector stalls;
+    private final ClusterAssessment assessment;
     private Moment nextBeat;
     private Moment lastBeatAt = Moment.LONG_AGO;
     private Optional<Body.Status> lastBeat = Optional.empty();
@@ -42,7 +44,8 @@ final class HeartbeatSender {
             Membership membership,
             RollbackDetector rollback,
             ReportCompactor compactor,
-            StallDetector stalls) {
+            StallDetector stalls,
+            ClusterAssessment assessment) {
         this.builder = builder;
         this.ownership = ownership;
         this.context = context;
@@ -50,6 +53,7 @@ final class HeartbeatSender {
         this.rollback = rollback;
         this.compactor = compactor;
         this.stalls = stalls;
+        this.assessment = assessment;
         this.nextBeat = now;
         this.lastMembers = context.condition().members().report();
     }
@@ -110,7 +114,8 @@ final class HeartbeatSender {
                                 .with(
                                         rollback.reception(membership.peers(), used),
                                         Optional.of(context.condition().admin().report(now)))
-                                .withMembers(lastMembers));
+                                .withMembers(lastMembers)
+                                .withServices(assessment.report(now)));
         builder.sent(policy);
         context.consistency().sent(beat.files(), context.transmitter().lastSent());
         stalls.beatSent(now);

@@ -12,6 +12,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.address.ClusterView;
+import heartbeat4j.core.assessment.ClusterAssessment;
 import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.Isolation;
 import heartbeat4j.core.groups.ResourceTable;
@@ -65,7 +66,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 
 /**
  * One generation of a cluster node, as a deterministic function: pass it the time and one event,
@@ -85,6 +85,7 @@ public final class Node implements ClusterView {
     private final ConfigConsistency consistency;
     private final ResourceTable resources;
     private final StopFailures stopFailures;
+    private final RuleContext context;
     private final OwnershipProtocol ownership;
     private final Ipfail ipfail;
     private final StallDetector stalls;
@@ -104,6 +105,7 @@ public final class Node implements ClusterView {
     private final Waits waits = new Waits(outbox);
     private final SilentNodes silentNodes;
     private final RollbackDetector rollback;
+    private final ClusterAssessment assessment;
     private Policy policy;
 
     private Moment wake;
@@ -142,9 +144,9 @@ public final class Node implements ClusterView {
         condition.selfFence().inherit(leftRunning, former.takeoverWait());
         this.isolation = new Isolation(membership.peers(), condition.checks());
         PhaseTracker stage = new PhaseTracker(transmitter, resources, outbox);
-        var context =
+        this.context =
                 new RuleContext(transmitter, outbox, resources, consistency, condition, stage);
-        this.ownership = newOwnership(now, context);
+        this.ownership = newOwnership(now);
         this.stallResponse = new StallResponse(stalls, ownership, outbox);
         this.compactor = new ReportCompactor(policy);
         this.ipfail = new Ipfail(policy, transmitter, outbox, pings, ownership);
@@ -152,7 +154,8 @@ public final class Node implements ClusterView {
         this.restart =
                 new PlannedRestart(policy, ownership, condition.selfFence(), transmitter, outbox);
         this.heartbeats = heartbeatBuilder();
-        this.sender = newSender(now, context);
+        this.assessment = new ClusterAssessment(policy, membership, ownership, context);
+        this.sender = newSender(now);
         this.scripts = scriptMessages();
         this.commands = new OperatorRequests(ownership, context, ipfail);
         this.predictor = new TakeoverPredictor(membership, outbox);
@@ -167,9 +170,17 @@ public final class Node implements ClusterView {
                 now, policy, stalls.health(), peers(), resources, transmitter, outbox);
     }
 
-    private HeartbeatSender newSender(Moment now, RuleContext context) {
+    private HeartbeatSender newSender(Moment now) {
         return new HeartbeatSender(
-                now, heartbeats, ownership, context, membership, rollback, compactor, stalls);
+                now,
+                heartbeats,
+                ownership,
+                context,
+                membership,
+                rollback,
+                compactor,
+                stalls,
+                assessment);
     }
 
     private ScriptMessages scriptMessages() {
@@ -189,7 +200,7 @@ public final class Node implements ClusterView {
                 membership, ownership, condition, stopFailures, restart, consistency, resources);
     }
 
-    private OwnershipProtocol newOwnership(Moment now, RuleContext context) {
+    private OwnershipProtocol newOwnership(Moment now) {
         List<Peer> peers = membership.peers();
         return peers.size() == 1
                 ? new TwoNodes(policy, peers.getFirst(), context, now)
@@ -240,6 +251,7 @@ public final class Node implements ClusterView {
             case Event.AddressesBuiltIn(BuiltInAddresses addresses) ->
                     resources.setBuiltIn(addresses);
             case Event.CheckFinished answer -> condition.checks().record(now, answer);
+            case Event.HostExamined result -> assessment.hostExamined(result);
             case Event.FailbackWindow(boolean open) -> condition.failbackSchedule().window(open);
             case Event.WatchdogReport report -> condition.selfFence().reported(report);
             case Event.ScriptEnds ends -> resources.finished(now, ends.all());
@@ -307,6 +319,7 @@ public final class Node implements ClusterView {
         }
         consistency.logMismatches(outbox);
         waits.settle(now, Waits.open(membership, ownership));
+        assessment.settle(now);
         if (sender.settle(now, policy)) {
             pings.ping(now);
             condition.tiebreaker().ping(now);
@@ -475,6 +488,7 @@ public final class Node implements ClusterView {
         ipfail.setPolicy(changed);
         condition.setPolicy(now, changed);
         roles.setPolicy(changed);
+        assessment.setPolicy(changed);
         outbox.decide(INFO, "Configuration reloaded.", "an operator requested it");
     }
 
@@ -535,12 +549,13 @@ public final class Node implements ClusterView {
      * step.
      */
     public void succeed(Moment now, Node previous) {
-        resources.continueFrom(previous.resources);
+        resources.adoptGroups(previous.resources);
         inherit(previous.restartRules().state(now, now));
     }
 
-    /** Continues the role notifications of the previous generation of this process. */
-    public void continueRolesOf(Node previous) {
+    /** Continues the role notifications and checks of this process's previous generation. */
+    public void continueFrom(Node previous) {
+        resources.continueFrom(previous.resources);
         roles.continueFrom(previous.roles);
     }
 
@@ -647,15 +662,12 @@ public final class Node implements ClusterView {
                 membership,
                 pings,
                 ipfail,
-                resources,
                 stopFailures,
                 ownership,
-                transmitter,
-                condition,
-                Stream.concat(waits.describe(now).stream(), consistency.differences().stream())
-                        .toList(),
+                context,
+                waits.describe(now),
                 silentNodes,
-                outbox);
+                assessment.findings(now));
     }
 
     /** Whether this node would fence that node automatically now, or why not, as a sentence. */

@@ -14,10 +14,11 @@ import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.LocalCondition;
 import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.policy.PingNodes;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -35,28 +36,18 @@ final class Snapshot {
             Membership membership,
             PingMonitor pings,
             Ipfail ipfail,
-            ResourceTable resources,
             StopFailures stopFailures,
             OwnershipProtocol ownership,
-            Transmitter transmitter,
-            LocalCondition condition,
+            RuleContext context,
             List<String> waits,
             SilentNodes silentNodes,
-            Outbox outbox) {
+            List<Finding> findings) {
+        ResourceTable resources = context.resources();
+        Transmitter transmitter = context.transmitter();
+        LocalCondition condition = context.condition();
         LocalHealth health = condition.health();
         String state = ownership.active() ? Peer.ACTIVE : Peer.UP;
-        List<Status.Node> nodes = new ArrayList<>();
-        addPings(now, policy, pings, nodes, 0);
-        for (NodeName name : policy.nodes()) {
-            nodes.add(
-                    name.equals(policy.self())
-                            ? self(policy, state, ownership, transmitter)
-                            : peer(now, policy, find(membership, name), ownership));
-            addPings(now, policy, pings, nodes, policy.nodes().indexOf(name) + 1);
-        }
-        membership.peers().stream()
-                .filter(peer -> !policy.nodes().contains(peer.name()))
-                .forEach(peer -> nodes.add(peer(now, policy, peer, ownership)));
+        Status.Node self = self(policy, state, ownership, transmitter);
         return new Status(
                 policy.self(),
                 state,
@@ -65,7 +56,7 @@ final class Snapshot {
                 ownership.mine(),
                 policy.failback(),
                 transmitter.generation(),
-                nodes,
+                nodes(now, policy, self, membership, pings, ownership),
                 ownership.explained(
                         resources.views().stream().map(stopFailures::explained).toList()),
                 ipfail.describe(),
@@ -76,15 +67,39 @@ final class Snapshot {
                         health.score(),
                         health.describe(now, policy.timing()),
                         ownership.tiebreakers(),
-                        waits,
+                        Stream.concat(waits.stream(), context.consistency().differences().stream())
+                                .toList(),
                         silentNodes.diagnosis(),
-                        condition.members().obstacles()),
+                        condition.members().obstacles(),
+                        findings),
                 Stream.concat(
                                 condition.checks().views(now).stream(),
                                 resources.monitorViews(now).stream())
                         .toList(),
                 condition.admin().status(now),
-                outbox.decisions());
+                context.outbox().decisions());
+    }
+
+    private static List<Status.Node> nodes(
+            Moment now,
+            Policy policy,
+            Status.Node self,
+            Membership membership,
+            PingMonitor pings,
+            OwnershipProtocol ownership) {
+        List<Status.Node> nodes = new ArrayList<>();
+        addPings(now, policy, pings, nodes, 0);
+        for (NodeName name : policy.nodes()) {
+            nodes.add(
+                    name.equals(policy.self())
+                            ? self
+                            : peer(now, policy, find(membership, name), ownership));
+            addPings(now, policy, pings, nodes, policy.nodes().indexOf(name) + 1);
+        }
+        membership.peers().stream()
+                .filter(peer -> !policy.nodes().contains(peer.name()))
+                .forEach(peer -> nodes.add(peer(now, policy, peer, ownership)));
+        return nodes;
     }
 
     /** Adds the ping nodes that follow that many cluster members in ha.cf. */

@@ -233,6 +233,7 @@ public record Status(
      * @param diagnoses by node, the likely cause of missing heartbeats in either direction, if
      *     known
      * @param memberObstacles why no group starts while the cluster settings differ between nodes
+     * @param findings the differences between the wanted and the actual state
      */
     public record Condition(
             int health,
@@ -240,15 +241,17 @@ public record Status(
             String tiebreaker,
             List<String> waits,
             SortedMap<String, String> diagnoses,
-            List<MemberObstacle> memberObstacles) {
+            List<MemberObstacle> memberObstacles,
+            List<Finding> findings) {
         /** The condition of a node with nothing to report. */
         public static final Condition HEALTHY =
-                new Condition(0, "", "", List.of(), new TreeMap<>(), List.of());
+                new Condition(0, "", "", List.of(), new TreeMap<>(), List.of(), List.of());
 
         public Condition {
             waits = List.copyOf(waits);
             diagnoses = new TreeMap<>(diagnoses);
             memberObstacles = List.copyOf(memberObstacles);
+            findings = List.copyOf(findings);
         }
     }
 

@@ -32,8 +32,6 @@ public sealed interface Action {
     /**
      * Run a resource script; the result is an {@link Event.ScriptFinished}. The first start marks
      * the group as running; that marker survives a daemon restart but not a reboot.
-     *
-     * @param recurring the call is a periodic status check of a monitor
      */
     record RunScript(
             JobId job,
@@ -41,10 +39,22 @@ public sealed interface Action {
             Resource resource,
             Verb verb,
             Duration limit,
-            boolean recurring)
+            Purpose purpose)
             implements Action {
+        /** Why a script is called. */
+        public enum Purpose {
+            /** The call belongs to a probe, a start or a stop. */
+            TRANSITION,
+            /** The periodic check of a resource that runs on this node. */
+            MONITOR,
+            /**
+             * The periodic check that a resource does not run on this node. It changes no state.
+             */
+            STRAY_CHECK
+        }
+
         public RunScript(JobId job, GroupName group, Resource resource, Verb verb, Duration limit) {
-            this(job, group, resource, verb, limit, false);
+            this(job, group, resource, verb, limit, Purpose.TRANSITION);
         }
     }
 

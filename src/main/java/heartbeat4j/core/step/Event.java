@@ -15,10 +15,13 @@ import heartbeat4j.core.resource.BuiltInAddresses;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.HostProblem;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** An input of the core: everything that it reacts to arrives as one of these. */
 public sealed interface Event {
@@ -81,6 +84,16 @@ public sealed interface Event {
     /** The result of a health check that needs no directive, and exists only while it fails. */
     record BuiltInCheck(Check check, boolean good, String reason) implements Event {}
 
+    /**
+     * The daemon has examined what the core cannot see, such as devices and files.
+     *
+     * @param unprepared the groups for whose start something is missing on this host
+     */
+    record HostExamined(Optional<HostProblem> problem, Set<GroupName> unprepared) implements Event {
+        public static final HostExamined HEALTHY =
+                new HostExamined(Optional.empty(), Collections.emptySet());
+    }
+
     /** The failback window has opened or closed. */
     record FailbackWindow(boolean open) implements Event {}
 
@@ -89,8 +102,16 @@ public sealed interface Event {
         List<ScriptFinished> all();
     }
 
-    /** A script ended, or was killed at its limit. */
-    record ScriptFinished(JobId job, ScriptResult result) implements ScriptEnds {
+    /**
+     * A script ended, or was killed at its limit.
+     *
+     * @param refused it was not run at all, as when another host has the address
+     */
+    record ScriptFinished(JobId job, ScriptResult result, boolean refused) implements ScriptEnds {
+        public ScriptFinished(JobId job, ScriptResult result) {
+            this(job, result, false);
+        }
+
         @Override
         public List<ScriptFinished> all() {
             return List.of(this);

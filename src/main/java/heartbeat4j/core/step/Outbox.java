@@ -24,6 +24,11 @@ public final class Outbox {
         changes.clear();
     }
 
+    /** The time of the present step. */
+    public Moment now() {
+        return now;
+    }
+
     public void add(Action action) {
         actions.add(action);
     }

@@ -38,6 +38,10 @@ final class FailedScripts {
 
     /** Called on the script's thread with every result. */
     synchronized void record(Moment now, Action.RunScript job, ScriptResult result) {
+        if (job.purpose() == Action.RunScript.Purpose.STRAY_CHECK) {
+            // It may fail on a standby, and must not replace the output of a failed monitor.
+            return;
+        }
         boolean failed = !result.errorOutput().isEmpty() && !isExpected(job, result);
         if (!failed && failures.isEmpty()) {
             return;
@@ -59,7 +63,7 @@ final class FailedScripts {
     /** The status "stopped" is a failure only for a monitor. */
     private static boolean isExpected(Action.RunScript job, ScriptResult result) {
         return job.verb() == Verb.STATUS
-                && !job.recurring()
+                && job.purpose() != Action.RunScript.Purpose.MONITOR
                 && ResourceStatus.of(job.resource(), result) == ResourceStatus.STOPPED;
     }
 

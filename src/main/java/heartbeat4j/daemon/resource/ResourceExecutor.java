@@ -83,7 +83,7 @@ public final class ResourceExecutor implements AutoCloseable {
         this.worker = new AddressWorker(Netlink::open, context::enableRealtime);
     }
 
-    /** Runs an operation on a resource other than a virtual IP; the result goes to the engine. */
+    /** Runs an operation that needs no address state; the result goes to the engine. */
     public void run(Action.RunScript job) {
         if (director.handles(job.resource())) {
             director.run(job, result -> ended(job, result));
@@ -220,7 +220,7 @@ public final class ResourceExecutor implements AutoCloseable {
                         context.parameter("script_timeout").isPresent() || hasOwnTimeout(job)
                                 ? context.environment().forResource(job.limit())
                                 : context.environment().forResources());
-        if (job.recurring()) {
+        if (job.purpose() == Action.RunScript.Purpose.MONITOR) {
             // Without it, an OCF agent takes the call for the first probe.
             environment.put(
                     "OCF_RESKEY_CRM_meta_interval", Long.toString(monitorInterval(job).toMillis()));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -70,6 +71,13 @@ public final class TakeoverCheck implements AutoCloseable {
                     Level.INFO, "Takeover is no longer at risk: nothing is missing on this node");
         }
         findings = found;
+    }
+
+    /** The groups for whose start something is missing. */
+    public Set<GroupName> groupsAtRisk() {
+        Set<GroupName> groups = new TreeSet<>();
+        findings.values().forEach(groups::addAll);
+        return groups;
     }
 
     /** One row for each finding. */

@@ -1,0 +1,83 @@
+package heartbeat4j.control.status;
+
+import static heartbeat4j.control.status.StatusProblem.Severity.CRITICAL;
+import static heartbeat4j.control.status.StatusProblem.Severity.WARNING;
+
+import heartbeat4j.control.status.StatusDocument.Helper;
+import heartbeat4j.control.status.StatusProblem.Code;
+import heartbeat4j.control.status.StatusProblem.Severity;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The problems that the daemon detects outside the core: devices, files, addresses and programs.
+ */
+public final class HostProblems {
+    private final String self;
+    private final List<StatusProblem> problems = new ArrayList<>();
+
+    private HostProblems(String self) {
+        this.self = self;
+    }
+
+    public static List<StatusProblem> of(
+            String self,
+            List<Helper> helpers,
+            Optional<StatusDocument.Balancer> balancer,
+            List<StatusDocument.Address> addresses,
+            List<NotifyStatus> notified) {
+        HostProblems found = new HostProblems(self);
+        helpers.stream().filter(Helper::attention).forEach(found::helper);
+        balancer.ifPresent(found::balancer);
+        addresses.stream().filter(StatusDocument.Address::attention).forEach(found::address);
+        notified.stream().filter(NotifyStatus::failed).forEach(found::notified);
+        return found.problems;
+    }
+
+    private void helper(Helper helper) {
+        Code code =
+                switch (helper.name().split(" ", 2)[0]) {
+                    case "watchdog" -> Code.WATCHDOG_FAILED;
+                    case "respawn", "failfast" -> Code.RESPAWN_FAILED;
+                    case "metrics" -> Code.METRICS_NOT_LISTENING;
+                    case "configuration" -> Code.CONFIGURATION_INVALID;
+                    case "state" -> Code.STATE_UNWRITABLE;
+                    case "takeover" -> Code.TAKEOVER_AT_RISK;
+                    default -> Code.FENCE_DEVICE_FAILED;
+                };
+        String text = helper.name() + " is " + helper.state() + ": " + helper.reason();
+        Severity severity = helper.state().equals(Helper.UNSAFE) ? CRITICAL : WARNING;
+        add(code, severity, self, text);
+    }
+
+    private void balancer(StatusDocument.Balancer balancer) {
+        for (String service : balancer.idle()) {
+            String text = "service " + service + " has no server";
+            add(Code.SERVICE_WITHOUT_SERVER, CRITICAL, service, text);
+        }
+        for (String problem : balancer.problems()) {
+            add(Code.LOAD_BALANCER_FAILED, WARNING, self, "load balancer: " + problem);
+        }
+    }
+
+    private void address(StatusDocument.Address address) {
+        boolean unusable = Set.of("conflict", "missing", "not kept").contains(address.state());
+        String text = "address " + address.address() + ": " + address.reason();
+        add(Code.ADDRESS_FAILED, unusable ? CRITICAL : WARNING, address.address(), text);
+    }
+
+    private void notified(NotifyStatus status) {
+        String text =
+                "notify command %s failed for %s (%s): %s"
+                        .formatted(
+                                status.command(), status.group(), status.role(), status.outcome());
+        add(Code.NOTIFY_FAILED, WARNING, status.group(), text);
+    }
+
+    private void add(Code code, Severity severity, String subject, String text) {
+        problems.add(new StatusProblem(code, severity, subject, text));
+    }
+}

@@ -1,0 +1,192 @@
+package heartbeat4j.core.assessment;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.admin.Administration;
+import heartbeat4j.core.groups.ConfigConsistency;
+import heartbeat4j.core.groups.LocalServices;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.ServiceReport;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.RuleContext;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.Finding;
+import heartbeat4j.core.status.Finding.Kind;
+import heartbeat4j.core.status.HostProblem;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Outbox;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Derives the findings of the status from the service reports of all nodes. A node evaluates its
+ * own report like those of its peers, so nodes that are in contact come to the same result.
+ */
+public final class ClusterAssessment {
+    /** A sample costs time in proportion to groups and nodes, so it is not taken in every step. */
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+
+    private final Outbox outbox;
+    private final Membership membership;
+    private final OwnershipProtocol ownership;
+    private final Administration admin;
+    private final ConfigConsistency consistency;
+    private final LocalServices services;
+    private final LocalReporter local;
+    private Policy policy;
+    private ReportLayout layout;
+    private Moment nextSample = Moment.LONG_AGO;
+
+    /** For each group that is not as wanted, since when. */
+    private Map<GroupName, Moment> differsSince = new TreeMap<>();
+
+    public ClusterAssessment(
+            Policy policy,
+            Membership membership,
+            OwnershipProtocol ownership,
+            RuleContext context) {
+        this.outbox = context.outbox();
+        this.membership = membership;
+        this.ownership = ownership;
+        this.admin = context.condition().admin();
+        this.consistency = context.consistency();
+        this.services = context.resources().services();
+        this.local = new LocalReporter(services, context.condition(), ownership);
+        setPolicy(policy);
+    }
+
+    public void setPolicy(Policy changed) {
+        policy = changed;
+        layout = ReportLayout.of(changed);
+    }
+
+    public void hostExamined(Event.HostExamined result) {
+        local.hostExamined(result);
+    }
+
+    /** Called after every step. It needs no timer, because each heartbeat causes a step. */
+    public void settle(Moment now) {
+        // A silent node sends no heartbeats, so this may be its last step for a long time.
+        if (!now.reached(nextSample) && !ownership.silent()) {
+            return;
+        }
+        nextSample = now.plus(SAMPLE_INTERVAL);
+        local.sample(now);
+        if (ownership.active() && !ownership.leaving() && !outbox.ending()) {
+            services.checkForStrays(now, admin.currentRestrictions().unmanaged());
+        }
+        Map<GroupName, Moment> differing = new TreeMap<>();
+        for (GroupAssessment group : groups(reports(now))) {
+            if (!group.isAsWanted()) {
+                differing.put(group.name(), differsSince.getOrDefault(group.name(), now));
+            }
+        }
+        differsSince = differing;
+    }
+
+    /** This node's report, for a heartbeat. */
+    public ServiceReport report(Moment now) {
+        return local.report(now, policy, layout);
+    }
+
+    public List<Finding> findings(Moment now) {
+        Map<NodeName, ServiceReport> reports = reports(now);
+        List<Finding> findings = new ArrayList<>();
+        for (GroupAssessment group : groups(reports)) {
+            findings.addAll(
+                    group.findings(
+                            now, differsSince.getOrDefault(group.name(), Moment.NEVER), policy));
+            services.failureCounts(group.name())
+                    .forEach(
+                            (resource, count) ->
+                                    findings.add(restarted(group.name(), resource, count)));
+        }
+        for (Peer peer : peersInContact()) {
+            ServiceReport report = reports.get(peer.name());
+            configurationDifference(peer, report).ifPresent(findings::add);
+            report.problem().ifPresent(it -> findings.add(peerProblem(peer.name(), it)));
+        }
+        if (local.isReloadOverdue(now)) {
+            findings.add(
+                    new Finding(
+                            Kind.RELOAD_INCOMPLETE,
+                            policy.self().text(),
+                            "resources that haresources has removed or reassigned still run here"));
+        }
+        return findings;
+    }
+
+    private Map<NodeName, ServiceReport> reports(Moment now) {
+        Map<NodeName, ServiceReport> reports = new TreeMap<>();
+        reports.put(policy.self(), report(now));
+        List<Peer> withoutReport = new ArrayList<>();
+        for (Peer peer : peersInContact()) {
+            peer.services()
+                    .filter(layout::matches)
+                    .ifPresentOrElse(
+                            it -> reports.put(peer.name(), it), () -> withoutReport.add(peer));
+        }
+        if (!withoutReport.isEmpty()) {
+            InferredReports inferred = new InferredReports(now, ownership, admin);
+            withoutReport.forEach(peer -> reports.put(peer.name(), inferred.of(peer, layout)));
+        }
+        return reports;
+    }
+
+    /** A silent node reads no heartbeats, so what it knows about its peers is outdated. */
+    private List<Peer> peersInContact() {
+        List<Peer> peers = new ArrayList<>(membership.peers());
+        peers.removeIf(
+                it ->
+                        ownership.silent()
+                                || !it.alive()
+                                || it.shuttingDown()
+                                || !ownership.concerns(it));
+        return peers;
+    }
+
+    private List<GroupAssessment> groups(Map<NodeName, ServiceReport> reports) {
+        List<GroupAssessment> groups = new ArrayList<>();
+        for (int i = 0; i < layout.groups().size(); i++) {
+            groups.add(new GroupAssessment(layout, i, reports, admin.currentRestrictions()));
+        }
+        return groups;
+    }
+
+    private Finding restarted(GroupName group, Resource resource, int count) {
+        return new Finding(
+                Kind.RESTARTED,
+                group.text(),
+                "%s was restarted by its monitor on %s; its failure count is %d"
+                        .formatted(resource, policy.self(), count));
+    }
+
+    private Optional<Finding> configurationDifference(Peer peer, ServiceReport report) {
+        List<String> parts = new ArrayList<>(consistency.differingFiles(peer));
+        if (!report.checks().equals(layout.checksChecksum())) {
+            parts.add("the health checks or monitors");
+        }
+        if (parts.isEmpty()) {
+            return Optional.empty();
+        }
+        String text =
+                "the configuration of %s differs in %s"
+                        .formatted(peer.name(), String.join(" and in ", parts));
+        return Optional.of(new Finding(Kind.CONFIGURATION_DIFFERS, peer.name().text(), text));
+    }
+
+    private static Finding peerProblem(NodeName peer, HostProblem problem) {
+        return new Finding(
+                problem.critical() ? Kind.PEER_CRITICAL : Kind.PEER_WARNING,
+                peer.text(),
+                "node %s reports the problem %s".formatted(peer, problem.code()));
+    }
+}

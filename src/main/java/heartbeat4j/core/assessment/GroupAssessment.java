@@ -1,0 +1,196 @@
+package heartbeat4j.core.assessment;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.admin.Restrictions;
+import heartbeat4j.core.message.ServiceReport;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Finding;
+import heartbeat4j.core.status.Finding.Kind;
+import heartbeat4j.core.status.GroupCondition;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Compares the wanted state of one group with the reports of the nodes. Only one state is as
+ * wanted, so a difference needs no rule of its own to become a finding.
+ */
+final class GroupAssessment {
+    /** A difference that lasts longer is no longer a transition. */
+    private static final Duration TRANSITION_MAX = Duration.ofSeconds(30);
+
+    private final Group line;
+    private final int index;
+    private final Map<NodeName, ServiceReport> reports;
+    private final Restrictions restrictions;
+    private final List<NodeName> active = new ArrayList<>();
+
+    /**
+     * Assesses the group at that index of the layout.
+     *
+     * @param reports of this node and of the peers that are alive
+     */
+    GroupAssessment(
+            ReportLayout layout,
+            int index,
+            Map<NodeName, ServiceReport> reports,
+            Restrictions restrictions) {
+        this.line = layout.groups().get(index);
+        this.index = index;
+        this.reports = reports;
+        this.restrictions = restrictions;
+        for (Map.Entry<NodeName, ServiceReport> report : reports.entrySet()) {
+            if (report.getValue().groups().get(index).isActive()) {
+                active.add(report.getKey());
+            }
+        }
+    }
+
+    static boolean isOverdue(Moment now, Moment since) {
+        return !since.equals(Moment.NEVER) && now.reached(since.plus(TRANSITION_MAX));
+    }
+
+    /** Maintenance postpones the stop of a disabled group. */
+    static boolean isDisabled(GroupName group, Restrictions restrictions) {
+        return restrictions.disabled().contains(group) && !restrictions.unmanaged().contains(group);
+    }
+
+    GroupName name() {
+        return line.name();
+    }
+
+    boolean isAsWanted() {
+        return isDisabled(name(), restrictions)
+                ? active.isEmpty()
+                : isOnlyCopy(GroupCondition.RUNNING);
+    }
+
+    private boolean isOnlyCopy(GroupCondition condition) {
+        return active.size() == 1 && conditionOn(active.getFirst()) == condition;
+    }
+
+    private GroupCondition conditionOn(NodeName node) {
+        return reports.get(node).groups().get(index);
+    }
+
+    /**
+     * Lists what differs.
+     *
+     * @param since when the group ceased to be as wanted; never if that is too recent to be known
+     */
+    List<Finding> findings(Moment now, Moment since, Policy policy) {
+        List<Finding> findings = new ArrayList<>();
+        List<String> scripts = scripts();
+        scripts.forEach(it -> findings.add(new Finding(Kind.TRANSITION, name().text(), it)));
+        if (isOnlyCopy(GroupCondition.PARTIAL) || isOnlyCopy(GroupCondition.PARTLY_FAILED)) {
+            findings.add(finding(Kind.PARTIAL, describe(active)));
+        }
+        List<NodeName> strays = nodesWith(GroupCondition.STRAY);
+        if (!strays.isEmpty()) {
+            findings.add(finding(Kind.STRAY, describe(strays)));
+        } else if (isOnlyCopy(GroupCondition.PARTLY_FAILED)
+                || (!isAsWanted()
+                        && isOverdue(now, since)
+                        && !isOnlyCopy(GroupCondition.IN_GRACE))) {
+            findings.add(lastingDifference(scripts));
+        }
+        if (!isDisabled(name(), restrictions)) {
+            redundancy(policy).ifPresent(findings::add);
+        }
+        return findings;
+    }
+
+    private List<String> scripts() {
+        List<String> texts = new ArrayList<>();
+        for (Map.Entry<NodeName, ServiceReport> report : reports.entrySet()) {
+            for (ServiceReport.Script script : report.getValue().scripts()) {
+                if (script.group() == index) {
+                    String resource =
+                            script.resource() < line.resources().size()
+                                    ? line.resources().get(script.resource()).text()
+                                    : "a removed resource";
+                    texts.add(
+                            "%s of %s has been running on %s for %d s"
+                                    .formatted(
+                                            script.verb().word(),
+                                            resource,
+                                            report.getKey(),
+                                            script.ageSeconds()));
+                }
+            }
+        }
+        return texts;
+    }
+
+    private Finding lastingDifference(List<String> scripts) {
+        if (active.isEmpty()) {
+            return finding(Kind.NOT_RUNNING, "runs on no node that is in contact");
+        }
+        String state =
+                describe(active) + (scripts.isEmpty() ? "" : ": " + String.join("; ", scripts));
+        if (active.size() > 1) {
+            return finding(Kind.MULTIPLE_ACTIVE, state);
+        }
+        return isDisabled(name(), restrictions)
+                ? finding(Kind.NOT_STOPPED, "is disabled, but " + state)
+                : finding(Kind.INCOMPLETE, state);
+    }
+
+    /** Why the failure of the group's node might not be survived. */
+    private Optional<Finding> redundancy(Policy policy) {
+        if (restrictions.unmanaged().contains(name())) {
+            return Optional.of(
+                    finding(Kind.UNMANAGED, "is in maintenance, so it does not fail over"));
+        }
+        List<NodeName> standbys = new ArrayList<>(policy.candidates(line));
+        standbys.removeAll(active);
+        List<NodeName> failed = nodesWith(GroupCondition.FAILED);
+        failed.retainAll(standbys);
+        if (!failed.isEmpty()) {
+            return Optional.of(finding(Kind.STANDBY_FAILED, describe(failed)));
+        }
+        // A group for which the configuration names only one node is not meant to fail over.
+        if (standbys.isEmpty() || !isAsWanted()) {
+            return Optional.empty();
+        }
+        if (policy.majorityDecides() && 2 * (reports.size() - 1) <= policy.nodes().size()) {
+            return Optional.of(
+                    finding(
+                            Kind.NO_STANDBY,
+                            "cannot fail over: the remaining nodes would have no quorum"));
+        }
+        if (!Collections.disjoint(standbys, nodesWith(GroupCondition.READY))) {
+            return Optional.empty();
+        }
+        standbys.retainAll(reports.keySet());
+        String reason =
+                standbys.isEmpty()
+                        ? "no other node that may run it is in contact"
+                        : "it " + describe(standbys);
+        return Optional.of(finding(Kind.NO_STANDBY, "has no node ready to take over: " + reason));
+    }
+
+    private List<NodeName> nodesWith(GroupCondition condition) {
+        List<NodeName> nodes = new ArrayList<>(reports.keySet());
+        nodes.removeIf(node -> conditionOn(node) != condition);
+        return nodes;
+    }
+
+    private String describe(List<NodeName> nodes) {
+        return nodes.stream()
+                .map(node -> conditionOn(node).describe(node))
+                .collect(Collectors.joining(" and "));
+    }
+
+    private Finding finding(Kind kind, String predicate) {
+        return new Finding(kind, name().text(), "group " + name() + " " + predicate);
+    }
+}

@@ -1,0 +1,85 @@
+package heartbeat4j.core.assessment;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.admin.Administration;
+import heartbeat4j.core.admin.Restrictions;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.ServiceReport;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.AdminStatus;
+import heartbeat4j.core.status.GroupCondition;
+import heartbeat4j.core.status.Status.GroupState;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Infers the service report of a peer that sends none, or one for another haresources. What such a
+ * peer owns is assumed to run, unless it reports a transition.
+ */
+final class InferredReports {
+    private final Map<GroupName, List<NodeName>> owners;
+    private final List<AdminStatus.Transition> transitions;
+    private final Restrictions restrictions;
+
+    InferredReports(Moment now, OwnershipProtocol ownership, Administration admin) {
+        this.owners = ownership.ownersByGroup();
+        this.transitions = admin.status(now).transitions();
+        this.restrictions = admin.currentRestrictions();
+    }
+
+    ServiceReport of(Peer peer, ReportLayout layout) {
+        Map<GroupName, GroupState> states = new TreeMap<>();
+        for (AdminStatus.Transition transition : transitions) {
+            if (transition.node().equals(peer.name())) {
+                states.put(transition.group(), transition.state());
+            }
+        }
+        List<GroupCondition> groups = new ArrayList<>();
+        for (Group line : layout.groups()) {
+            GroupName name = line.name();
+            boolean runs =
+                    owners.getOrDefault(name, List.of()).contains(peer.name())
+                            && !GroupAssessment.isDisabled(name, restrictions);
+            groups.add(
+                    condition(
+                            peer,
+                            name,
+                            states.getOrDefault(
+                                    name, runs ? GroupState.RUNNING : GroupState.STOPPED)));
+        }
+        return new ServiceReport(
+                layout.linesChecksum(),
+                peer.services().map(ServiceReport::checks).orElse(layout.checksChecksum()),
+                groups,
+                List.of(),
+                peer.services().flatMap(ServiceReport::problem));
+    }
+
+    private GroupCondition condition(Peer peer, GroupName group, GroupState state) {
+        return switch (state) {
+            case RUNNING -> GroupCondition.RUNNING;
+            case STARTING -> GroupCondition.STARTING;
+            case STOPPING -> GroupCondition.STOPPING;
+            case BLOCKED -> GroupCondition.BLOCKED;
+            case FAILED -> GroupCondition.FAILED;
+            case STOPPED, UNKNOWN -> readiness(peer, group);
+        };
+    }
+
+    private GroupCondition readiness(Peer peer, GroupName group) {
+        if (restrictions.standby().contains(peer.name())) {
+            return GroupCondition.STANDBY;
+        }
+        if (peer.health().penalty().of(group) == HealthPenalty.UNHEALTHY) {
+            return GroupCondition.UNHEALTHY;
+        }
+        return peer.state().equals(Peer.ACTIVE) ? GroupCondition.READY : GroupCondition.INELIGIBLE;
+    }
+}

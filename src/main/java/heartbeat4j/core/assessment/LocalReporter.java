@@ -1,0 +1,124 @@
+package heartbeat4j.core.assessment;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.groups.LocalServices;
+import heartbeat4j.core.groups.RunningScript;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.ServiceReport;
+import heartbeat4j.core.ownership.LocalCondition;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.GroupCondition;
+import heartbeat4j.core.status.HostProblem;
+import heartbeat4j.core.step.Event;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Builds this node's {@link ServiceReport}. */
+final class LocalReporter {
+    private final LocalServices services;
+    private final LocalCondition condition;
+    private final OwnershipProtocol ownership;
+    private Event.HostExamined host = Event.HostExamined.HEALTHY;
+
+    /** Since when the running resources have not matched haresources. */
+    private Moment reloadIncompleteSince = Moment.NEVER;
+
+    LocalReporter(LocalServices services, LocalCondition condition, OwnershipProtocol ownership) {
+        this.services = services;
+        this.condition = condition;
+        this.ownership = ownership;
+    }
+
+    void hostExamined(Event.HostExamined result) {
+        host = result;
+    }
+
+    void sample(Moment now) {
+        reloadIncompleteSince =
+                services.isReloadIncomplete()
+                        ? Moment.earlier(reloadIncompleteSince, now)
+                        : Moment.NEVER;
+    }
+
+    boolean isReloadOverdue(Moment now) {
+        return services.isReloadIncomplete()
+                && GroupAssessment.isOverdue(now, reloadIncompleteSince);
+    }
+
+    ServiceReport report(Moment now, Policy policy, ReportLayout layout) {
+        HealthPenalty penalty = condition.checks().points();
+        GroupCondition readiness = readiness(now, policy);
+        List<GroupCondition> groups = new ArrayList<>();
+        List<ServiceReport.Script> scripts = new ArrayList<>();
+        for (Group line : layout.groups()) {
+            Optional<RunningScript> script = services.transitionScript(line.name());
+            if (script.isPresent()) {
+                scripts.add(describe(now, groups.size(), line, script.get()));
+            }
+            GroupCondition state = services.condition(now, line);
+            groups.add(
+                    state == GroupCondition.READY
+                            ? readinessFor(line.name(), readiness, penalty)
+                            : state);
+        }
+        scripts.sort(Comparator.comparingLong(it -> -it.ageSeconds()));
+        return new ServiceReport(
+                layout.linesChecksum(),
+                layout.checksChecksum(),
+                groups,
+                scripts.subList(0, Math.min(scripts.size(), ServiceReport.SCRIPTS_MAX)),
+                host.problem().or(() -> coreProblem(now)));
+    }
+
+    /** Whether this node could take over any group. */
+    private GroupCondition readiness(Moment now, Policy policy) {
+        if (condition.admin().currentRestrictions().standby().contains(policy.self())) {
+            return GroupCondition.STANDBY;
+        }
+        boolean reachesTiebreakers =
+                !policy.tiebreaker().configured()
+                        || condition.tiebreaker().reached(now.plus(policy.tiebreakWait().negated()))
+                                >= policy.tiebreaker().needed();
+        boolean eligible =
+                ownership.active()
+                        && !ownership.leaving()
+                        && condition.selfFence().unarmed().isEmpty()
+                        && reachesTiebreakers;
+        return eligible ? GroupCondition.READY : GroupCondition.INELIGIBLE;
+    }
+
+    private GroupCondition readinessFor(
+            GroupName group, GroupCondition ofNode, HealthPenalty penalty) {
+        if (penalty.of(group) == HealthPenalty.UNHEALTHY) {
+            return GroupCondition.UNHEALTHY;
+        }
+        return host.unprepared().contains(group) ? GroupCondition.UNPREPARED : ofNode;
+    }
+
+    private static ServiceReport.Script describe(
+            Moment now, int group, Group line, RunningScript script) {
+        int index = 0;
+        while (index < line.resources().size()
+                && !line.resources().get(index).same(script.resource())) {
+            index++;
+        }
+        return new ServiceReport.Script(
+                group, index, script.verb(), now.since(script.launchedAt()).toSeconds());
+    }
+
+    private Optional<HostProblem> coreProblem(Moment now) {
+        if (condition.checks().isAnyFailing()) {
+            return Optional.of(HostProblem.CHECK_FAILING);
+        }
+        if (services.hasUnknownResource()) {
+            return Optional.of(HostProblem.RESOURCE_UNKNOWN);
+        }
+        return isReloadOverdue(now) ? Optional.of(HostProblem.RELOAD_INCOMPLETE) : Optional.empty();
+    }
+}

@@ -1,0 +1,81 @@
+package heartbeat4j.core.assessment;
+
+import heartbeat4j.core.groups.ConfigChecksums;
+import heartbeat4j.core.message.ServiceReport;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The order of the groups in a service report, and the checksums that make two reports comparable.
+ *
+ * @param groups sorted so that the order of the lines in haresources does not matter, and that the
+ *     groups of one node, which usually have the same condition, are adjacent
+ */
+record ReportLayout(List<Group> groups, String linesChecksum, String checksChecksum) {
+    static ReportLayout of(Policy policy) {
+        Map<GroupName, String> texts = new TreeMap<>();
+        for (Group line : policy.groups()) {
+            texts.put(
+                    line.name(),
+                    line.preferred()
+                            + " "
+                            + line.resources().stream().map(ReportLayout::text).toList());
+        }
+        List<Group> sorted =
+                policy.groups().stream()
+                        .sorted(Comparator.comparing(it -> texts.get(it.name())))
+                        .toList();
+        Stream<String> checks =
+                Stream.concat(
+                        policy.health().checks().stream().map(ReportLayout::text),
+                        policy.health().monitors().stream().map(ReportLayout::text));
+        return new ReportLayout(sorted, checksum(texts.values().stream()), checksum(checks));
+    }
+
+    private static String checksum(Stream<String> items) {
+        return ConfigChecksums.sum(items.sorted().toList().toString());
+    }
+
+    private static String text(Resource resource) {
+        return resource.key().what();
+    }
+
+    private static String text(GroupName group) {
+        return text(Resource.parse(group.text()));
+    }
+
+    private static String text(Check check) {
+        List<String> groups = check.groups().stream().map(ReportLayout::text).sorted().toList();
+        return "%s %d %d %d %s"
+                .formatted(
+                        check.name(), check.fall(), check.rise(), check.weight().orElse(0), groups);
+    }
+
+    private static String text(Monitor monitor) {
+        return "%s %s %s %s %d %d %d %s"
+                .formatted(
+                        text(monitor.group()),
+                        monitor.resource().map(ReportLayout::text).orElse("*"),
+                        monitor.interval(),
+                        monitor.timeout(),
+                        monitor.fall(),
+                        monitor.rise(),
+                        monitor.restarts(),
+                        monitor.grace());
+    }
+
+    /** Whether the report refers to these groups. */
+    boolean matches(ServiceReport report) {
+        return report.lines().equals(linesChecksum) && report.groups().size() == groups.size();
+    }
+}

@@ -1,0 +1,106 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.GroupCondition;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.Status.GroupState;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A read-only view of a {@link GroupRunner}, from which the status is derived.
+ *
+ * @param lost a resource has gone, and has yet to be started again
+ */
+record GroupInspection(
+        GroupLine line,
+        GroupRunState runState,
+        GroupScripts scripts,
+        ResourceMonitors monitors,
+        TargetState target,
+        boolean lost) {
+    Status.GroupView view() {
+        Group group = line.current();
+        return new Status.GroupView(
+                group.name(),
+                group.preferred(),
+                target == TargetState.WANTED
+                        || (target == TargetState.UNMANAGED && runState.mayRun()),
+                runState.state(),
+                target == TargetState.ISOLATED
+                        ? GroupRunner.CUT_OFF
+                        : monitors.unhealthy()
+                                .filter(_ -> runState.mayRun())
+                                .orElse(runState.reason()),
+                Optional.empty(),
+                Optional.empty(),
+                scripts.views(group));
+    }
+
+    /** The script for which a start or a stop is waiting. */
+    Optional<RunningScript> transitionScript() {
+        return runState.is(GroupState.STARTING) || runState.is(GroupState.STOPPING)
+                ? scripts.running()
+                : Optional.empty();
+    }
+
+    /**
+     * Compares what runs with what should run.
+     *
+     * @param wanted the enabled resources of the line in haresources
+     */
+    GroupCondition condition(Moment now, List<Resource> wanted) {
+        return switch (runState.state()) {
+            case UNKNOWN -> GroupCondition.INELIGIBLE;
+            case STOPPED ->
+                    monitors.unhealthy().isPresent() ? GroupCondition.FAILED : GroupCondition.READY;
+            case FAILED -> GroupCondition.FAILED;
+            case BLOCKED -> GroupCondition.BLOCKED;
+            case STARTING -> isInGrace(now) ? GroupCondition.IN_GRACE : GroupCondition.STARTING;
+            case STOPPING -> isInGrace(now) ? GroupCondition.IN_GRACE : GroupCondition.STOPPING;
+            case RUNNING -> runningCondition(wanted);
+        };
+    }
+
+    /** The resources to the right of a slow one start late, so its grace also covers them. */
+    private boolean isInGrace(Moment now) {
+        Optional<RunningScript> script = scripts.running();
+        if (script.isEmpty()) {
+            return false;
+        }
+        Duration grace =
+                monitors.longestGraceUpTo(
+                        line.current().resources().indexOf(script.get().resource()));
+        return !now.reached(runState.enteredAt().plus(grace));
+    }
+
+    private GroupCondition runningCondition(List<Resource> wanted) {
+        // The comparison of the lists saves a quadratic search in nearly every call.
+        boolean allStarted = runState.complete() && line.started(List.of()).equals(wanted);
+        if (!allStarted && !wanted.stream().allMatch(this::wasStarted)) {
+            return GroupCondition.PARTIAL;
+        }
+        if (target == TargetState.UNMANAGED) {
+            // No script is called in maintenance, so nothing more can be known.
+            return GroupCondition.RUNNING;
+        }
+        if (lost) {
+            return GroupCondition.PARTIAL;
+        }
+        return runState.complete() ? monitors.condition() : GroupCondition.UNCONFIRMED;
+    }
+
+    private boolean wasStarted(Resource wanted) {
+        for (Resource resource : line.current().resources()) {
+            if (resource.same(wanted)) {
+                return !line.unstarted(resource)
+                        && (runState.complete() || scripts.states().possiblyActive(resource));
+            }
+        }
+        return false;
+    }
+}

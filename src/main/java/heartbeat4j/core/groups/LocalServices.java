@@ -1,0 +1,93 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.GroupCondition;
+import heartbeat4j.core.status.Status.GroupState;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Determines what really runs on this node, for each line of haresources. */
+public final class LocalServices {
+    private final Map<GroupName, GroupRunner> runners;
+    private final Regrouping regrouping;
+    private final StrayChecks strayChecks;
+    private final FailedStarts failedStarts;
+    private final Supplier<JobId> jobIds;
+
+    LocalServices(
+            Map<GroupName, GroupRunner> runners,
+            Regrouping regrouping,
+            StrayChecks strayChecks,
+            FailedStarts failedStarts,
+            Supplier<JobId> jobIds) {
+        this.runners = runners;
+        this.regrouping = regrouping;
+        this.strayChecks = strayChecks;
+        this.failedStarts = failedStarts;
+        this.jobIds = jobIds;
+    }
+
+    /** A stopped group is {@code READY} unless its own resources speak against that. */
+    public GroupCondition condition(Moment now, Group line) {
+        List<Resource> wanted = regrouping.enabled(line);
+        GroupCondition condition = runners.get(line.name()).inspect().condition(now, wanted);
+        if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
+            return GroupCondition.STRAY;
+        }
+        if (condition == GroupCondition.READY && failedStarts.includesAny(wanted)) {
+            return GroupCondition.FAILED;
+        }
+        if (condition == GroupCondition.PARTIAL && failedStarts.includesAny(wanted)) {
+            return GroupCondition.PARTLY_FAILED;
+        }
+        return condition;
+    }
+
+    /** The script for which a start or a stop of the group is waiting. */
+    public Optional<RunningScript> transitionScript(GroupName group) {
+        return runners.get(group).inspect().transitionScript();
+    }
+
+    /** The restarts by the group's monitors that have neither expired nor been cleared. */
+    public Map<Resource, Integer> failureCounts(GroupName group) {
+        return runners.get(group).services().failureCounts();
+    }
+
+    /** Whether the status of a resource in a running group could not be determined. */
+    public boolean hasUnknownResource() {
+        for (GroupRunner runner : runners.values()) {
+            if (runner.state() == GroupState.RUNNING
+                    && !runner.inspect().scripts().states().unknown().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether running resources have yet to be regrouped or stopped to match haresources. */
+    public boolean isReloadIncomplete() {
+        return regrouping.changing();
+    }
+
+    /** Launches at most one check for a stray resource; see {@link StrayChecks}. */
+    public void checkForStrays(Moment now, Set<GroupName> unmanaged) {
+        strayChecks.launchDue(now, group -> !unmanaged.contains(group) && isIdle(group), jobIds);
+    }
+
+    /** After a reload, a resource of the line may still be running in its former group. */
+    private boolean isIdle(GroupName group) {
+        GroupRunner runner = runners.get(group);
+        return runner.state() == GroupState.STOPPED
+                && !runner.wanted()
+                && !runner.busy()
+                && !isReloadIncomplete();
+    }
+}

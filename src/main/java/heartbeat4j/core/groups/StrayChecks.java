@@ -1,0 +1,210 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Checks now and then that the monitored resources of stopped groups do not run on this node, like
+ * Pacemaker's monitor for the stopped role. It only reports. One check runs at a time, and it is
+ * aborted as soon as its group needs a script, so that it does not hold up a takeover.
+ */
+final class StrayChecks {
+    /** The shortest time between two checks of a resource that was found stopped. */
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(30);
+
+    private static final class Target {
+        final Resource resource;
+        final Monitor monitor;
+
+        /** Never while the group is not eligible for checks. */
+        Moment due = Moment.NEVER;
+
+        Target(Resource resource, Monitor monitor) {
+            this.resource = resource;
+            this.monitor = monitor;
+        }
+    }
+
+    private final Outbox outbox;
+    private final Consumer<Action.RunScript> calls;
+    private final Map<Resource, Target> targets = new LinkedHashMap<>();
+
+    /** Some scripts always report "running", so only these resources can be found stray. */
+    private final Set<Resource> seenStopped = new LinkedHashSet<>();
+
+    private final Set<Resource> strays = new LinkedHashSet<>();
+
+    /** The calls that wait for the end of an aborted check. */
+    private final List<Action.RunScript> deferred = new ArrayList<>();
+
+    private Optional<Action.RunScript> running = Optional.empty();
+
+    /** Passes the calls of the groups on to {@code calls}. */
+    StrayChecks(Outbox outbox, Consumer<Action.RunScript> calls) {
+        this.outbox = outbox;
+        this.calls = calls;
+    }
+
+    void setPolicy(Policy policy) {
+        targets.clear();
+        List<Monitor> monitors = policy.health().monitors();
+        if (!monitors.isEmpty() && !policy.quorum().witnesses().contains(policy.self())) {
+            addTargets(policy.groups(), monitors);
+        }
+        seenStopped.retainAll(targets.keySet());
+        strays.retainAll(targets.keySet());
+    }
+
+    private void addTargets(List<Group> lines, List<Monitor> monitors) {
+        Map<ResourceIdentity, Integer> uses = new LinkedHashMap<>();
+        for (Group line : lines) {
+            line.resources().forEach(it -> uses.merge(ResourceIdentity.of(it), 1, Integer::sum));
+        }
+        for (Group line : lines) {
+            for (Resource resource : line.resources()) {
+                ResourceIdentity identity = ResourceIdentity.of(resource);
+                if (uses.get(identity) == 1 && identity.kind() != ResourceIdentity.Kind.STATELESS) {
+                    ResourceMonitors.ruleFor(line.name(), resource, monitors)
+                            .ifPresent(it -> targets.put(resource, new Target(resource, it)));
+                }
+            }
+        }
+    }
+
+    /** The result of the previous generation's check may still arrive. */
+    void continueFrom(StrayChecks previous) {
+        running = previous.running;
+        seenStopped.addAll(previous.seenStopped);
+        strays.addAll(previous.strays);
+        strays.retainAll(targets.keySet());
+    }
+
+    /**
+     * Launches the check that is most overdue.
+     *
+     * @param eligible whether no resource of that group should be running here
+     */
+    void launchDue(Moment now, Predicate<GroupName> eligible, Supplier<JobId> jobIds) {
+        Optional<Target> next = Optional.empty();
+        for (Target target : targets.values()) {
+            if (!eligible.test(target.monitor.group())) {
+                target.due = Moment.NEVER;
+                strays.remove(target.resource);
+            } else if (target.due.equals(Moment.NEVER)) {
+                target.due = now.plus(target.monitor.interval());
+            } else if (now.reached(target.due)
+                    && (next.isEmpty() || target.due.compareTo(next.get().due) < 0)) {
+                next = Optional.of(target);
+            }
+        }
+        if (running.isEmpty() && next.isPresent()) {
+            Monitor monitor = next.get().monitor;
+            running =
+                    Optional.of(
+                            new Action.RunScript(
+                                    jobIds.get(),
+                                    monitor.group(),
+                                    next.get().resource,
+                                    Verb.STATUS,
+                                    monitor.timeout(),
+                                    Action.RunScript.Purpose.STRAY_CHECK));
+            outbox.add(running.get());
+        }
+    }
+
+    /** Runs a call of a group, after any check that it would overlap with has been aborted. */
+    void submit(Action.RunScript call) {
+        boolean overlaps =
+                running.isPresent()
+                        && (running.get().group().equals(call.group())
+                                || running.get().resource().same(call.resource()));
+        if (!overlaps) {
+            calls.accept(call);
+            return;
+        }
+        if (deferred.isEmpty()) {
+            outbox.add(new Action.AbortScript(running.get().job()));
+        }
+        deferred.add(call);
+    }
+
+    /** Learns from every status call whether the script can report a stopped resource. */
+    void observe(Action.RunScript call, ScriptResult result) {
+        if (call.verb() == Verb.STATUS
+                && targets.containsKey(call.resource())
+                && ResourceStatus.of(call.resource(), result) == ResourceStatus.STOPPED) {
+            seenStopped.add(call.resource());
+        }
+    }
+
+    boolean isRunning(JobId job) {
+        return running.isPresent() && running.get().job().equals(job);
+    }
+
+    /** Handles the result of the running check. */
+    void finished(Moment now, ScriptResult result) {
+        Action.RunScript check = running.orElseThrow();
+        running = Optional.empty();
+        Target target = targets.get(check.resource());
+        if (deferred.isEmpty() && target != null && !target.due.equals(Moment.NEVER)) {
+            observe(check, result);
+            record(now, target, ResourceStatus.of(check.resource(), result));
+        }
+        deferred.forEach(calls);
+        deferred.clear();
+    }
+
+    /** A failed status proves nothing: the script's files may be on a disk that is not mounted. */
+    private void record(Moment now, Target target, ResourceStatus status) {
+        Resource resource = target.resource;
+        boolean stray = status == ResourceStatus.RUNNING && seenStopped.contains(resource);
+        if (stray && strays.add(resource)) {
+            outbox.decide(
+                    Notice.Level.CRIT,
+                    "%s is running on this node outside the cluster's control".formatted(resource),
+                    "group %s is not started here; stop the resource manually"
+                            .formatted(target.monitor.group()));
+        } else if (status == ResourceStatus.STOPPED && strays.remove(resource)) {
+            outbox.decide(
+                    Notice.Level.INFO,
+                    "%s no longer runs on this node".formatted(resource),
+                    "its status reports it stopped");
+        }
+        Duration interval = target.monitor.interval();
+        target.due = now.plus(stray ? interval : Durations.longer(interval, INTERVAL_MIN));
+    }
+
+    boolean hasFoundAny(List<Resource> resources) {
+        return !strays.isEmpty() && resources.stream().anyMatch(strays::contains);
+    }
+
+    /** An operator states that the resources do not run; the next check may find them again. */
+    void clear(List<Resource> resources) {
+        resources.forEach(strays::remove);
+    }
+}

@@ -1,0 +1,54 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.control.status.HostProblems;
+import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.core.status.HostProblem;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Passes this host's most severe problem to the core, which reports it to the peers. */
+final class HostProblemRelay {
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private final DaemonContext context;
+    private final DaemonComponents components;
+
+    HostProblemRelay(DaemonContext context, DaemonComponents components) {
+        this.context = context;
+        this.components = components;
+    }
+
+    void schedule() {
+        context.loop().later(INTERVAL, this::relay);
+    }
+
+    /** It repeats an unchanged result, because a new generation of the node does not know it. */
+    private void relay(Engine engine) {
+        // Each node reports its pending fencing operations itself.
+        List<StatusProblem> problems =
+                HostProblems.of(
+                        context.configuration().self().text(),
+                        components.helpers(List.of(), engine),
+                        components.director().summary(),
+                        components.addresses().view(engine),
+                        components.health().notified());
+        Optional<HostProblem> worst =
+                problems.stream()
+                        .max(Comparator.comparing(StatusProblem::severity))
+                        .map(
+                                it ->
+                                        new HostProblem(
+                                                it.code().id(),
+                                                it.severity() == StatusProblem.Severity.CRITICAL));
+        engine.hostExamined(
+                context.now(),
+                new Event.HostExamined(worst, components.services().takeover().groupsAtRisk()));
+        schedule();
+    }
+}

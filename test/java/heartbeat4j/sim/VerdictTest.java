@@ -1,0 +1,118 @@
+package heartbeat4j.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import heartbeat4j.auth.Method;
+import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.control.status.StatusProblem.Code;
+import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Event;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+/** Verdicts that scenarios cannot express, and the check of the verdicts itself. */
+class VerdictTest {
+    private static final Group WEB = World.group("alice", "192.0.2.10", "web");
+    private static final Monitor MONITOR =
+            new Monitor(
+                    WEB.name(),
+                    Optional.empty(),
+                    Duration.ofSeconds(5),
+                    Duration.ofSeconds(3),
+                    2,
+                    1,
+                    1);
+
+    private final World world =
+            new World(
+                    new Random(1),
+                    Faults.NONE,
+                    EditedCluster.TIMING,
+                    ClusterSetup.ours(Failback.OFF).with(GroupMoves.TOGETHER),
+                    List.of(WEB),
+                    Sabotage.NONE,
+                    Method.CRC,
+                    World.UNREAD);
+    private final Machine alice = world.machines().getFirst();
+    private final Machine bob = world.machines().getLast();
+
+    private void start() {
+        world.machines().forEach(Machine::start);
+        run(20);
+    }
+
+    private void run(long seconds) {
+        world.agenda().runUntil(world.now() + seconds * Time.SECOND);
+    }
+
+    private static List<Code> codes(Machine machine) {
+        return StatusProblems.of(Verdicts.document(machine).orElseThrow()).list().stream()
+                .map(StatusProblem::code)
+                .toList();
+    }
+
+    @Test
+    void monitorOnOnlyOneNodeIsAWarningOnBoth() {
+        start();
+        world.checks().monitor(List.of(MONITOR));
+
+        alice.reload(List.of(WEB));
+        run(3);
+
+        assertEquals(List.of(Code.CONFIGURATION_DIFFERS), codes(alice));
+        assertEquals(List.of(Code.CONFIGURATION_DIFFERS), codes(bob));
+        bob.reload(List.of(WEB));
+        run(3);
+        assertEquals(List.of(), codes(alice));
+    }
+
+    @Test
+    void removedResourceThatDoesNotStopIsReportedByBothNodes() {
+        start();
+        alice.scripts().befall("web", Verb.STOP, new SimulatedScripts.InjectedFailure(100, false));
+
+        world.machines().forEach(it -> it.reload(List.of(World.group("alice", "192.0.2.10"))));
+        run(40);
+
+        assertEquals(List.of(Code.RELOAD_INCOMPLETE), codes(alice));
+        assertEquals(List.of(Code.PEER_PROBLEM), codes(bob));
+    }
+
+    @Test
+    void checkRejectsOkWhileAServiceIsDown() {
+        start();
+
+        alice.scripts().takeAway(new ResourceSlot(WEB, 1));
+
+        assertThrows(Violation.class, () -> run(60));
+        assertEquals(List.of(), codes(alice));
+    }
+
+    @Test
+    void checkRejectsAnAlarmInAHealthyCluster() {
+        start();
+        world.verifier().verdicts().requireNoAlarm();
+
+        bob.input(
+                it ->
+                        it.hostExamined(
+                                bob.moment(),
+                                new Event.HostExamined(Optional.empty(), Set.of(WEB.name()))));
+        run(2);
+
+        assertEquals(List.of(Code.NO_STANDBY), codes(alice));
+        assertThrows(Violation.class, world.verifier().verdicts()::requireNoAlarm);
+    }
+}
