@@ -71,8 +71,7 @@ class TakeoverCheckIT {
                         cluster.secondary
                                 .command("ha", "status", "--json")
                                 .text()
-                                .matches(
-                                        "(?s).*no_standby.*reports the problem takeover_at_risk.*"));
+                                .matches("(?s).*no_standby.*takeover_at_risk.*"));
 
         standby.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.svc());
         standby.command("ha", "reload").mustSucceed();

@@ -111,7 +111,7 @@ class EndpointsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"partial, 503", "incomplete, 503", "unmanaged, 200", "no_standby, 200"})
+    @CsvSource({"partial, 503", "incomplete, 200", "unmanaged, 200", "no_standby, 200"})
     void ownerOfAPartlyStartedGroupIsUnavailable(String finding, int expected)
             throws InterruptedException {
         daemon.document =

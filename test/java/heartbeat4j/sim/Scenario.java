@@ -273,10 +273,7 @@ final class Scenario {
             case "replay" -> world().network().replayAll(machine(words[1]).index());
             case "fail", "hang" -> breakScript(words);
             // fence fail|hang TIMES
-            case "fence" ->
-                    world().fences()
-                            .orElseThrow()
-                            .befall(words[1].equals("hang"), Integer.parseInt(words[2]));
+            case "fence" -> breakFenceDevice(words);
             // reset NODE on MACHINE: an operator on MACHINE fences NODE
             case "reset" ->
                     machine(words[3]).order(new OperatorCommand.Fence(machine(words[1]).name()));
@@ -351,6 +348,10 @@ final class Scenario {
                         Verb.valueOf(words[4].toUpperCase(Locale.ROOT)),
                         new SimulatedScripts.InjectedFailure(
                                 Integer.parseInt(words[5]), words[0].equals("hang")));
+    }
+
+    private void breakFenceDevice(String... words) {
+        world().fences().orElseThrow().befall(words[1].equals("hang"), Integer.parseInt(words[2]));
     }
 
     private void move(String... words) {

@@ -89,10 +89,15 @@ final class ServiceChaos {
     /** Waits until no node reports a failed check any more. */
     void awaitForgotten() {
         long end = world.now() + Duration.ofMinutes(10).toNanos();
-        while (present() && world.machines().stream().anyMatch(ServiceChaos::unfit)) {
+        while (isRemembered()) {
             Verifier.require(world.now() < end, "what has died is never forgotten");
             world.agenda().runUntil(world.now() + deadtime());
         }
+    }
+
+    /** Whether a node still reports a failed check. */
+    boolean isRemembered() {
+        return present() && world.machines().stream().anyMatch(ServiceChaos::unfit);
     }
 
     private static boolean unfit(Machine machine) {

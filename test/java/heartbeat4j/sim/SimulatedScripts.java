@@ -38,6 +38,12 @@ final class SimulatedScripts {
     private final World world;
     private final Machine machine;
     private final Random random;
+
+    /**
+     * Separate, so that the checks for stray resources do not change the other scripts of a seed.
+     */
+    private final Random strayRandom = new Random(1);
+
     private final TreeSet<ResourceSlot> running = new TreeSet<>();
 
     /** For each group, the operation in progress and the resources that it applies to. */
@@ -242,10 +248,10 @@ final class SimulatedScripts {
         Long slow = delays.remove(job.resource() + " " + job.verb().word());
         long length =
                 (slow == null ? 0 : slow)
-                        + (long) (faults.scriptLength() * (0.2 + random.nextDouble()));
+                        + (long) (faults.scriptLength() * (0.2 + random(job).nextDouble()));
         Optional<InjectedFailure> misfortune = misfortune(job);
         boolean hangs =
-                random.nextDouble() < faults.scriptHangs()
+                random(job).nextDouble() < faults.scriptHangs()
                         || misfortune.map(InjectedFailure::hangs).orElse(false);
         boolean killed = hangs || length > job.limit().toNanos();
         long bornWith = power;
@@ -280,6 +286,10 @@ final class SimulatedScripts {
         } else {
             world.verifier().launched(machine, job.group(), place, job.verb(), hasTurn(job, place));
         }
+    }
+
+    private Random random(Action.RunScript job) {
+        return isStrayCheck(job) ? strayRandom : random;
     }
 
     private static boolean isStrayCheck(Action.RunScript job) {
@@ -359,14 +369,15 @@ final class SimulatedScripts {
             boolean leased) {
         if (job.verb() == Verb.STATUS && misfortune && !killed) {
             // In LSB, 4 means that the status is unknown.
-            int code = random.nextBoolean() ? 4 : 255;
+            int code = random(job).nextBoolean() ? 4 : 255;
             world.trace(machine.name(), "status " + job.resource() + " exits with " + code);
             return new ScriptResult(code, false, "", "");
         }
         // The start of a leased address fails unless the address was added in time.
         boolean late = leased && !runs(place);
-        boolean fails = killed || misfortune || late || random.nextDouble() < faults.scriptFails();
-        boolean changes = !leased && (!fails || (!misfortune && random.nextInt(4) == 0));
+        boolean fails =
+                killed || misfortune || late || random(job).nextDouble() < faults.scriptFails();
+        boolean changes = !leased && (!fails || (!misfortune && random(job).nextInt(4) == 0));
         if (job.verb() != Verb.STATUS && changes) {
             flip(place, job.verb() == Verb.START);
         }

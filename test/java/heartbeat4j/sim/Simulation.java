@@ -276,7 +276,7 @@ final class Simulation {
         leftOut.ifPresent(this::awaitMajority);
         awaitLiveness();
         recovery.end();
-        world.verifier().verdicts().requireNoAlarm();
+        requireNoAlarm();
         if (topology.isPresent()) {
             requireServiceUnderOneWayCut();
             return;
@@ -287,6 +287,20 @@ final class Simulation {
         plannedMove.groupFollows(livenessBound());
         bystander.dies(chaos::start);
         awaitOrderlyShutdown();
+    }
+
+    /**
+     * A fence attempt, or a crash that was detected late, can outlast the recovery of the groups.
+     */
+    private void requireNoAlarm() {
+        long end = world.now() + livenessBound();
+        while (serviceChaos.isRemembered()
+                || world.fences().filter(it -> it.inProgress(world.machines())).isPresent()) {
+            Verifier.require(world.now() < end, "the cluster does not become healthy");
+            serviceChaos.awaitForgotten();
+            awaitLiveness();
+        }
+        world.verifier().verdicts().requireNoAlarm();
     }
 
     private void requireServiceUnderOneWayCut() {

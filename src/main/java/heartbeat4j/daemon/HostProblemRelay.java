@@ -18,6 +18,7 @@ final class HostProblemRelay {
 
     private final DaemonContext context;
     private final DaemonComponents components;
+    private Event.HostExamined relayed = Event.HostExamined.HEALTHY;
 
     HostProblemRelay(DaemonContext context, DaemonComponents components) {
         this.context = context;
@@ -28,7 +29,6 @@ final class HostProblemRelay {
         context.loop().later(INTERVAL, this::relay);
     }
 
-    /** It repeats an unchanged result, because a new generation of the node does not know it. */
     private void relay(Engine engine) {
         // Each node reports its pending fencing operations itself.
         List<StatusProblem> problems =
@@ -46,9 +46,11 @@ final class HostProblemRelay {
                                         new HostProblem(
                                                 it.code().id(),
                                                 it.severity() == StatusProblem.Severity.CRITICAL));
-        engine.hostExamined(
-                context.now(),
-                new Event.HostExamined(worst, components.services().takeover().groupsAtRisk()));
+        var result = new Event.HostExamined(worst, components.services().takeover().groupsAtRisk());
+        if (!result.equals(relayed)) {
+            relayed = result;
+            engine.hostExamined(context.now(), result);
+        }
         schedule();
     }
 }

@@ -60,6 +60,7 @@ class FindingProblemsTest {
 
     @Test
     void problemsThatTheCoreReportsToPeersHaveTheCodesOfTheLocalStatus() {
+        assertEquals(Code.PING_NODE_DEAD.id(), HostProblem.PING_NODE_DEAD.code());
         assertEquals(Code.CHECK_FAILING.id(), HostProblem.CHECK_FAILING.code());
         assertEquals(Code.RESOURCE_UNKNOWN.id(), HostProblem.RESOURCE_UNKNOWN.code());
         assertEquals(Code.RELOAD_INCOMPLETE.id(), HostProblem.RELOAD_INCOMPLETE.code());

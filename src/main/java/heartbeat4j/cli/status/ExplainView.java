@@ -6,7 +6,6 @@ import heartbeat4j.control.status.StatusDocument.Decision;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusDocument.Node;
 import heartbeat4j.control.status.StatusDocument.ResourceView;
-import heartbeat4j.core.status.Finding;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -99,11 +98,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         document.condition().waits().stream()
                 .filter(wait -> concerns(wait, group))
                 .forEach(wait -> lines.add("  waits         " + wait));
-        document.condition().findings().stream()
-                .filter(it -> it.subject().equals(group.name()))
-                .map(Finding::text)
-                .distinct()
-                .forEach(text -> lines.add("  note          " + text));
+        document.describeFindings(group).forEach(text -> lines.add("  note          " + text));
         lines.add("  on this node  " + group.state() + ": " + group.reason());
         for (ResourceView resource : group.resources()) {
             String lastRun = resource.lastRun().isEmpty() ? "not run yet" : resource.lastRun();

@@ -490,6 +490,15 @@ public record StatusDocument(
                 .toList();
     }
 
+    /** The texts of all findings about the group. */
+    public List<String> describeFindings(GroupView group) {
+        return condition.findings().stream()
+                .filter(it -> it.subject().equals(group.name()))
+                .map(Finding::text)
+                .distinct()
+                .toList();
+    }
+
     /** The text of the group's first finding of that kind. */
     public Optional<String> finding(Finding.Kind kind, GroupView group) {
         for (Finding finding : condition.findings()) {
@@ -507,8 +516,7 @@ public record StatusDocument(
 
     /** Whether the group's owner is known to run only some of its resources. */
     public boolean isPartial(GroupView group) {
-        return finding(Finding.Kind.PARTIAL, group).isPresent()
-                || finding(Finding.Kind.INCOMPLETE, group).isPresent();
+        return finding(Finding.Kind.PARTIAL, group).isPresent();
     }
 
     /** The most recent decisions, newest first. */

@@ -7,6 +7,7 @@ import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.LocalServices;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.message.ServiceReport;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.RuleContext;
@@ -21,6 +22,7 @@ import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,12 +47,16 @@ public final class ClusterAssessment {
     private ReportLayout layout;
     private Moment nextSample = Moment.LONG_AGO;
 
+    /** The peers that were alive at the last sample, with their states. */
+    private final Map<NodeName, String> sampledPeers = new TreeMap<>();
+
     /** For each group that is not as wanted, since when. */
     private Map<GroupName, Moment> differsSince = new TreeMap<>();
 
     public ClusterAssessment(
             Policy policy,
             Membership membership,
+            PingMonitor pings,
             OwnershipProtocol ownership,
             RuleContext context) {
         this.outbox = context.outbox();
@@ -59,13 +65,19 @@ public final class ClusterAssessment {
         this.admin = context.condition().admin();
         this.consistency = context.consistency();
         this.services = context.resources().services();
-        this.local = new LocalReporter(services, context.condition(), ownership);
+        this.local = new LocalReporter(services, context.condition(), ownership, pings);
         setPolicy(policy);
     }
 
     public void setPolicy(Policy changed) {
         policy = changed;
         layout = ReportLayout.of(changed);
+    }
+
+    /** An outage does not begin anew with the next generation of this process. */
+    public void continueFrom(ClusterAssessment previous) {
+        differsSince = previous.differsSince;
+        local.continueFrom(previous.local);
     }
 
     public void hostExamined(Event.HostExamined result) {
@@ -75,7 +87,7 @@ public final class ClusterAssessment {
     /** Called after every step. It needs no timer, because each heartbeat causes a step. */
     public void settle(Moment now) {
         // A silent node sends no heartbeats, so this may be its last step for a long time.
-        if (!now.reached(nextSample) && !ownership.silent()) {
+        if (!now.reached(nextSample) && !ownership.silent() && !hasPeerAppeared()) {
             return;
         }
         nextSample = now.plus(SAMPLE_INTERVAL);
@@ -85,11 +97,33 @@ public final class ClusterAssessment {
         }
         Map<GroupName, Moment> differing = new TreeMap<>();
         for (GroupAssessment group : groups(reports(now))) {
-            if (!group.isAsWanted()) {
+            if (group.hasSecondCopyOn(this::wasAbsent)) {
+                // It may have run twice for as long as that node was absent.
+                differing.put(group.name(), Moment.LONG_AGO);
+            } else if (!group.isAsWanted()) {
                 differing.put(group.name(), differsSince.getOrDefault(group.name(), now));
             }
         }
         differsSince = differing;
+        sampledPeers.clear();
+        for (Peer peer : membership.peers()) {
+            if (peer.alive()) {
+                sampledPeers.put(peer.name(), peer.state());
+            }
+        }
+    }
+
+    private boolean hasPeerAppeared() {
+        for (Peer peer : membership.peers()) {
+            if (peer.alive() && !peer.state().equals(sampledPeers.get(peer.name()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean wasAbsent(NodeName node) {
+        return !node.equals(policy.self()) && !Peer.ACTIVE.equals(sampledPeers.get(node));
     }
 
     /** This node's report, for a heartbeat. */
@@ -119,7 +153,7 @@ public final class ClusterAssessment {
                     new Finding(
                             Kind.RELOAD_INCOMPLETE,
                             policy.self().text(),
-                            "resources that haresources has removed or reassigned still run here"));
+                            "resources that were removed, reassigned or disabled still run here"));
         }
         return findings;
     }
@@ -171,7 +205,10 @@ public final class ClusterAssessment {
 
     private Optional<Finding> configurationDifference(Peer peer, ServiceReport report) {
         List<String> parts = new ArrayList<>(consistency.differingFiles(peer));
-        if (!report.checks().equals(layout.checksChecksum())) {
+        boolean bothRunGroups =
+                Collections.disjoint(
+                        policy.quorum().witnesses(), List.of(policy.self(), peer.name()));
+        if (bothRunGroups && !report.checks().equals(layout.checksChecksum())) {
             parts.add("the health checks or monitors");
         }
         if (parts.isEmpty()) {

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -73,6 +74,11 @@ final class GroupAssessment {
                 : isOnlyCopy(GroupCondition.RUNNING);
     }
 
+    /** Whether it is active on several nodes, one of which matches. */
+    boolean hasSecondCopyOn(Predicate<NodeName> node) {
+        return active.size() > 1 && active.stream().anyMatch(node);
+    }
+
     private boolean isOnlyCopy(GroupCondition condition) {
         return active.size() == 1 && conditionOn(active.getFirst()) == condition;
     }
@@ -90,8 +96,10 @@ final class GroupAssessment {
         List<Finding> findings = new ArrayList<>();
         List<String> scripts = scripts();
         scripts.forEach(it -> findings.add(new Finding(Kind.TRANSITION, name().text(), it)));
-        if (isOnlyCopy(GroupCondition.PARTIAL) || isOnlyCopy(GroupCondition.PARTLY_FAILED)) {
-            findings.add(finding(Kind.PARTIAL, describe(active)));
+        List<NodeName> partial = nodesWith(GroupCondition.PARTIAL);
+        partial.addAll(nodesWith(GroupCondition.PARTLY_FAILED));
+        if (!partial.isEmpty() && nodesWith(GroupCondition.RUNNING).isEmpty()) {
+            findings.add(finding(Kind.PARTIAL, describe(partial)));
         }
         List<NodeName> strays = nodesWith(GroupCondition.STRAY);
         if (!strays.isEmpty()) {
@@ -157,7 +165,7 @@ final class GroupAssessment {
         if (!failed.isEmpty()) {
             return Optional.of(finding(Kind.STANDBY_FAILED, describe(failed)));
         }
-        // A group for which the configuration names only one node is not meant to fail over.
+        // A cluster of one node is not meant to fail over.
         if (standbys.isEmpty() || !isAsWanted()) {
             return Optional.empty();
         }

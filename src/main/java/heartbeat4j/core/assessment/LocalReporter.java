@@ -3,6 +3,7 @@ package heartbeat4j.core.assessment;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.LocalServices;
 import heartbeat4j.core.groups.RunningScript;
+import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.message.ServiceReport;
 import heartbeat4j.core.ownership.LocalCondition;
@@ -24,12 +25,18 @@ final class LocalReporter {
     private final LocalServices services;
     private final LocalCondition condition;
     private final OwnershipProtocol ownership;
+    private final PingMonitor pings;
     private Event.HostExamined host = Event.HostExamined.HEALTHY;
 
     /** Since when the running resources have not matched haresources. */
     private Moment reloadIncompleteSince = Moment.NEVER;
 
-    LocalReporter(LocalServices services, LocalCondition condition, OwnershipProtocol ownership) {
+    LocalReporter(
+            LocalServices services,
+            LocalCondition condition,
+            OwnershipProtocol ownership,
+            PingMonitor pings) {
+        this.pings = pings;
         this.services = services;
         this.condition = condition;
         this.ownership = ownership;
@@ -37,6 +44,10 @@ final class LocalReporter {
 
     void hostExamined(Event.HostExamined result) {
         host = result;
+    }
+
+    void continueFrom(LocalReporter previous) {
+        host = previous.host;
     }
 
     void sample(Moment now) {
@@ -73,7 +84,7 @@ final class LocalReporter {
                 layout.checksChecksum(),
                 groups,
                 scripts.subList(0, Math.min(scripts.size(), ServiceReport.SCRIPTS_MAX)),
-                host.problem().or(() -> coreProblem(now)));
+                host.problem().or(() -> coreProblem(now, policy)));
     }
 
     /** Whether this node could take over any group. */
@@ -81,10 +92,10 @@ final class LocalReporter {
         if (condition.admin().currentRestrictions().standby().contains(policy.self())) {
             return GroupCondition.STANDBY;
         }
+        Moment recently = new Moment(now.nanos() - policy.tiebreakWait().toNanos());
         boolean reachesTiebreakers =
                 !policy.tiebreaker().configured()
-                        || condition.tiebreaker().reached(now.plus(policy.tiebreakWait().negated()))
-                                >= policy.tiebreaker().needed();
+                        || condition.tiebreaker().reached(recently) >= policy.tiebreaker().needed();
         boolean eligible =
                 ownership.active()
                         && !ownership.leaving()
@@ -112,7 +123,14 @@ final class LocalReporter {
                 group, index, script.verb(), now.since(script.launchedAt()).toSeconds());
     }
 
-    private Optional<HostProblem> coreProblem(Moment now) {
+    private Optional<HostProblem> coreProblem(Moment now, Policy policy) {
+        // A witness has the same files, but usually not the services that the checks test.
+        if (policy.quorum().witnesses().contains(policy.self())) {
+            return Optional.empty();
+        }
+        if (pings.isAnyDead()) {
+            return Optional.of(HostProblem.PING_NODE_DEAD);
+        }
         if (condition.checks().isAnyFailing()) {
             return Optional.of(HostProblem.CHECK_FAILING);
         }

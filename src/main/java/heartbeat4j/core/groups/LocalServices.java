@@ -74,7 +74,7 @@ public final class LocalServices {
 
     /** Whether running resources have yet to be regrouped or stopped to match haresources. */
     public boolean isReloadIncomplete() {
-        return regrouping.changing();
+        return regrouping.changing() || regrouping.holdsDisabledResource();
     }
 
     /** Launches at most one check for a stray resource; see {@link StrayChecks}. */
@@ -88,6 +88,6 @@ public final class LocalServices {
         return runner.state() == GroupState.STOPPED
                 && !runner.wanted()
                 && !runner.busy()
-                && !isReloadIncomplete();
+                && !regrouping.changing();
     }
 }

@@ -127,6 +127,20 @@ final class Regrouping {
         return keeps || !moving.isEmpty() || !leaving.isEmpty();
     }
 
+    /** Whether a partly disabled line still has one of its disabled resources here. */
+    boolean holdsDisabledResource() {
+        for (GroupName name : firstDisabled.keySet()) {
+            Group line = lines.get(name);
+            GroupRunner runner = runners.get(name);
+            if (line != null
+                    && runner.mayRun()
+                    && runner.group().resources().size() > enabled(line).size()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Marks a group that a peer may already own, so that no votes protect its resources here. */
     void inherit(GroupName group) {
         unconfirmed.add(group);

@@ -31,11 +31,14 @@ import java.util.function.Supplier;
 /**
  * Checks now and then that the monitored resources of stopped groups do not run on this node, like
  * Pacemaker's monitor for the stopped role. It only reports. One check runs at a time, and it is
- * aborted as soon as its group needs a script, so that it does not hold up a takeover.
+ * aborted as soon as its group needs a script.
  */
 final class StrayChecks {
     /** The shortest time between two checks of a resource that was found stopped. */
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(30);
+
+    /** A hanging script may be unkillable, so frequent calls would accumulate processes. */
+    private static final Duration INTERVAL_AFTER_TIMEOUT = Duration.ofMinutes(10);
 
     private static final class Target {
         final Resource resource;
@@ -174,6 +177,9 @@ final class StrayChecks {
         if (deferred.isEmpty() && target != null && !target.due.equals(Moment.NEVER)) {
             observe(check, result);
             record(now, target, ResourceStatus.of(check.resource(), result));
+            if (result.timedOut() && !strays.contains(check.resource())) {
+                target.due = Moment.later(target.due, now.plus(INTERVAL_AFTER_TIMEOUT));
+            }
         }
         deferred.forEach(calls);
         deferred.clear();

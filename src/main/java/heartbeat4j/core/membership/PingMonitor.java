@@ -150,6 +150,15 @@ public final class PingMonitor {
         return Moment.later(node.lastReply.plus(limit), stalls.detectFrom());
     }
 
+    public boolean isAnyDead() {
+        for (Watched node : watched.values()) {
+            if (node.state.equals(Peer.DEAD)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private Duration limit() {
         return allKnown ? policy.deadping() : Durations.longer(policy.deadping(), initialLimit);
     }

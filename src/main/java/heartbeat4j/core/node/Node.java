@@ -154,7 +154,7 @@ public final class Node implements ClusterView {
         this.restart =
                 new PlannedRestart(policy, ownership, condition.selfFence(), transmitter, outbox);
         this.heartbeats = heartbeatBuilder();
-        this.assessment = new ClusterAssessment(policy, membership, ownership, context);
+        this.assessment = new ClusterAssessment(policy, membership, pings, ownership, context);
         this.sender = newSender(now);
         this.scripts = scriptMessages();
         this.commands = new OperatorRequests(ownership, context, ipfail);
@@ -556,6 +556,7 @@ public final class Node implements ClusterView {
     /** Continues the role notifications and checks of this process's previous generation. */
     public void continueFrom(Node previous) {
         resources.continueFrom(previous.resources);
+        assessment.continueFrom(previous.assessment);
         roles.continueFrom(previous.roles);
     }
 

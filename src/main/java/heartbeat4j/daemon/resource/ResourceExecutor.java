@@ -165,7 +165,10 @@ public final class ResourceExecutor implements AutoCloseable {
                         .map(it -> "wrong number of arguments; write " + it.usage())
                         .orElse(missing);
         String line = "Cannot locate resource script " + name;
-        Log.write(new Notice(Notice.Level.ERROR, line, reason));
+        // On a standby, the script may be on a disk that is not mounted.
+        if (job.purpose() != Action.RunScript.Purpose.STRAY_CHECK) {
+            Log.write(new Notice(Notice.Level.ERROR, line, reason));
+        }
         ended(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
     }
 
