@@ -82,7 +82,7 @@ class AddressConflictIT {
                                     .anyMatch(
                                             line ->
                                                     line.contains(address)
-                                                            && line.contains("failed: start")));
+                                                            && line.contains("failed: the start")));
             assertTrue(status(cluster.secondary).contains(refusal), cluster.lab::diagnostics);
             assertFalse(cluster.primary.run("ip", "addr").text().contains(address));
         }

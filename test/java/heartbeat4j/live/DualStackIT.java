@@ -115,11 +115,15 @@ class DualStackIT {
                         cluster.secondary
                                 .command("ha", "status", "--verbose")
                                 .text()
-                                .contains("failed: start"));
+                                .contains("failed: the start"));
         // Polled second, because each call starts a JVM.
         cluster.lab.await(
                 "ha explain shows the failure",
-                () -> cluster.secondary.command("ha", "explain").text().contains("failed: start"));
+                () ->
+                        cluster.secondary
+                                .command("ha", "explain")
+                                .text()
+                                .contains("failed: the start"));
         assertFalse(has(V4) || has(V6), cluster.lab::diagnostics);
         assertEquals(List.of(), cluster.owners("p"), cluster.lab::diagnostics);
     }
