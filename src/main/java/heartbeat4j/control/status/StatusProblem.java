@@ -190,7 +190,8 @@ public record StatusProblem(Code code, Severity severity, String subject, String
         GROUP_UNMANAGED(
                 SubjectType.GROUP,
                 "group %s is in maintenance",
-                "when the work is done, end it with ha maintenance --off"),
+                "when the work is done, run ha maintenance --off %s, or omit the group if the"
+                        + " whole cluster is in maintenance"),
         STRAY_RESOURCE(
                 SubjectType.GROUP,
                 "a resource of group %s runs outside the cluster's control",
@@ -210,7 +211,8 @@ public record StatusProblem(Code code, Severity severity, String subject, String
         RELOAD_INCOMPLETE(
                 SubjectType.NODE,
                 "the resources on %s do not match its haresources",
-                "reload all nodes, or find the resource that does not stop with ha explain"),
+                "reload all nodes, or find the resource that does not start or stop with"
+                        + " ha explain"),
         PEER_PROBLEM(
                 SubjectType.NODE, "node %s reports a problem of its own", "run ha status on %s");
 

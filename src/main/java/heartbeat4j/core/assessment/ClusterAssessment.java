@@ -50,8 +50,7 @@ public final class ClusterAssessment {
     /** The peers that were alive at the last sample, with their states. */
     private final Map<NodeName, String> sampledPeers = new TreeMap<>();
 
-    /** For each group that is not as wanted, since when. */
-    private Map<GroupName, Moment> differsSince = new TreeMap<>();
+    private DifferenceTimes differences = new DifferenceTimes();
 
     public ClusterAssessment(
             Policy policy,
@@ -66,17 +65,27 @@ public final class ClusterAssessment {
         this.consistency = context.consistency();
         this.services = context.resources().services();
         this.local = new LocalReporter(services, context.condition(), ownership, pings);
-        setPolicy(policy);
+        this.policy = policy;
+        this.layout = ReportLayout.of(policy);
     }
 
     public void setPolicy(Policy changed) {
+        ReportLayout before = layout;
         policy = changed;
         layout = ReportLayout.of(changed);
+        regroupFrom(before);
     }
 
-    /** An outage does not begin anew with the next generation of this process. */
+    private void regroupFrom(ReportLayout before) {
+        if (!before.groups().equals(layout.groups())) {
+            differences.regroup(before.groups(), layout.groups());
+        }
+    }
+
+    /** The age of an outage carries over to the next generation of this process. */
     public void continueFrom(ClusterAssessment previous) {
-        differsSince = previous.differsSince;
+        differences = previous.differences;
+        regroupFrom(previous.layout);
         local.continueFrom(previous.local);
     }
 
@@ -95,22 +104,26 @@ public final class ClusterAssessment {
         if (ownership.active() && !ownership.leaving() && !outbox.ending()) {
             services.checkForStrays(now, admin.currentRestrictions().unmanaged());
         }
-        Map<GroupName, Moment> differing = new TreeMap<>();
-        for (GroupAssessment group : groups(reports(now))) {
-            if (group.hasSecondCopyOn(this::wasAbsent)) {
-                // It may have run twice for as long as that node was absent.
-                differing.put(group.name(), Moment.LONG_AGO);
-            } else if (!group.isAsWanted()) {
-                differing.put(group.name(), differsSince.getOrDefault(group.name(), now));
-            }
-        }
-        differsSince = differing;
+        sampleDifferences(now);
         sampledPeers.clear();
         for (Peer peer : membership.peers()) {
             if (peer.alive()) {
                 sampledPeers.put(peer.name(), peer.state());
             }
         }
+    }
+
+    private void sampleDifferences(Moment now) {
+        boolean sameLines =
+                peersInContact().stream()
+                        .flatMap(it -> it.services().stream())
+                        .allMatch(layout::matches);
+        if (!sameLines) {
+            differences.recordChangedLines();
+        }
+        Map<NodeName, ServiceReport> reports = reports(now);
+        boolean allAgree = sameLines && reports.keySet().containsAll(policy.nodes());
+        differences.sample(now, groups(reports), this::wasAbsent, allAgree);
     }
 
     private boolean hasPeerAppeared() {
@@ -134,10 +147,9 @@ public final class ClusterAssessment {
     public List<Finding> findings(Moment now) {
         Map<NodeName, ServiceReport> reports = reports(now);
         List<Finding> findings = new ArrayList<>();
-        for (GroupAssessment group : groups(reports)) {
-            findings.addAll(
-                    group.findings(
-                            now, differsSince.getOrDefault(group.name(), Moment.NEVER), policy));
+        List<GroupAssessment> groups = groups(reports);
+        for (GroupAssessment group : groups) {
+            findings.addAll(group.findings(now, differences.since(group.name()), policy));
             services.failureCounts(group.name())
                     .forEach(
                             (resource, count) ->
@@ -148,14 +160,27 @@ public final class ClusterAssessment {
             configurationDifference(peer, report).ifPresent(findings::add);
             report.problem().ifPresent(it -> findings.add(peerProblem(peer.name(), it)));
         }
-        if (local.isReloadOverdue(now)) {
-            findings.add(
-                    new Finding(
-                            Kind.RELOAD_INCOMPLETE,
-                            policy.self().text(),
-                            "resources that were removed, reassigned or disabled still run here"));
-        }
+        incompleteReload(now, groups)
+                .map(text -> new Finding(Kind.RELOAD_INCOMPLETE, policy.self().text(), text))
+                .ifPresent(findings::add);
         return findings;
+    }
+
+    private Optional<String> incompleteReload(Moment now, List<GroupAssessment> groups) {
+        if (local.isReloadOverdue(now)) {
+            return Optional.of(
+                    "resources that were removed, reassigned or disabled still run here");
+        }
+        if (!differences.isChangeOverdue(now)) {
+            return Optional.empty();
+        }
+        // A group that is overdue itself has a finding of its own.
+        return groups.stream()
+                .filter(it -> !it.isAsWanted())
+                .map(GroupAssessment::name)
+                .filter(it -> !GroupAssessment.isOverdue(now, differences.since(it)))
+                .findFirst()
+                .map("group %s does not yet run as the changed haresources requires"::formatted);
     }
 
     private Map<NodeName, ServiceReport> reports(Moment now) {

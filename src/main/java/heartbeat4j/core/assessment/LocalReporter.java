@@ -63,7 +63,7 @@ final class LocalReporter {
     }
 
     ServiceReport report(Moment now, Policy policy, ReportLayout layout) {
-        HealthPenalty penalty = condition.checks().points();
+        HealthPenalty penalty = condition.checks().directPoints();
         GroupCondition readiness = readiness(now, policy);
         List<GroupCondition> groups = new ArrayList<>();
         List<ServiceReport.Script> scripts = new ArrayList<>();

@@ -213,6 +213,11 @@ public final class Checks {
         return points(unhealthy);
     }
 
+    /** The penalty without the failures that a group only shares with colocated groups. */
+    public HealthPenalty directPoints() {
+        return points(resources.monitorFailures().keySet());
+    }
+
     private HealthPenalty points(Set<GroupName> unhealthy) {
         TreeSet<GroupName> apart = new TreeSet<>(unhealthy);
         int others = 0;
@@ -251,7 +256,7 @@ public final class Checks {
 
     /** For each group, why this node is currently unhealthy for it, as a clause. */
     public Function<GroupName, Optional<String>> unhealthy() {
-        HealthPenalty now = points(resources.monitorFailures().keySet());
+        HealthPenalty now = directPoints();
         return group ->
                 now.of(group) == HealthPenalty.UNHEALTHY
                         ? Optional.of(failures(group))
