@@ -591,7 +591,9 @@ final class PeerOwnershipState implements OnlyPeer {
     boolean mayRun(Moment now, GroupName group) {
         // Without majority voting, it may have taken anything since its last report.
         boolean open = !policy.majorityDecides() && peer.dead() && !gone(now);
-        if (open || (!believed && (unclean() || present()))) {
+        // A restart voids its report, but stops none of its resources.
+        boolean restarted = voteTimeoutAdvertised && ownershipReport.isEmpty() && !gone(now);
+        if (open || (!believed && (restarted || unclean() || present()))) {
             return true;
         }
         Stance stance = stance(now, group);
