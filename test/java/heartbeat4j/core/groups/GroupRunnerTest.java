@@ -17,6 +17,7 @@ import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.GroupCondition;
 import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
@@ -425,6 +426,22 @@ class GroupRunnerTest {
         work(TargetState.WANTED);
         assertEquals(List.of("start ip"), calls);
         assertEquals(Moment.NEVER, runner.wakeAt());
+    }
+
+    @Test
+    void adoptedGroupIsUnconfirmedUntilEveryStatusIsKnown() {
+        runner = runner(true);
+        running.addAll(List.of("ip", "web"));
+        exitCodes.put("status ip", 4);
+        work(TargetState.WANTED);
+        var resources = runner.group().resources();
+        assertEquals(GroupCondition.UNCONFIRMED, runner.inspect().condition(now, resources));
+
+        exitCodes.clear();
+        now = runner.wakeAt();
+        work(TargetState.WANTED);
+
+        assertEquals(GroupCondition.RUNNING, runner.inspect().condition(now, resources));
     }
 
     @Test

@@ -91,7 +91,8 @@ record GroupInspection(
         if (lost) {
             return GroupCondition.PARTIAL;
         }
-        return runState.complete() ? monitors.condition() : GroupCondition.UNCONFIRMED;
+        boolean confirmed = runState.complete() && scripts.states().unproven().isEmpty();
+        return confirmed ? monitors.condition() : GroupCondition.UNCONFIRMED;
     }
 
     private boolean wasStarted(Resource wanted) {

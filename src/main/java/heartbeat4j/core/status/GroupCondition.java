@@ -6,7 +6,9 @@ import heartbeat4j.core.NodeName;
 public enum GroupCondition {
     /** Every enabled resource of the haresources line has started, and no monitor disagrees. */
     RUNNING("runs on %s"),
-    /** It was found running and has not been checked yet, or its last monitor check has failed. */
+    /**
+     * No start or status call has shown that all of it runs, or its last monitor check has failed.
+     */
     UNCONFIRMED("is not confirmed to work on %s"),
     /** Some of its resources are not started. */
     PARTIAL("is only partly started on %s"),
