@@ -533,6 +533,26 @@ class MemberProcedureTest {
         assertTrue(message.matches("row QUORUM: carol starts disk .* active on alice"), message);
     }
 
+    /** Without bob, both groups belong to the bundle that alice has already adopted. */
+    @Test
+    void nodeWithoutQuorumAdoptsNothingFromASilentPeerThatChangedFirst() {
+        start("alice bob carol quorum_off fence", DISK, MAIL);
+        cluster.machine("bob").powerCut();
+        cluster.run(20);
+        assertEquals(List.of("carol"), hosts(MAIL));
+        load("alice carol fence", "alice");
+        cluster.machine("alice").pause();
+        cluster.run(7);
+
+        reload("alice carol fence", "carol");
+        cluster.run(2);
+
+        assertEquals(List.of("carol"), hosts(MAIL));
+        cluster.machine("alice").resume();
+        cluster.run(40);
+        assertEquals(Optional.empty(), cluster.missing(parse("alice carol fence")));
+    }
+
     @Test
     void mistypedListIsSimplyChangedBack() {
         start("alice bob carol fence", DISK);

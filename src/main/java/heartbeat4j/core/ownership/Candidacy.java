@@ -455,6 +455,7 @@ final class Candidacy {
             Moment now, boolean occupied, boolean majority, boolean ownVote, boolean ends) {
         Optional<DualOwnership.Loss> loss = electorate.dualOwnership().resourceLoss(this);
         boolean backed = majority && electorate.memberChange().reliesOnBacking();
+        boolean mayAdopt = objection(now).isEmpty() && !mayBelongToSilentPeer(now);
         if (ends) {
             end(now);
         } else if (!ranUnderAnotherName() && !electorate.mayOwn(electorate.self(), this)) {
@@ -466,9 +467,9 @@ final class Candidacy {
             lose(now);
         } else if (loss.isPresent()) {
             giveUp(now, OwnershipReason.CONFLICT, loss.get().because());
-        } else if (majority && !occupied && objection(now).isEmpty()) {
+        } else if (majority && !occupied && mayAdopt) {
             own(now, Transition.ADOPT, "already running on this node" + log.voters());
-        } else if (backed && !contested && objection(now).isEmpty()) {
+        } else if (backed && !contested && mayAdopt) {
             own(
                     now,
                     Transition.ADOPT_BACKED,
@@ -489,6 +490,13 @@ final class Candidacy {
                         "already running on this node, and no other node claims ownership");
             }
         }
+    }
+
+    /** Without quorum, no vote shows that a peer which changed first has not adopted the bundle. */
+    private boolean mayBelongToSilentPeer(Moment now) {
+        MemberChange change = electorate.memberChange();
+        return !electorate.majority().decides()
+                && electorate.any(it -> !it.gone(now) && change.isSilentForeignOwner(it.name()));
     }
 
     /** As opposed to a new line whose first status call found something, or failed. */

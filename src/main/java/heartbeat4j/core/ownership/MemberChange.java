@@ -450,6 +450,11 @@ public final class MemberChange {
         return ledger.isChanging() || isRecent(view.lastBackedAt());
     }
 
+    /** Whether the peer is silent, and last reported groups under other or changing settings. */
+    boolean isSilentForeignOwner(NodeName peer) {
+        return view.live(peer).isEmpty() && ledger.peer(peer).activity() == Activity.FOREIGN;
+    }
+
     /**
      * Whether the change lets that member fence. A majority of the new list alone must not fence
      * nodes that form a majority of the former one, and only a changing node knows that list.
