@@ -96,7 +96,15 @@ final class SimulatedNetwork {
 
     /** Replays every stored packet of this sender. */
     void replayAll(int from) {
-        List.copyOf(memory).stream().filter(old -> old.from() == from).forEach(this::replay);
+        captureReplays(from).forEach(Runnable::run);
+    }
+
+    /** For each packet of this sender that is stored now, a task that replays it. */
+    List<Runnable> captureReplays(int from) {
+        return memory.stream()
+                .filter(old -> old.from() == from)
+                .<Runnable>map(old -> () -> replay(old))
+                .toList();
     }
 
     /** Whether at least one link of that path is up. */

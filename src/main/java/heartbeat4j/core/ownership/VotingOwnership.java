@@ -276,6 +276,10 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     private void left(PeerOwnershipState member) {
+        if (member.generation().compareTo(member.peer().generation()) > 0) {
+            // The notice is delayed or replayed: a later generation may be running resources.
+            return;
+        }
         outbox.decide(
                 INFO,
                 "Received shutdown notice from '%s'.".formatted(member.name()),
