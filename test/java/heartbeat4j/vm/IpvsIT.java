@@ -88,6 +88,10 @@ class IpvsIT {
         awaitServers(servers);
     }
 
+    private static long countLines(String host, String regex) {
+        return table(host).lines().filter(it -> it.matches(regex)).count();
+    }
+
     private static String natServer(int port, int host, int weight) {
         return "-a -t %s:%d -r 203.0.113.%d:%d -m -w %d".formatted(NAT, port, host, port, weight);
     }
@@ -154,11 +158,10 @@ class IpvsIT {
                                     DIRECT + ":7003",
                                     List.of("198.51.100.7 gate", "203.0.113.6 ipip")),
                             service(DIRECT + ":7004", both, "scheduler=sh", "persistent=60")));
-            await(
-                    "alice has six servers",
-                    () ->
-                            table(ALICE).split("-w 1", -1).length == 7
-                                    && table(ALICE).contains(":7004"));
+            // While a reload is applied, the table also has the servers of the previous test.
+            String ready = "-a -t [0-9.]+:700[234] .* -w 1\\b.*";
+            await("alice has six servers", () -> countLines(ALICE, ready) == 6);
+            await("bob has its three local servers", () -> countLines(BOB, ready) == 3);
             awaitLines(BOB, "-a -t 198.51.100.101:7004 -r 198.51.100.5:7004 -g -w 0");
 
             assertEquals(Map.of(ALICE, 4L, BOB, 4L), ask(DIRECT, 7002, 8));
