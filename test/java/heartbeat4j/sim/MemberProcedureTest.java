@@ -533,6 +533,27 @@ class MemberProcedureTest {
         assertTrue(message.matches("row QUORUM: carol starts disk .* active on alice"), message);
     }
 
+    /** A known disagreement: the daemon counts its own pause as the absent peer's silence. */
+    @Test
+    void modelRejectsAVoteByANodeWhoseFirstStepAfterAPauseIsAReload() {
+        start("alice bob witness:carol self_fence", DISK);
+        Machine carol = cluster.machine("carol");
+        load("alice bob witness:carol dave self_fence", "alice", "bob");
+        Cuts.apart(cluster.world(), List.of(carol), cluster.world().others(carol));
+        reload("alice bob witness:carol dave self_fence", "carol");
+        cluster.run(17);
+        carol.pause();
+        load("alice bob witness:carol dave erin self_fence", "carol", "alice", "bob", "erin");
+        cluster.world().network().heal();
+
+        carol.resume();
+        cluster.run(2);
+        cluster.machine("alice").shutdown();
+
+        String message = assertThrows(Violation.class, () -> cluster.run(10)).getMessage();
+        assertTrue(message.contains("rule 6: carol votes"), message);
+    }
+
     /** Without bob, both groups belong to the bundle that alice has already adopted. */
     @Test
     void nodeWithoutQuorumAdoptsNothingFromASilentPeerThatChangedFirst() {
