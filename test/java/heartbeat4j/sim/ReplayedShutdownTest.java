@@ -2,6 +2,8 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
@@ -14,30 +16,50 @@ import java.util.Random;
 /** A restarted node has no replay window, so it accepts the old packets of a silent peer. */
 class ReplayedShutdownTest {
     private static final Group DISK = World.group("alice", "disk");
-    private static final ClusterFile FENCED =
-            new ClusterFile(
-                    ClusterSetup.all(3).stream().map(NodeName::of).toList(),
-                    List.of(),
-                    /* quorum= */ true,
-                    /* fenceDevice= */ true,
-                    /* selfFence= */ false);
-
-    private final EditedCluster cluster =
-            new EditedCluster(
-                    new Random(1), Faults.NONE, FENCED, List.of(DISK), Sabotage.NONE, World.UNREAD);
-    private final World world = cluster.world();
-    private final Machine alice = cluster.machine("alice");
-    private final List<Machine> peers = List.of(cluster.machine("bob"), cluster.machine("carol"));
 
     @Test
     void shutdownNoticeOfAnEarlierGenerationDoesNotReplaceFencing() {
-        cluster.machines(FENCED).forEach(Machine::start);
+        EditedCluster cluster = replayShutdownOfHungOwner(3);
+
+        assertFalse(cluster.machine("alice").daemonRuns(), "alice is fenced");
+        assertEquals(List.of(cluster.machine("bob")), cluster.hosts(DISK));
+    }
+
+    /** A known fault: a node of a pair does not compare the notice with a stored generation. */
+    @Test
+    void pairAcceptsTheReplayedNoticeAndSharesTheDisk() {
+        String message =
+                assertThrows(Violation.class, () -> replayShutdownOfHungOwner(2)).getMessage();
+
+        assertTrue(message.matches("row FENCING: bob starts disk .* active on alice"), message);
+    }
+
+    private static EditedCluster replayShutdownOfHungOwner(int nodes) {
+        var file =
+                new ClusterFile(
+                        ClusterSetup.all(nodes).stream().map(NodeName::of).toList(),
+                        List.of(),
+                        /* quorum= */ true,
+                        /* fenceDevice= */ true,
+                        /* selfFence= */ false);
+        var cluster =
+                new EditedCluster(
+                        new Random(1),
+                        Faults.NONE,
+                        file,
+                        List.of(DISK),
+                        Sabotage.NONE,
+                        World.UNREAD);
+        World world = cluster.world();
+        Machine alice = cluster.machine("alice");
+        List<Machine> peers = cluster.machines(file).subList(1, nodes);
+        cluster.machines(file).forEach(Machine::start);
         cluster.run(2);
         alice.shutdown();
         cluster.run(5);
         List<Runnable> firstGeneration = world.network().captureReplays(alice.index());
         peers.forEach(Machine::powerCut);
-        cluster.machines(FENCED).forEach(Machine::start);
+        cluster.machines(file).forEach(Machine::start);
         cluster.run(30);
         assertEquals(List.of(alice), cluster.hosts(DISK));
         alice.pause();
@@ -50,8 +72,6 @@ class ReplayedShutdownTest {
             world.agenda().runUntil(world.now() + Time.SECOND / 100);
         }
         cluster.run(30);
-
-        assertFalse(alice.daemonRuns(), "alice is fenced");
-        assertEquals(List.of(peers.getFirst()), cluster.hosts(DISK));
+        return cluster;
     }
 }
