@@ -19,7 +19,7 @@ class ReplayedShutdownTest {
 
     @Test
     void shutdownNoticeOfAnEarlierGenerationDoesNotReplaceFencing() {
-        EditedCluster cluster = replayShutdownOfHungOwner(3);
+        EditedCluster cluster = replayShutdownOfHungOwner(3, Row.FENCING);
 
         assertFalse(cluster.machine("alice").daemonRuns(), "alice is fenced");
         assertEquals(List.of(cluster.machine("bob")), cluster.hosts(DISK));
@@ -29,19 +29,30 @@ class ReplayedShutdownTest {
     @Test
     void pairAcceptsTheReplayedNoticeAndSharesTheDisk() {
         String message =
-                assertThrows(Violation.class, () -> replayShutdownOfHungOwner(2)).getMessage();
+                assertThrows(Violation.class, () -> replayShutdownOfHungOwner(2, Row.FENCING))
+                        .getMessage();
 
         assertTrue(message.matches("row FENCING: bob starts disk .* active on alice"), message);
     }
 
-    private static EditedCluster replayShutdownOfHungOwner(int nodes) {
+    /** The same fault: without a fence device, no generation is stored for the comparison. */
+    @Test
+    void selfFencingClusterAcceptsTheReplayedNoticeAndSharesTheDisk() {
+        String message =
+                assertThrows(Violation.class, () -> replayShutdownOfHungOwner(3, Row.WATCHDOG))
+                        .getMessage();
+
+        assertTrue(message.matches("row WATCHDOG: bob starts disk .* active on alice"), message);
+    }
+
+    private static EditedCluster replayShutdownOfHungOwner(int nodes, Row row) {
         var file =
                 new ClusterFile(
                         ClusterSetup.all(nodes).stream().map(NodeName::of).toList(),
                         List.of(),
                         /* quorum= */ true,
-                        /* fenceDevice= */ true,
-                        /* selfFence= */ false);
+                        row == Row.FENCING,
+                        row == Row.WATCHDOG);
         var cluster =
                 new EditedCluster(
                         new Random(1),
