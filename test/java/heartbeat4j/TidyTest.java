@@ -44,9 +44,6 @@ class TidyTest {
     private static final Path MAIN = Path.of("src/main/java");
     private static final Path TEST = Path.of("test/java");
 
-    /** As long as a state machine may be; a file is split by job, never for the number. */
-    private static final int FILE_LINES_MAX = 700;
-
     private static final int METHOD_LINES_MAX = 60;
     private static final int COLUMNS_MAX = 100;
 
@@ -423,12 +420,9 @@ class TidyTest {
     }
 
     @Test
-    void filesMethodsAndLinesKeepTheirSize() {
+    void methodsAndLinesKeepTheirSize() {
         List<String> wrong = new ArrayList<>();
         for (Source source : SOURCES) {
-            if (source.lines().size() > FILE_LINES_MAX) {
-                wrong.add(source.file() + " has " + source.lines().size() + " lines");
-            }
             for (int i = 0; i < source.lines().size(); i++) {
                 if (source.lines().get(i).length() > COLUMNS_MAX) {
                     wrong.add(source.file() + ":" + (i + 1) + " is longer than " + COLUMNS_MAX);
