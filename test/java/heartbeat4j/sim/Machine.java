@@ -434,7 +434,7 @@ final class Machine {
 
     private void reloadFiles(Engine engine) {
         EngineConfig setup = world.setup(index);
-        Optional<String> refusal = engine.prepareReload(setup.policy());
+        Optional<String> refusal = engine.prepareReload(moment(), setup.policy());
         world.trace(name, refusal.map(why -> "reload refused: " + why).orElse("reloads"));
         if (refusal.isEmpty()) {
             if (!file.map(ClusterFile::nodes).equals(loadedFile.map(ClusterFile::nodes))) {

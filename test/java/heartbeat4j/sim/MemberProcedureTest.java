@@ -533,9 +533,9 @@ class MemberProcedureTest {
         assertTrue(message.matches("row QUORUM: carol starts disk .* active on alice"), message);
     }
 
-    /** A known disagreement: the daemon counts its own pause as the absent peer's silence. */
+    /** The paused generation must notice its stall before the next one inherits from it. */
     @Test
-    void modelRejectsAVoteByANodeWhoseFirstStepAfterAPauseIsAReload() {
+    void nodeWhoseFirstStepAfterAPauseIsAReloadVotesAsTheModelAllows() {
         start("alice bob witness:carol self_fence", DISK);
         Machine carol = cluster.machine("carol");
         load("alice bob witness:carol dave self_fence", "alice", "bob");
@@ -547,11 +547,14 @@ class MemberProcedureTest {
         cluster.world().network().heal();
 
         carol.resume();
-        cluster.run(2);
+        cluster.run(1);
+        // The stall has made carol rejoin, during which the first reload was refused.
+        carol.reloadFiles();
+        cluster.run(1);
         cluster.machine("alice").shutdown();
 
-        String message = assertThrows(Violation.class, () -> cluster.run(10)).getMessage();
-        assertTrue(message.contains("rule 6: carol votes"), message);
+        cluster.run(40);
+        assertEquals(List.of("erin"), hosts(DISK));
     }
 
     /** Without bob, both groups belong to the bundle that alice has already adopted. */

@@ -2,13 +2,13 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Random;
@@ -17,42 +17,74 @@ import java.util.Random;
 class ReplayedShutdownTest {
     private static final Group DISK = World.group("alice", "disk");
 
-    @Test
-    void shutdownNoticeOfAnEarlierGenerationDoesNotReplaceFencing() {
-        EditedCluster cluster = replayShutdownOfHungOwner(3, Row.FENCING);
+    /** Too short for the recording to last a vote timeout. */
+    private static final long BURST_INTERVAL = Time.SECOND / 100;
 
-        assertFalse(cluster.machine("alice").daemonRuns(), "alice is fenced");
+    @ParameterizedTest
+    @CsvSource({"2, FENCING", "3, FENCING", "3, WATCHDOG"})
+    void shutdownNoticeOfAnEarlierGenerationDoesNotReplaceFencing(int nodes, Row row) {
+        assertOwnerIsFencedDespiteReplay(nodes, row, BURST_INTERVAL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, FENCING", "3, FENCING", "3, WATCHDOG"})
+    void recordingThatPlaysForAVoteTimeoutDoesNotReplaceFencing(int nodes, Row row) {
+        assertOwnerIsFencedDespiteReplay(nodes, row, Time.SECOND / 5);
+    }
+
+    /** No stored generation helps here: the recording is the newest that bob has ever received. */
+    @Test
+    void noticeDoesNotReplaceFencingOfAGenerationThatThePeerNeverReceived() {
+        EditedCluster cluster = start(2, Row.FENCING);
+        Machine alice = cluster.machine("alice");
+        Machine bob = cluster.machine("bob");
+        List<Runnable> recording = recordShutdown(cluster, alice);
+        bob.powerCut();
+        Cuts.apart(cluster.world(), List.of(alice), List.of(bob));
+        alice.start();
+        cluster.run(30);
+        assertEquals(List.of(alice), cluster.hosts(DISK));
+        alice.pause();
+        cluster.world().network().heal();
+        bob.start();
+
+        replay(cluster, recording, BURST_INTERVAL);
+
+        assertFalse(alice.daemonRuns(), "alice is fenced");
+        assertEquals(List.of(bob), cluster.hosts(DISK));
+    }
+
+    private static void assertOwnerIsFencedDespiteReplay(int nodes, Row row, long interval) {
+        EditedCluster cluster = start(nodes, row);
+        Machine alice = cluster.machine("alice");
+        List<Machine> peers = cluster.machines(file(nodes, row)).subList(1, nodes);
+        List<Runnable> recording = recordShutdown(cluster, alice);
+        peers.forEach(Machine::powerCut);
+        alice.start();
+        peers.forEach(Machine::start);
+        cluster.run(30);
+        assertEquals(List.of(alice), cluster.hosts(DISK));
+        alice.pause();
+        peers.forEach(Machine::crashDaemon);
+        peers.forEach(Machine::start);
+
+        replay(cluster, recording, interval);
+
+        assertFalse(alice.daemonRuns(), "alice is fenced");
         assertEquals(List.of(cluster.machine("bob")), cluster.hosts(DISK));
     }
 
-    /** A known fault: a node of a pair does not compare the notice with a stored generation. */
-    @Test
-    void pairAcceptsTheReplayedNoticeAndSharesTheDisk() {
-        String message =
-                assertThrows(Violation.class, () -> replayShutdownOfHungOwner(2, Row.FENCING))
-                        .getMessage();
-
-        assertTrue(message.matches("row FENCING: bob starts disk .* active on alice"), message);
+    private static ClusterFile file(int nodes, Row row) {
+        return new ClusterFile(
+                ClusterSetup.all(nodes).stream().map(NodeName::of).toList(),
+                List.of(),
+                /* quorum= */ true,
+                row == Row.FENCING,
+                row == Row.WATCHDOG);
     }
 
-    /** The same fault: without a fence device, no generation is stored for the comparison. */
-    @Test
-    void selfFencingClusterAcceptsTheReplayedNoticeAndSharesTheDisk() {
-        String message =
-                assertThrows(Violation.class, () -> replayShutdownOfHungOwner(3, Row.WATCHDOG))
-                        .getMessage();
-
-        assertTrue(message.matches("row WATCHDOG: bob starts disk .* active on alice"), message);
-    }
-
-    private static EditedCluster replayShutdownOfHungOwner(int nodes, Row row) {
-        var file =
-                new ClusterFile(
-                        ClusterSetup.all(nodes).stream().map(NodeName::of).toList(),
-                        List.of(),
-                        /* quorum= */ true,
-                        row == Row.FENCING,
-                        row == Row.WATCHDOG);
+    private static EditedCluster start(int nodes, Row row) {
+        ClusterFile file = file(nodes, row);
         var cluster =
                 new EditedCluster(
                         new Random(1),
@@ -61,28 +93,24 @@ class ReplayedShutdownTest {
                         List.of(DISK),
                         Sabotage.NONE,
                         World.UNREAD);
-        World world = cluster.world();
-        Machine alice = cluster.machine("alice");
-        List<Machine> peers = cluster.machines(file).subList(1, nodes);
         cluster.machines(file).forEach(Machine::start);
         cluster.run(2);
-        alice.shutdown();
-        cluster.run(5);
-        List<Runnable> firstGeneration = world.network().captureReplays(alice.index());
-        peers.forEach(Machine::powerCut);
-        cluster.machines(file).forEach(Machine::start);
-        cluster.run(30);
-        assertEquals(List.of(alice), cluster.hosts(DISK));
-        alice.pause();
-        peers.forEach(Machine::crashDaemon);
-        peers.forEach(Machine::start);
-        cluster.run(1);
+        return cluster;
+    }
 
-        for (Runnable replay : firstGeneration) {
-            replay.run();
-            world.agenda().runUntil(world.now() + Time.SECOND / 100);
+    private static List<Runnable> recordShutdown(EditedCluster cluster, Machine machine) {
+        machine.shutdown();
+        cluster.run(5);
+        return cluster.world().network().captureReplays(machine.index());
+    }
+
+    private static void replay(EditedCluster cluster, List<Runnable> recording, long interval) {
+        World world = cluster.world();
+        cluster.run(1);
+        for (Runnable packet : recording) {
+            packet.run();
+            world.agenda().runUntil(world.now() + interval);
         }
         cluster.run(30);
-        return cluster;
     }
 }

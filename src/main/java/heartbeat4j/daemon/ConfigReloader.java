@@ -87,7 +87,7 @@ final class ConfigReloader {
         EngineConfig setup = ConfigMapper.setup(changed, uuid, context.options().manageResources());
         Optional<String> refusal =
                 startup.refusal(changed, components.services().watchdog().isOpen())
-                        .or(() -> engine.prepareReload(setup.policy()));
+                        .or(() -> engine.prepareReload(context.now(), setup.policy()));
         if (refusal.isPresent()) {
             return keepOld(refusal.get());
         }

@@ -313,8 +313,12 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /** Must precede a {@link #reload} with other nodes; returns the refusal, if any. */
-    public Optional<String> prepareReload(Policy changed) {
-        if (ended || changed.nodes().equals(setup.policy().nodes())) {
+    public Optional<String> prepareReload(Moment now, Policy changed) {
+        if (changed.nodes().equals(setup.policy().nodes())) {
+            return Optional.empty();
+        }
+        step(now, new Event.NodeListChanging());
+        if (ended) {
             return Optional.empty();
         }
         Optional<String> obstacle = node.nodeChangeObstacle(changed);

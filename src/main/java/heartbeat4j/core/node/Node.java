@@ -271,6 +271,7 @@ public final class Node implements ClusterView {
             case Event.ClientQueried(NodeName node, String client, String asker) ->
                     membership.sendTo(node, new Body.ClientQuery(client, asker));
             case Event.PolicyChanged(Policy changed) -> changePolicy(now, changed);
+            case Event.NodeListChanging _ -> {}
             case Event.ShutdownRequested(String why) -> ownership.leave(why);
         }
         if (waitsForMore(now, event)) {
@@ -375,6 +376,9 @@ public final class Node implements ClusterView {
             return;
         }
         condition.members().received(now, asSent);
+        if (!condition.members().admit(asSent)) {
+            return;
+        }
         switch (membership.arrived(now, asSent, link)) {
             case Membership.Arrival.Ignored _ ->
                     silentNodes.rejected(now, asSent, membership.peers());

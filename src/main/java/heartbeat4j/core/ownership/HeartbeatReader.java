@@ -41,6 +41,9 @@ record HeartbeatReader(
                                                 word ->
                                                         Bundle.matchesPolicy(
                                                                 policy, word.group())));
+        if (electorate.memberChange().isSuperseded(member.peer())) {
+            member.restartReportingPeriod();
+        }
         if (readable) {
             Collection<GroupName> news =
                     member.applyReport(

@@ -6,7 +6,9 @@ import static heartbeat4j.core.Notice.Level.WARN;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.MemberReport;
 import heartbeat4j.core.message.MemberReport.Stage;
 import heartbeat4j.core.message.Message;
@@ -93,6 +95,23 @@ public final class MemberChange {
     /** Reads any authentic message, whether or not ha.cf lists its sender. */
     public void received(Moment moment, Message message) {
         view.received(moment, message);
+    }
+
+    /**
+     * Rule 5: a shutdown notice replaces fencing, so it must not be the recording of an earlier
+     * generation. A rejected notice leaves a gap, and is requested again while its sender is alive.
+     *
+     * @return whether the message may be processed
+     */
+    public boolean admit(Message message) {
+        if (message.body() instanceof Body.ShutdownDone && view.mayBeReplayed(message.header())) {
+            outbox.decide(
+                    WARN,
+                    "Ignoring a shutdown notice from '%s'.".formatted(message.header().source()),
+                    "its sender has not acknowledged this daemon, so the notice may be a replay");
+            return false;
+        }
+        return true;
     }
 
     // ---- evaluation ----
@@ -359,6 +378,11 @@ public final class MemberChange {
     }
 
     // ---- queries ----
+
+    /** Whether a later generation of the peer is on record than the one that is being received. */
+    boolean isSuperseded(Peer peer) {
+        return view.isSuperseded(peer.name(), peer.generation());
+    }
 
     /** Whether ha.cf differs from the settings that are in force. */
     public boolean isChanging() {

@@ -107,6 +107,21 @@ record MemberHeartbeat(
         return report().filter(it -> it.omits(node)).isPresent();
     }
 
+    /** False for Heartbeat 3, whose heartbeats name no generation of a peer. */
+    boolean canAcknowledge() {
+        return report().isPresent() || status.ownership().isPresent() || status.claim().isPresent();
+    }
+
+    /** Whether the sender has received that generation of a node, in either protocol of a pair. */
+    boolean acknowledges(NodeName node, Generation ofGeneration) {
+        return acknowledged(node, ofGeneration) > 0
+                || (status.ownership().isEmpty()
+                        && !omits(node)
+                        && status.claim()
+                                .filter(it -> it.heard().equals(ofGeneration))
+                                .isPresent());
+    }
+
     /** The newest heartbeat of that generation of a node that the sender has received, or 0. */
     long acknowledged(NodeName node, Generation ofGeneration) {
         return Stream.concat(

@@ -164,8 +164,32 @@ final class MemberView {
 
     /** As for votes: it acknowledges this generation, or has reported for a vote timeout. */
     boolean isCurrent(MemberHeartbeat beat) {
-        return acknowledged(beat) > 0
-                || beat.receivedAt().reached(beat.receivedSince().plus(voteTimeout()));
+        return beat.acknowledges(policy.self(), transmitter.generation())
+                || (beat.receivedAt().reached(beat.receivedSince().plus(voteTimeout()))
+                        && !(beat.canAcknowledge()
+                                && isSuperseded(beat.sender(), beat.generation())));
+    }
+
+    /**
+     * Whether a later generation of the node is on record. A node that was restored from a backup
+     * corrects the record with its first current heartbeat.
+     */
+    boolean isSuperseded(NodeName node, Generation generation) {
+        return generation.compareTo(ledger.peer(node).generation()) < 0;
+    }
+
+    /** Whether the heartbeats that preceded this message of a member may be a recording. */
+    boolean mayBeReplayed(Message.Header header) {
+        MemberHeartbeat beat = newest.get(header.source());
+        if (beat == null
+                || ledger.isRemoved(beat.sender())
+                || !beat.generation().equals(header.generation())) {
+            // The membership table does not pass such a message to the ownership rules.
+            return false;
+        }
+        return beat.canAcknowledge()
+                ? !isCurrent(beat)
+                : isSuperseded(beat.sender(), beat.generation());
     }
 
     private void learnStopped(NodeName node, Generation generation) {

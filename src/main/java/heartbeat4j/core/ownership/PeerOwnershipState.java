@@ -558,6 +558,11 @@ final class PeerOwnershipState implements OnlyPeer {
         return heardAt.reached(reportingSince.plus(voteTimeout()));
     }
 
+    /** Discounts the reports so far, because a recording can play for any length of time. */
+    void restartReportingPeriod() {
+        reportingSince = Moment.NEVER;
+    }
+
     /**
      * The silence after which the peer has stopped its groups and its virtual IPs may be probed.
      */

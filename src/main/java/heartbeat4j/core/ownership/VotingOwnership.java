@@ -277,7 +277,7 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     private void left(PeerOwnershipState member) {
         if (member.generation().compareTo(member.peer().generation()) > 0) {
-            // The notice is delayed or replayed: a later generation may be running resources.
+            // The notice is delayed: another node has relayed the report of a later generation.
             return;
         }
         outbox.decide(

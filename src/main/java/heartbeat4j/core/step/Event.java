@@ -176,6 +176,12 @@ public sealed interface Event {
     /** The configuration was reloaded; anything but the node list may have changed. */
     record PolicyChanged(Policy policy) implements Event {}
 
+    /**
+     * A reload with another node list is about to replace this generation, which must first notice
+     * a stall and the votes that have expired since its last step.
+     */
+    record NodeListChanging() implements Event {}
+
     /** A shutdown of the daemon was requested. */
     record ShutdownRequested(String why) implements Event {}
 
