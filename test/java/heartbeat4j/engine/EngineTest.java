@@ -19,6 +19,7 @@ import heartbeat4j.core.address.AddressPolicy;
 import heartbeat4j.core.address.FakeHost;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
+import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.FenceRules;
@@ -99,7 +100,8 @@ class EngineTest {
                 new AddressPolicy(Optional.empty(), false, false),
                 KEYRING,
                 EncodingOptions.DEFAULT,
-                new NodeUuid(1, 1));
+                new NodeUuid(1, 1),
+                PlacementFactory.STANDARD);
     }
 
     private void says(String type, String value) {

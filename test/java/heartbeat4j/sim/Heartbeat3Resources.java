@@ -4,12 +4,12 @@ import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Body.AskResources.Step;
-import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Event;
+import heartbeat4j.core.voting.Phase;
 
 import java.util.List;
 import java.util.Optional;

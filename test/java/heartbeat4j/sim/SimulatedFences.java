@@ -1,6 +1,6 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.ownership.Fence;
+import heartbeat4j.core.fencing.Fence;
 import heartbeat4j.core.policy.FenceDevice;
 import heartbeat4j.core.policy.FenceRules;
 import heartbeat4j.core.policy.StopFailure;

@@ -7,6 +7,7 @@ import heartbeat4j.core.LinkName;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.address.AddressPolicy;
+import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.FenceRules;
@@ -58,6 +59,7 @@ final class World {
     private final Verifier verifier;
     private final Faults faults;
     private final Sabotage sabotage;
+    private PlacementFactory placement = PlacementFactory.STANDARD;
     private final Timing timing;
     private final ClusterSetup cast;
     private final TreeSet<GroupName> liars = new TreeSet<>();
@@ -166,7 +168,7 @@ final class World {
                         asks,
                         moves[index]);
         return new EngineConfig(
-                policy, addressPolicy(), keyring, SENDING, new NodeUuid(index + 1, 7));
+                policy, addressPolicy(), keyring, SENDING, new NodeUuid(index + 1, 7), placement);
     }
 
     private Quorum quorum(int index) {
@@ -423,6 +425,11 @@ final class World {
 
     Faults faults() {
         return faults;
+    }
+
+    /** Applies to the daemons that start afterwards. */
+    void setPlacement(PlacementFactory factory) {
+        placement = factory;
     }
 
     Sabotage sabotage() {

@@ -104,7 +104,8 @@ public final class Engine implements EventLoop.Driven {
                         setup.uuid(),
                         generation,
                         leftRunning,
-                        PreviousGeneration.stored(effects.storedTakeoverWait()));
+                        PreviousGeneration.stored(effects.storedTakeoverWait()),
+                        setup.placement());
         node.daemonStartedAt(now, effects.wallSeconds());
         node.restore(
                 now,
@@ -677,7 +678,15 @@ public final class Engine implements EventLoop.Driven {
         sent = new RetransmitBuffer();
         watchdog = Optional.empty();
         PreviousGeneration former = node.remember(joined);
-        node = new Node(now, setup.policy(), setup.uuid(), generation, active, former);
+        node =
+                new Node(
+                        now,
+                        setup.policy(),
+                        setup.uuid(),
+                        generation,
+                        active,
+                        former,
+                        setup.placement());
         node.continueFrom(previous);
         node.restore(
                 now,

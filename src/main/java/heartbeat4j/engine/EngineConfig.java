@@ -3,6 +3,7 @@ package heartbeat4j.engine;
 import heartbeat4j.auth.Keyring;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.address.AddressPolicy;
+import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.wire.EncodingOptions;
 
@@ -12,4 +13,5 @@ public record EngineConfig(
         AddressPolicy addresses,
         Keyring keyring,
         EncodingOptions sending,
-        NodeUuid uuid) {}
+        NodeUuid uuid,
+        PlacementFactory placement) {}

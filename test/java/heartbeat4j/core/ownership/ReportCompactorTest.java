@@ -5,7 +5,7 @@ import static heartbeat4j.core.Fixture.BOB;
 import static heartbeat4j.core.Fixture.CAROL;
 import static heartbeat4j.core.Fixture.THEIRS;
 import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.ownership.Chamber.word;
+import static heartbeat4j.core.voting.Chamber.word;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -7,15 +7,13 @@ import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.message.Message;
-import heartbeat4j.core.ownership.Ipfail;
-import heartbeat4j.core.ownership.MoveReason;
-import heartbeat4j.core.ownership.Moves;
-import heartbeat4j.core.ownership.Phase;
-import heartbeat4j.core.ownership.ResourceSets;
 import heartbeat4j.core.ownership.RuleContext;
+import heartbeat4j.core.placement.MoveReason;
+import heartbeat4j.core.placement.Moves;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.voting.Phase;
 
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +33,7 @@ final class Handovers {
     private final LegacyPeerState other;
     private final Standby standby;
     private final CancelledHandover broken;
-    private final ResourceSets sides;
+    private final LegacyResourceSets sides;
     private final Map<Holdings, Moment> offeredAfterFailure = new TreeMap<>();
     private Policy policy;
     private Moment offerFrom = Moment.LONG_AGO;
@@ -50,7 +48,7 @@ final class Handovers {
             LegacyPeerState other,
             Standby standby,
             CancelledHandover broken,
-            ResourceSets sides) {
+            LegacyResourceSets sides) {
         this.policy = policy;
         this.context = context;
         this.other = other;
@@ -180,7 +178,8 @@ final class Handovers {
             return;
         }
         lent &= !sides.kept().local();
-        List<ResourceSets.Offer> due = sides.offers().stream().filter(it -> due(now, it)).toList();
+        List<LegacyResourceSets.Offer> due =
+                sides.offers().stream().filter(it -> due(now, it)).toList();
         if (other.miscounts()) {
             requestLocal(now);
         } else if (!due.isEmpty()) {
@@ -198,7 +197,7 @@ final class Handovers {
     }
 
     /** Heartbeat 3 does not report its own start failures, so a failed group is offered rarely. */
-    private boolean due(Moment now, ResourceSets.Offer offer) {
+    private boolean due(Moment now, LegacyResourceSets.Offer offer) {
         Moment from =
                 offer.motive() == MoveReason.FAILED_START
                         ? offeredAfterFailure
@@ -209,8 +208,8 @@ final class Handovers {
     }
 
     /** Both sets move in one handover if this node is less healthy for both. */
-    private void offer(Moment now, List<ResourceSets.Offer> due) {
-        ResourceSets.Offer first = due.getFirst();
+    private void offer(Moment now, List<LegacyResourceSets.Offer> due) {
+        LegacyResourceSets.Offer first = due.getFirst();
         boolean health = first.motive() == MoveReason.HEALTH;
         Holdings scope =
                 health && due.getLast().motive() == MoveReason.HEALTH

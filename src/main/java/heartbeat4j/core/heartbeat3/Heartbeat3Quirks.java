@@ -6,11 +6,11 @@ import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
-import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.voting.Phase;
 
 import java.util.Collections;
 import java.util.Optional;

@@ -13,26 +13,30 @@ import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Body.AskResources.Step;
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.message.Message;
+import heartbeat4j.core.ownership.BundleTable;
 import heartbeat4j.core.ownership.ForwardingOwnership;
-import heartbeat4j.core.ownership.MoveReason;
-import heartbeat4j.core.ownership.Moves;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.PeerAcknowledgements;
-import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.ownership.PhaseTracker;
-import heartbeat4j.core.ownership.ResourceSets;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.VotingOwnership;
+import heartbeat4j.core.placement.Move;
+import heartbeat4j.core.placement.MoveReason;
+import heartbeat4j.core.placement.Moves;
+import heartbeat4j.core.placement.PingLimits;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.Wait;
+import heartbeat4j.core.voting.Phase;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * Adapts the ownership protocol to a peer that knows only local and foreign resource sets:
@@ -52,7 +56,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     private final PhaseTracker stage;
     private final LegacyPeerState other;
     private final VotingOwnership rules;
-    private final ResourceSets sides;
+    private final LegacyResourceSets sides;
     private final Reports reports;
     private final Heartbeat3Quirks quirks;
     private final LegacyVotes votes;
@@ -69,8 +73,17 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         this.resources = context.resources();
         this.stage = context.stage();
         this.other = new LegacyPeerState(peer);
-        this.rules = new VotingOwnership(policy, List.of(peer), Optional.of(other), context, now);
-        this.sides = rules.sides();
+        Map<GroupName, Move> offers = new TreeMap<>();
+        BundleTable table =
+                new BundleTable(
+                        policy,
+                        List.of(peer),
+                        (claim, shared) -> new LegacyPlacement(claim, shared, offers),
+                        context);
+        table.voting().electorate().peer(peer.name()).translate(other);
+        this.rules = new VotingOwnership(policy, table, context, now);
+        this.sides =
+                new LegacyResourceSets(rules.sides(), table.placementContext().health(), offers);
         this.reports = new Reports(transmitter, resources, other);
         this.quirks = new Heartbeat3Quirks(policy, other, transmitter, reports, resources, outbox);
         this.votes = new LegacyVotes(policy, sides, resources, other, quirks, this::report, now);
@@ -313,9 +326,9 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     }
 
     @Override
-    public void setPingLimits(boolean home, boolean away) {
-        rules.setPingLimits(home, away);
-        handovers.setPingLimits(home, away);
+    public void setPingLimits(PingLimits limits) {
+        rules.setPingLimits(limits);
+        handovers.setPingLimits(limits.allowsFailback(), limits.allowsHealthMove());
     }
 
     // ---- evaluation ----

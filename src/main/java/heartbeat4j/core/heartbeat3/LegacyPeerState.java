@@ -6,8 +6,8 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
-import heartbeat4j.core.ownership.OnlyPeer;
 import heartbeat4j.core.ownership.PeerAcknowledgements;
+import heartbeat4j.core.voting.OnlyPeer;
 
 import java.time.Duration;
 import java.util.Optional;

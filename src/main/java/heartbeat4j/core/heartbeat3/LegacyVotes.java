@@ -8,11 +8,10 @@ import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.ownership.LegacyPeerReport;
-import heartbeat4j.core.ownership.Phase;
-import heartbeat4j.core.ownership.ResourceSets;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.voting.LegacyPeerReport;
+import heartbeat4j.core.voting.Phase;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +29,7 @@ final class LegacyVotes implements Standby.OwnershipOps {
     /** A Heartbeat 3 peer that is stable this long without its local groups will not take them. */
     private static final Duration ORPHAN_TIMEOUT = Duration.ofSeconds(10);
 
-    private final ResourceSets sides;
+    private final LegacyResourceSets sides;
     private final ResourceTable resources;
     private final LegacyPeerState other;
     private final Heartbeat3Quirks quirks;
@@ -53,7 +52,7 @@ final class LegacyVotes implements Standby.OwnershipOps {
 
     LegacyVotes(
             Policy policy,
-            ResourceSets sides,
+            LegacyResourceSets sides,
             ResourceTable resources,
             LegacyPeerState other,
             Heartbeat3Quirks quirks,

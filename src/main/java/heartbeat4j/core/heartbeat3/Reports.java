@@ -5,7 +5,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
-import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.voting.Phase;
 
 import java.time.Duration;
 import java.util.Optional;

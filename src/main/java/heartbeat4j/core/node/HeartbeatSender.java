@@ -13,10 +13,10 @@ import heartbeat4j.core.message.MemberReport;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.ownership.LocalCondition;
 import heartbeat4j.core.ownership.OwnershipProtocol;
-import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.ownership.ReportCompactor;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.voting.Phase;
 
 import java.util.List;
 import java.util.Optional;

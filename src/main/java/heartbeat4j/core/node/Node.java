@@ -13,11 +13,14 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.address.ClusterView;
 import heartbeat4j.core.assessment.ClusterAssessment;
+import heartbeat4j.core.fencing.FenceLog;
 import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.Isolation;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.groups.RoleNotifier;
 import heartbeat4j.core.groups.StopFailures;
+import heartbeat4j.core.heartbeat3.Ipfail;
+import heartbeat4j.core.memberchange.MemberChange;
 import heartbeat4j.core.membership.ClientPrograms;
 import heartbeat4j.core.membership.CommonSilence;
 import heartbeat4j.core.membership.Membership;
@@ -33,10 +36,7 @@ import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.ownership.ClusterSnapshot;
-import heartbeat4j.core.ownership.FenceLog;
-import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.LocalCondition;
-import heartbeat4j.core.ownership.MemberChange;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.OwnershipState;
 import heartbeat4j.core.ownership.PhaseTracker;
@@ -44,6 +44,8 @@ import heartbeat4j.core.ownership.ReportCompactor;
 import heartbeat4j.core.ownership.RestartRules;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.VotingOwnership;
+import heartbeat4j.core.placement.PingLimits;
+import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.BuiltInAddresses;
 import heartbeat4j.core.resource.Group;
@@ -124,6 +126,18 @@ public final class Node implements ClusterView {
             Generation generation,
             List<Group> leftRunning,
             PreviousGeneration former) {
+        this(now, policy, uuid, generation, leftRunning, former, PlacementFactory.STANDARD);
+    }
+
+    /** Begins a generation with another placement than the standard one. */
+    public Node(
+            Moment now,
+            Policy policy,
+            NodeUuid uuid,
+            Generation generation,
+            List<Group> leftRunning,
+            PreviousGeneration former,
+            PlacementFactory placement) {
         this.policy = policy;
         this.uuid = uuid;
         this.transmitter = new Transmitter(policy, uuid, generation, outbox);
@@ -145,7 +159,8 @@ public final class Node implements ClusterView {
         this.isolation = new Isolation(membership.peers(), condition.checks());
         PhaseTracker stage = new PhaseTracker(transmitter, resources, outbox);
         this.context =
-                new RuleContext(transmitter, outbox, resources, consistency, condition, stage);
+                new RuleContext(
+                        transmitter, outbox, resources, consistency, condition, stage, placement);
         this.ownership = newOwnership(now);
         this.stallResponse = new StallResponse(stalls, ownership, outbox);
         this.compactor = new ReportCompactor(policy);
@@ -204,7 +219,7 @@ public final class Node implements ClusterView {
         List<Peer> peers = membership.peers();
         return peers.size() == 1
                 ? new TwoNodes(policy, peers.getFirst(), context, now)
-                : new VotingOwnership(policy, peers, Optional.empty(), context, now);
+                : new VotingOwnership(policy, peers, context, now);
     }
 
     /** Restores the persistent state; call before the first step. */
@@ -304,7 +319,7 @@ public final class Node implements ClusterView {
     /** Derives all decisions again from the current state. */
     private void settle(Moment now) {
         resources.regroup(isolation.at(now, policy, ownership.usesLegacyProtocol()));
-        ownership.setPingLimits(ipfail.mayFailBack(now), ipfail.mayGiveAway(now));
+        ownership.setPingLimits(new PingLimits(ipfail.mayFailBack(now), ipfail.mayGiveAway(now)));
         // Before the ownership protocol, which may let a blocked group continue to run.
         stopFailures.settle();
         condition.members().settle(now, stalls.punctualSince(), localState());

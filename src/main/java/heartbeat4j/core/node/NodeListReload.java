@@ -1,8 +1,8 @@
 package heartbeat4j.core.node;
 
+import heartbeat4j.core.fencing.SelfFence;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.ownership.OwnershipProtocol;
-import heartbeat4j.core.ownership.SelfFence;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.status.Status.GroupState;

@@ -2,10 +2,10 @@ package heartbeat4j.core.node;
 
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Formats;
-import heartbeat4j.core.ownership.OnlyPeer;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.voting.OnlyPeer;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,14 +8,14 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.heartbeat3.Ipfail;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Roster;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
-import heartbeat4j.core.ownership.Ipfail;
-import heartbeat4j.core.ownership.MoveReason;
 import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.placement.MoveReason;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 

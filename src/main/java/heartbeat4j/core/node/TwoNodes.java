@@ -54,7 +54,7 @@ final class TwoNodes extends ForwardingOwnership {
     private OwnershipProtocol newRules() {
         return moves == GroupMoves.AS_HEARTBEAT
                 ? new LegacyPeerAdapter(policy, peer, context, now)
-                : new VotingOwnership(policy, List.of(peer), Optional.empty(), context, now);
+                : new VotingOwnership(policy, List.of(peer), context, now);
     }
 
     @Override

@@ -4,7 +4,7 @@ import heartbeat4j.core.Formats;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.ownership.Placement;
+import heartbeat4j.core.placement.Placement;
 import heartbeat4j.core.policy.Failback;
 
 import java.util.List;

@@ -4,27 +4,35 @@ import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.placement.BundlePlacement;
+import heartbeat4j.core.placement.PlacementContext;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.voting.Candidacy;
+import heartbeat4j.core.voting.Electorate;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Explains a {@link Candidacy} to operators: who owns its groups, where they belong, and why. */
-record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preemption preemption) {
+record CandidacyExplanation(
+        Candidacy candidacy, BundlePlacement placement, PlacementContext context) {
 
     /** Adds the explanation to the status of one of its groups. */
     UnaryOperator<Status.GroupView> annotation(Moment now, Map<GroupName, List<NodeName>> owners) {
         String text = text(now);
         boolean unfit = candidacy.stance() == Stance.UNFIT;
-        boolean held = preemption.held(now);
-        Optional<Status.Wanted> wanted = wanted(now);
+        boolean held = placement.preemption().held(now);
+        Optional<Status.Wanted> wanted = placement.wanted(now);
         return view ->
                 view.because(
                                 Formats.clauses(
-                                        electorate.admin().explain(view.name(), candidacy),
+                                        context.voting()
+                                                .admin()
+                                                .explain(view.name(), candidacy.claim()),
                                         // Both can report the same failed monitor.
                                         text.contains(view.reason()) ? "" : view.reason(),
                                         text))
@@ -32,42 +40,24 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
                                 Optional.of(
                                         new Status.Ownership(
                                                 owners.get(view.name()), text, unfit, held)),
-                                wanted.filter(_ -> !electorate.admin().disabled(view.name())));
-    }
-
-    /** The dual-ownership error. A pair uses Heartbeat's text, which log monitors match. */
-    String dualOwnershipMessage(NodeName otherOwner) {
-        Bundle bundle = candidacy.bundle();
-        String whose = bundle.preferred().equals(electorate.self()) ? "our" : "foreign";
-        return electorate.onlyPeer().isPresent()
-                ? "Both machines own %s resources!".formatted(whose)
-                : "Both %s and this node own %s".formatted(otherOwner, bundle);
-    }
-
-    Optional<Status.Wanted> wanted(Moment now) {
-        return electorate
-                .handover(candidacy)
-                .map(it -> new Status.Wanted(it.to(), "a handover is in progress"))
-                .or(
-                        () ->
-                                electorate
-                                        .verdict(now, candidacy, preemption::whyAway)
-                                        .map(Placement.Verdict::wanted));
+                                wanted.filter(
+                                        _ -> !context.voting().admin().disabled(view.name())));
     }
 
     /** The reason for the current stance; may be empty. */
     String text(Moment now) {
+        Electorate electorate = context.voting().electorate();
         return switch (candidacy.stance()) {
             case IDLE ->
                     Formats.clauses(
-                            electorate.selfFence().unarmed().orElse(""),
+                            context.voting().watchdog().unarmed().orElse(""),
                             electorate.memberChange().holdsStarts()
                                     ? "no group starts while the cluster settings change"
                                     : "",
-                            electorate.healthProblems(candidacy),
-                            electorate.blockingVotes(now, candidacy),
-                            preemption.dampingMessage(now));
-            case OWNING -> preemption.describe(now);
+                            context.health().healthProblems(candidacy.claim()),
+                            blockingVotes(now),
+                            placement.preemption().dampingMessage(now));
+            case OWNING -> placement.preemption().describe(now);
             case ASKING ->
                     Formats.clauses(
                             "requesting ownership: %d of %d votes"
@@ -77,8 +67,25 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
                             candidacy.objection(now).orElse(""));
             case FOUND -> "found running on this node; requesting ownership";
             case RELEASING ->
-                    "releasing" + candidacy.handover().map(it -> " to " + it.to()).orElse("");
+                    "releasing"
+                            + candidacy.claim().handover().map(it -> " to " + it.to()).orElse("");
             case UNFIT -> "it recently failed to start on this node";
         };
+    }
+
+    /** Describes the votes for other nodes; empty if the group has a known owner. */
+    private String blockingVotes(Moment now) {
+        Electorate electorate = context.voting().electorate();
+        if (!electorate.owners(now, candidacy.claim()).isEmpty()) {
+            return "";
+        }
+        GroupName name = candidacy.name();
+        return electorate
+                .votersElsewhere(name)
+                .map(
+                        voter ->
+                                "%s votes for %s"
+                                        .formatted(voter.name(), voter.vote(name).orElseThrow()))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -5,6 +5,8 @@ import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Event;
+import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.core.voting.Phase;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,7 +45,10 @@ final class DirtyGroups {
                     false,
                     HealthPenalty.NONE,
                     List.of());
+
+    /** Set by an event that may affect any group; cleared by the next evaluation. */
     private boolean all = true;
+
     private Moment allAgain = Moment.LONG_AGO;
 
     /** Marks all groups, for example after an operator command. */

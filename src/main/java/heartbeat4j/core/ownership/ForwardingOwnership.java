@@ -3,13 +3,18 @@ package heartbeat4j.core.ownership;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.fencing.Fences;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.placement.MoveReason;
+import heartbeat4j.core.placement.PingLimits;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Wait;
+import heartbeat4j.core.voting.OnlyPeer;
+import heartbeat4j.core.voting.Phase;
 
 import java.time.Duration;
 import java.util.List;
@@ -84,8 +89,8 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public void setPingLimits(boolean home, boolean away) {
-        rules().setPingLimits(home, away);
+    public void setPingLimits(PingLimits limits) {
+        rules().setPingLimits(limits);
     }
 
     @Override

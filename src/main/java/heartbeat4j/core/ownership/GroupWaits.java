@@ -3,6 +3,9 @@ package heartbeat4j.core.ownership;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.step.Wait;
+import heartbeat4j.core.voting.Candidacy;
+import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.PeerOwnershipState;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,16 +15,20 @@ import java.util.Optional;
 
 /** Explains what each group that this node should take over is waiting for. */
 final class GroupWaits {
+    private final BundleTable table;
     private final Electorate electorate;
     private final Moment now;
 
-    private GroupWaits(Electorate electorate, Moment now) {
-        this.electorate = electorate;
+    private GroupWaits(BundleTable table, Moment now) {
+        this.table = table;
+        this.electorate = table.voting().electorate();
         this.now = now;
     }
 
-    static List<Wait> of(Moment now, Electorate electorate, Collection<Candidacy> candidacies) {
-        GroupWaits explainer = new GroupWaits(electorate, now);
+    static List<Wait> of(Moment now, BundleTable table) {
+        Electorate electorate = table.voting().electorate();
+        Collection<Candidacy> candidacies = table.candidacies().all();
+        GroupWaits explainer = new GroupWaits(table, now);
         List<Wait> waits = new ArrayList<>();
         // Skip settled groups unless a dead peer is awaited, which is rare.
         boolean missed = electorate.any(each -> each.missed(now));
@@ -30,11 +37,11 @@ final class GroupWaits {
                 explainer.of(each).ifPresent(waits::add);
             }
         }
-        electorate
+        table.voting()
                 .relay()
                 .unreachableHolder(now)
                 .filter(_ -> !electorate.memberChange().holdsStarts())
-                .filter(_ -> candidacies.stream().anyMatch(Candidacy::incomplete))
+                .filter(_ -> candidacies.stream().anyMatch(it -> it.claim().incomplete()))
                 .map(GroupWaits::otherFile)
                 .ifPresent(waits::add);
         return waits;
@@ -54,16 +61,16 @@ final class GroupWaits {
             case ASKING, FOUND ->
                     Optional.of(
                             Wait.atMostUntil(
-                                    Moment.NEVER, what, candidacy.explanation().text(now)));
+                                    Moment.NEVER, what, table.explain(candidacy).text(now)));
             case OWNING, RELEASING, UNFIT -> Optional.empty();
         };
     }
 
     /** Whether this node is next in line and no live node owns the group. */
     private boolean next(Candidacy candidacy) {
-        return electorate.eligible(now, electorate.self(), candidacy)
-                && electorate.eligibleBefore(now, candidacy) == 0
-                && electorate.owners(now, candidacy).stream()
+        return table.voting().eligibility().eligible(now, electorate.self(), candidacy.claim())
+                && table.ranking().eligibleBefore(now, candidacy.claim()) == 0
+                && electorate.owners(now, candidacy.claim()).stream()
                         .flatMap(owner -> electorate.member(owner).stream())
                         .allMatch(owner -> owner.missed(now));
     }

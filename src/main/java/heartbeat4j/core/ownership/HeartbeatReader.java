@@ -6,18 +6,19 @@ import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Connectivity;
 import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.placement.Moves;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.voting.Bundle;
+import heartbeat4j.core.voting.Bundles;
+import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.core.voting.Voting;
 
 import java.util.Collection;
 
 /** Applies the ownership part of a peer's heartbeat, and marks the groups to be evaluated again. */
 record HeartbeatReader(
-        Electorate electorate,
-        ResourceSets sides,
-        Moves moves,
-        DirtyGroups review,
-        RuleContext context) {
+        Voting voting, ResourceSets sides, Moves moves, DirtyGroups review, RuleContext context) {
 
     void read(
             Policy policy,
@@ -35,13 +36,13 @@ record HeartbeatReader(
         // The peer may not know yet that the groups, or the way they move, have changed.
         boolean readable =
                 voice.runs().isEmpty()
-                        && (electorate.onlyPeer().isEmpty()
+                        && (voting.electorate().onlyPeer().isEmpty()
                                 || voice.entries().stream()
                                         .allMatch(
                                                 word ->
                                                         Bundle.matchesPolicy(
                                                                 policy, word.group())));
-        if (electorate.memberChange().isSuperseded(member.peer())) {
+        if (voting.electorate().memberChange().isSuperseded(member.peer())) {
             member.restartReportingPeriod();
         }
         if (readable) {
@@ -59,9 +60,9 @@ record HeartbeatReader(
         if (sequence == member.peer().lastStatusSequence()) {
             status.claim().ifPresent(sides::claimed);
             member.applyDigest(status.files(), readable);
-            review.of(electorate.relay().receive(member));
+            review.of(voting.relay().receive(member));
             if (voice.connectivity().filter(Connectivity::renewing).isPresent()) {
-                electorate.renewal().answerWith(electorate.nextBeat());
+                voting.renewal().answerWith(voting.electorate().nextBeat());
             }
         }
     }

@@ -2,9 +2,11 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.admin.Administration;
+import heartbeat4j.core.fencing.SelfFence;
 import heartbeat4j.core.groups.Checks;
 import heartbeat4j.core.groups.FailbackSchedule;
 import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.memberchange.MemberChange;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.TiebreakerMonitor;

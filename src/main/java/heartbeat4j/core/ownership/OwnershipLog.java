@@ -1,36 +1,49 @@
 package heartbeat4j.core.ownership;
 
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.placement.BundlePlacement;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.OwnershipReason;
 import heartbeat4j.core.step.StateChange;
+import heartbeat4j.core.voting.Bundle;
+import heartbeat4j.core.voting.ClaimListener;
+import heartbeat4j.core.voting.ClaimState;
+import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.core.voting.Transition;
 
 import java.util.Optional;
 
 /** Reports this node's acquisitions and releases of one bundle to the log and the history. */
-final class OwnershipLog {
-    private final Candidacy candidacy;
+final class OwnershipLog implements ClaimListener {
+    private final BundlePlacement placement;
+    private final ClaimState claim;
     private final Electorate electorate;
     private final Outbox outbox;
 
     /** The peer that held the bundle last; no decision depends on it. */
     private Optional<PeerOwnershipState> previous = Optional.empty();
 
-    OwnershipLog(Candidacy candidacy, Electorate electorate, Outbox outbox) {
-        this.candidacy = candidacy;
+    OwnershipLog(
+            ClaimState claim, BundlePlacement placement, Electorate electorate, Outbox outbox) {
+        this.placement = placement;
+        this.claim = claim;
         this.electorate = electorate;
         this.outbox = outbox;
     }
 
     /** Remembers the peer that holds the bundle, since its report is discarded when it fails. */
-    void observeOwner(Moment now, boolean occupied) {
-        if (!occupied || (previous.isPresent() && holds(now, previous.get()))) {
+    @Override
+    public void onOccupied(Moment now) {
+        if (previous.isPresent() && holds(now, previous.get())) {
             return;
         }
         for (PeerOwnershipState member : electorate.members()) {
@@ -41,33 +54,57 @@ final class OwnershipLog {
     }
 
     private boolean holds(Moment now, PeerOwnershipState member) {
-        return member.stance(now, candidacy.name()).occupies();
+        return member.stance(now, claim.name()).occupies();
     }
 
-    /** Why placement has chosen this node. */
-    String whyHere(Moment now) {
-        return candidacy
-                .explanation()
+    @Override
+    public void onAcquiring(Moment now, Transition transition) {
+        Optional<Handover> given = electorate.handedToUs(claim.name());
+        String detail =
+                given.isPresent()
+                        ? "handed over to this node" + voters()
+                        : describe(now, transition);
+        logDecision("Taking " + claim.bundle(), detail);
+        record(true, previous.map(PeerOwnershipState::name), whyAcquired(now, given), detail);
+        previous = Optional.empty();
+    }
+
+    private String describe(Moment now, Transition transition) {
+        return switch (transition) {
+            case WIN -> placementReason(now) + voters();
+            case ADOPT -> "already running on this node" + voters();
+            case ADOPT_BACKED -> "already running on this node while the cluster settings change";
+            case ADOPT_UNOPPOSED ->
+                    "already running on this node, and no other node claims ownership";
+            case ADOPT_MERGED -> "already partly running on this node, which is the preferred node";
+            case REQUEST,
+                    WITHDRAW,
+                    FIND,
+                    RELEASE,
+                    FAIL,
+                    DROP_UNSTARTED,
+                    FINISH_RELEASE,
+                    FINISH_FAILED_RELEASE,
+                    KEEP_BLOCKED,
+                    RETRY ->
+                    throw new IllegalArgumentException(transition + " acquires nothing");
+        };
+    }
+
+    private String placementReason(Moment now) {
+        return placement
                 .wanted(now)
                 .filter(it -> it.node().equals(electorate.self()))
                 .map(Status.Wanted::because)
                 .orElse("no higher-priority node has taken over");
     }
 
-    String voters() {
+    private String voters() {
         return electorate.majority().decides() ? "; a majority voted for this node" : "";
     }
 
-    /** Call before the stance changes. */
-    void acquired(Moment now, Optional<Handover> given, String because) {
-        String detail = given.isPresent() ? "handed over to this node" + voters() : because;
-        candidacy.logDecision("Taking " + candidacy.bundle(), detail);
-        record(true, previous.map(PeerOwnershipState::name), whyAcquired(now, given), detail);
-        previous = Optional.empty();
-    }
-
     private OwnershipReason whyAcquired(Moment now, Optional<Handover> given) {
-        if (candidacy.stance() == Stance.FOUND) {
+        if (claim.stance() == Stance.FOUND) {
             return OwnershipReason.ALREADY_RUNNING;
         }
         if (given.isPresent()) {
@@ -85,24 +122,53 @@ final class OwnershipLog {
                 : OwnershipReason.NODE_FAILURE;
     }
 
-    void released(Optional<Handover> to, OwnershipReason reason, String because) {
+    @Override
+    public void onReleasing(Optional<Handover> to, OwnershipReason reason, String because) {
         String target = to.map(it -> " to " + it.to()).orElse("");
-        candidacy.logDecision("Giving up " + candidacy.bundle() + target, because);
+        logDecision("Giving up " + claim.bundle() + target, because);
         record(false, to.map(Handover::to), reason, because);
     }
 
-    /** The bundle is released because these of its groups have failed to start. */
-    void leftToOthers(String failed) {
-        Bundle bundle = candidacy.bundle();
+    @Override
+    public void onLeftToOthers() {
+        String failed = claim.failedGroupNames();
+        Bundle bundle = claim.bundle();
         String because = (bundle.groups().size() == 1 ? "it" : failed) + " failed to start here";
         outbox.decide(WARN, bundle.asSubject() + " left to another node", because);
         record(false, Optional.empty(), OwnershipReason.FAILED_START, because);
+    }
+
+    /** A pair uses Heartbeat's text, which log monitors match. */
+    @Override
+    public void onDualOwnership(NodeName otherOwner) {
+        Bundle bundle = claim.bundle();
+        String whose = bundle.preferred().equals(electorate.self()) ? "our" : "foreign";
+        outbox.announce(
+                ERROR,
+                electorate.onlyPeer().isPresent()
+                        ? "Both machines own %s resources!".formatted(whose)
+                        : "Both %s and this node own %s".formatted(otherOwner, bundle));
+    }
+
+    @Override
+    public void onKeptAfterFailedStop() {
+        outbox.decide(
+                WARN,
+                claim.bundle().asSubject() + " kept on this node",
+                "a resource failed to stop");
+    }
+
+    /** A bundle without groups is not worth a line. */
+    private void logDecision(String line, String reason) {
+        if (!claim.bundle().empty()) {
+            outbox.decide(INFO, line, reason);
+        }
     }
 
     private void record(
             boolean acquired, Optional<NodeName> peer, OwnershipReason reason, String detail) {
         outbox.record(
                 new StateChange.OwnerChanged(
-                        candidacy.bundle().names(), acquired, peer, reason, detail));
+                        claim.bundle().names(), acquired, peer, reason, detail));
     }
 }

@@ -3,17 +3,22 @@ package heartbeat4j.core.ownership;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.fencing.Fences;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.message.Message;
+import heartbeat4j.core.placement.MoveReason;
+import heartbeat4j.core.placement.PingLimits;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Wait;
+import heartbeat4j.core.voting.OnlyPeer;
+import heartbeat4j.core.voting.Phase;
 
 import java.time.Duration;
 import java.util.List;
@@ -92,13 +97,8 @@ public interface OwnershipProtocol {
     /** Releases everything and rejoins, because peers may have taken over from this node. */
     void assumeTakenOver(String why);
 
-    /**
-     * Sets which moves the ping nodes allow.
-     *
-     * @param home groups may fail back
-     * @param away groups may move to a healthier node
-     */
-    void setPingLimits(boolean home, boolean away);
+    /** Sets which moves the ping nodes allow. */
+    void setPingLimits(PingLimits limits);
 
     // ---- evaluation ----
 
@@ -177,7 +177,7 @@ public interface OwnershipProtocol {
     }
 
     default boolean leaving() {
-        return phase() instanceof Phase.Leaving || phase() instanceof Phase.Left;
+        return phase().isLeaving();
     }
 
     /**

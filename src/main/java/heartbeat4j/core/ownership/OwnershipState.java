@@ -17,6 +17,11 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.AdminStatus;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Wait;
+import heartbeat4j.core.voting.Candidacies;
+import heartbeat4j.core.voting.Candidacy;
+import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.core.voting.Voting;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,20 +41,20 @@ public final class OwnershipState {
 
     private final VotingOwnership ownership;
     private final Policy policy;
+    private final BundleTable table;
+    private final Voting voting;
     private final Electorate electorate;
     private final Candidacies candidacies;
     private final RuleContext context;
 
     OwnershipState(
-            VotingOwnership ownership,
-            Policy policy,
-            Electorate electorate,
-            Candidacies candidacies,
-            RuleContext context) {
+            VotingOwnership ownership, Policy policy, BundleTable table, RuleContext context) {
         this.ownership = ownership;
         this.policy = policy;
-        this.electorate = electorate;
-        this.candidacies = candidacies;
+        this.table = table;
+        this.voting = table.voting();
+        this.electorate = voting.electorate();
+        this.candidacies = table.candidacies();
         this.context = context;
     }
 
@@ -63,7 +68,7 @@ public final class OwnershipState {
             members.add(peer.isEmpty() ? self(now) : member(peer.get()));
             peer.flatMap(it -> obstacle(now, it)).ifPresent(obstacles::add);
             if (!policy.quorum().witnesses().contains(name)
-                    && electorate.selfFence().lacksWatchdog(peer)) {
+                    && voting.watchdog().lacksWatchdog(peer)) {
                 obstacles.add(name + " has no armed watchdog");
             }
         }
@@ -152,9 +157,9 @@ public final class OwnershipState {
     private Claim claim(Moment now, Candidacy candidacy, Set<String> obstacles) {
         List<NodeName> owners = new ArrayList<>();
         List<NodeName> failedOn = new ArrayList<>();
-        boolean moving = electorate.handover(candidacy).isPresent();
+        boolean moving = table.ranking().handover(candidacy.claim()).isPresent();
         for (NodeName node : policy.nodes()) {
-            Stance stance = electorate.stance(now, node, candidacy);
+            Stance stance = electorate.stance(now, node, candidacy.claim());
             if (stance == Stance.OWNING) {
                 owners.add(node);
             } else if (stance == Stance.UNFIT) {
@@ -171,12 +176,12 @@ public final class OwnershipState {
                 candidacy.bundle().names(),
                 owners.stream().findFirst(),
                 failedOn,
-                candidacy.explanation().preemption().manual());
+                table.placementOf(candidacy).preemption().manual());
     }
 
     /** Whether a node is about to take the unowned bundle, or to retry its failed start. */
     private boolean due(Moment now, Candidacy candidacy, List<NodeName> failedOn) {
-        return !failedOn.isEmpty() || candidacy.explanation().wanted(now).isPresent();
+        return !failedOn.isEmpty() || table.placementOf(candidacy).wanted(now).isPresent();
     }
 
     private void addProgressObstacles(Moment now, Set<String> obstacles) {
@@ -205,14 +210,14 @@ public final class OwnershipState {
     private boolean owns(Moment now, NodeName node, GroupName group) {
         return candidacies
                 .of(group)
-                .filter(it -> electorate.stance(now, node, it) == Stance.OWNING)
+                .filter(it -> electorate.stance(now, node, it.claim()) == Stance.OWNING)
                 .isPresent();
     }
 
     /** Why each allowed owner of the group would not take it, as in "bob is dead". */
     public List<String> ineligible(Moment now, GroupName group) {
         return candidacies.of(group).stream()
-                .flatMap(it -> electorate.placement(now, it).candidates().stream())
+                .flatMap(it -> table.ranking().placement(now, it.claim()).candidates().stream())
                 .flatMap(it -> it.unable().map(why -> it.node() + " " + why).stream())
                 .toList();
     }
@@ -220,7 +225,9 @@ public final class OwnershipState {
     /** For a model node: it owns the bundle through a manual move. */
     public void restoreManualMove(Moment now, GroupName bundle) {
         Handover move = new Handover(policy.self(), true, Duration.ZERO);
-        candidacies.byName().get(bundle).explanation().preemption().begin(now, Optional.of(move));
+        table.placementOf(candidacies.byName().get(bundle))
+                .preemption()
+                .begin(now, Optional.of(move));
     }
 
     /** For a model node: the bundle, which another node owns, has just failed to start here. */

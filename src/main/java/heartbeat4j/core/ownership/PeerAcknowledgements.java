@@ -1,7 +1,10 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.PeerOwnershipState;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,4 +20,19 @@ public record PeerAcknowledgements(long acknowledged, Optional<NodeName> heartbe
 
     public static final PeerAcknowledgements NONE =
             new PeerAcknowledgements(NOBODY, Optional.empty());
+
+    /** The acknowledgements of the peers that are alive and have not shut down. */
+    static PeerAcknowledgements of(Electorate electorate) {
+        List<PeerOwnershipState> living =
+                electorate.members().stream().filter(PeerOwnershipState::present).toList();
+        return new PeerAcknowledgements(
+                living.stream()
+                        .mapToLong(member -> member.informed() ? member.acknowledged() : 0)
+                        .min()
+                        .orElse(NOBODY),
+                living.stream()
+                        .filter(PeerOwnershipState::isHeartbeat3)
+                        .map(PeerOwnershipState::name)
+                        .findFirst());
+    }
 }

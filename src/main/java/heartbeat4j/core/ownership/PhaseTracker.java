@@ -10,6 +10,8 @@ import heartbeat4j.core.message.Body;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.voting.Bundle;
+import heartbeat4j.core.voting.Phase;
 
 import java.time.Duration;
 import java.util.Map;
@@ -25,7 +27,11 @@ public final class PhaseTracker {
     private final ResourceTable resources;
     private final Outbox outbox;
     private Phase phase = new Phase.Init();
+
+    /** Set for good when this generation first joins; a change of protocol does not clear it. */
     private boolean member;
+
+    /** Set at each change of protocol: an operator had moved foreign groups to this node. */
     private boolean keepsManualMoves;
 
     /** From the daemon before a planned restart; cleared when this node has joined. */

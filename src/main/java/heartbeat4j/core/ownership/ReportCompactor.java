@@ -7,6 +7,7 @@ import heartbeat4j.core.message.Message;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.voting.Bundle;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -9,15 +9,16 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.voting.Candidacy;
+import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.core.voting.Phase;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -26,19 +27,21 @@ import java.util.function.Predicate;
 
 /**
  * Presents the ownership state in Heartbeat's terms, for its commands, log monitors and peers:
- * local and foreign resource sets, held or in transition. It makes no decisions; the Heartbeat 3
- * adapter accesses the ownership protocol through it.
+ * local and foreign resource sets, held or in transition. Every cluster needs this, whatever its
+ * peers run.
  */
 public final class ResourceSets {
-    /** A handover that the ownership protocol proposes and the peer must agree to. */
-    public record Offer(Holdings scope, MoveReason motive, String because) {}
-
     private final Electorate electorate;
     private final Collection<Candidacy> candidacies;
     private final ResourceTable resources;
     private final Outbox outbox;
+
+    /** The peer was gone in the previous step, so its loss has been logged. */
     private boolean alone;
+
+    /** From the peer's latest claim: none of its groups is in transition. */
     private boolean peerStable;
+
     private Holdings giving = Holdings.NONE;
     private Holdings taking = Holdings.NONE;
 
@@ -54,11 +57,11 @@ public final class ResourceSets {
     }
 
     /** The scope is from this node's viewpoint. */
-    List<Candidacy> within(Holdings scope) {
+    public List<Candidacy> within(Holdings scope) {
         return candidacies.stream().filter(each -> !resourceSet(each).disjoint(scope)).toList();
     }
 
-    private Holdings resourceSet(Candidacy candidacy) {
+    public Holdings resourceSet(Candidacy candidacy) {
         List<Group> lines = candidacy.bundle().groups();
         if (lines.size() > 1 && !electorate.translated()) {
             // An address may tie lines of different nodes together.
@@ -70,7 +73,7 @@ public final class ResourceSets {
                 : Holdings.FOREIGN;
     }
 
-    private Holdings where(Predicate<Candidacy> rule) {
+    public Holdings where(Predicate<Candidacy> rule) {
         Holdings sides = Holdings.NONE;
         for (Candidacy candidacy : candidacies) {
             if (resourceSet(candidacy).minus(sides) != Holdings.NONE && rule.test(candidacy)) {
@@ -134,91 +137,8 @@ public final class ResourceSets {
                 .orElse(true);
     }
 
-    // ---- for the translator; all scopes are from this node's viewpoint ----
-
-    /** The bundle name of the local or the foreign set. */
-    public GroupName name(Holdings resourceSet) {
-        return within(resourceSet).getFirst().name();
-    }
-
-    /** The sets that this node holds and is not releasing. */
-    public Holdings kept() {
-        return where(ResourceSets::kept);
-    }
-
-    private static boolean kept(Candidacy each) {
-        return each.stance() == Stance.OWNING || each.stance() == Stance.FOUND;
-    }
-
-    /** The sets that this node is releasing and has yet to stop. */
-    public Holdings releasing() {
-        return where(each -> each.stance() == Stance.RELEASING);
-    }
-
-    /** See {@link Candidacy#unstarted}. */
-    public Holdings unstarted() {
-        return where(Candidacy::unstarted);
-    }
-
-    /** The sets in which a group recently failed to start here. */
-    public Holdings startFailed() {
-        return where(Candidacy::startFailed);
-    }
-
-    /** The sets for which the peer has the lower health penalty. */
-    public Holdings healthierOnPeer() {
-        return where(each -> electorate.lead(peer().name(), each) > 0);
-    }
-
-    /** The sets for which the peer has the higher health penalty. */
-    public Holdings healthierHere() {
-        return where(each -> electorate.lead(peer().name(), each) < 0);
-    }
-
-    /** Whether the peer was fenced and no newer generation has been seen. */
-    public boolean peerOff() {
-        return peer().off();
-    }
-
-    /** Whether this node no longer has to wait for the peer to stop anything. */
-    public boolean peerGone(Moment now) {
-        return peer().gone(now);
-    }
-
-    private PeerOwnershipState peer() {
+    public PeerOwnershipState peer() {
         return electorate.onlyPeer().orElseThrow();
-    }
-
-    /** One offer for each set that should move to the peer now. */
-    public List<Offer> offers() {
-        List<Offer> offers = new ArrayList<>();
-        for (Candidacy each : candidacies) {
-            each.offer()
-                    .ifPresent(
-                            it ->
-                                    offers.add(
-                                            new Offer(
-                                                    resourceSet(each), it.motive(), it.because())));
-        }
-        return offers;
-    }
-
-    /**
-     * Releases these sets to the peer.
-     *
-     * @param waits the peer waits until they have stopped, so a group that fails to stop is kept
-     */
-    public void cede(Moment now, Holdings scope, boolean waits, String because) {
-        Optional<Handover> to =
-                Optional.of(new Handover(peer().name(), true, Duration.ZERO)).filter(_ -> waits);
-        within(scope).stream()
-                .filter(ResourceSets::kept)
-                .forEach(each -> each.cede(now, to, because));
-    }
-
-    /** Ignores recent start failures of these sets, because the peer will not take them. */
-    public void tryAgain(Moment now, Holdings scope) {
-        within(scope).forEach(each -> each.tryAgain(now));
     }
 
     // ---- Heartbeat's log lines, which monitors match ----
@@ -250,7 +170,7 @@ public final class ResourceSets {
 
     /** Logs handovers, after the evaluation; scopes are from the releasing node's viewpoint. */
     void logHandover(PeerOwnershipState other, BooleanSupplier settled) {
-        Holdings gives = where(each -> each.handover().isPresent());
+        Holdings gives = where(each -> each.claim().handover().isPresent());
         if (gives.minus(giving) != Holdings.NONE) {
             logStandby(electorate.self(), gives);
         }

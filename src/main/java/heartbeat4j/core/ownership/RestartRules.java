@@ -4,6 +4,7 @@ import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.fencing.Fences;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.RestartState;
 import heartbeat4j.core.membership.RestartState.AbsentPeer;
@@ -12,6 +13,11 @@ import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.voting.Candidacies;
+import heartbeat4j.core.voting.Candidacy;
+import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.core.voting.Voting;
 
 import java.util.List;
 import java.util.Map;
@@ -31,20 +37,19 @@ public final class RestartRules {
     public static final int UNACKED_BEATS = 3;
 
     private final Policy policy;
+    private final BundleTable table;
+    private final Voting voting;
     private final Electorate electorate;
     private final Candidacies candidacies;
     private final Fences fences;
     private final RuleContext context;
 
-    RestartRules(
-            Policy policy,
-            Electorate electorate,
-            Candidacies candidacies,
-            Fences fences,
-            RuleContext context) {
+    RestartRules(Policy policy, BundleTable table, Fences fences, RuleContext context) {
         this.policy = policy;
-        this.electorate = electorate;
-        this.candidacies = candidacies;
+        this.table = table;
+        this.voting = table.voting();
+        this.electorate = voting.electorate();
+        this.candidacies = table.candidacies();
         this.fences = fences;
         this.context = context;
     }
@@ -71,10 +76,11 @@ public final class RestartRules {
     public boolean lastOwner(Moment now) {
         List<Candidacy> stopped =
                 candidacies.all().stream()
-                        .filter(it -> holds(it) && !electorate.admin().pinned(it))
+                        .filter(it -> holds(it) && !voting.admin().pinned(it.claim()))
                         .toList();
         return !stopped.isEmpty()
-                && stopped.stream().noneMatch(it -> electorate.otherEligible(now, it));
+                && stopped.stream()
+                        .noneMatch(it -> voting.eligibility().otherEligible(now, it.claim()));
     }
 
     private static boolean holds(Candidacy candidacy) {
@@ -127,7 +133,7 @@ public final class RestartRules {
         if (!member.peer().dead() || reason(now, member).isPresent()) {
             return Optional.empty();
         }
-        boolean awaitsOperator = electorate.selfFence().awaitsOperator(member);
+        boolean awaitsOperator = voting.watchdog().awaitsOperator(member);
         if (!awaitsOperator && candidacies.all().stream().noneMatch(RestartRules::holds)) {
             return Optional.empty();
         }
@@ -164,7 +170,7 @@ public final class RestartRules {
     private Map<GroupName, Moment> manualMoves() {
         Map<GroupName, Moment> moves = new TreeMap<>();
         for (Candidacy candidacy : candidacies.all()) {
-            candidacy
+            table.placementOf(candidacy)
                     .manualMoveEnd()
                     .ifPresent(
                             end ->
@@ -184,7 +190,7 @@ public final class RestartRules {
                 || member.off()
                 || !member.gone(now)
                 || electorate.reachableElsewhere(member)
-                || electorate.selfFence().awaitsOperator(member)) {
+                || voting.watchdog().awaitsOperator(member)) {
             return Optional.empty();
         }
         // With a device, a pair does not count a peer as gone that could have acquired a group.

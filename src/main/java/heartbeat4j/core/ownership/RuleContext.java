@@ -3,6 +3,7 @@ package heartbeat4j.core.ownership;
 import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.step.Outbox;
 
 /** The collaborators of an {@link OwnershipProtocol}; they survive a change of protocol. */
@@ -12,4 +13,5 @@ public record RuleContext(
         ResourceTable resources,
         ConfigConsistency consistency,
         LocalCondition condition,
-        PhaseTracker stage) {}
+        PhaseTracker stage,
+        PlacementFactory placement) {}

@@ -7,6 +7,8 @@ import heartbeat4j.core.Durations;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.fencing.Fences;
+import heartbeat4j.core.fencing.SelfFence;
 import heartbeat4j.core.groups.Checks;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Membership;
@@ -18,6 +20,9 @@ import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.placement.MoveReason;
+import heartbeat4j.core.placement.Moves;
+import heartbeat4j.core.placement.PingLimits;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.Status;
@@ -26,6 +31,16 @@ import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.StateChange;
 import heartbeat4j.core.step.Wait;
+import heartbeat4j.core.voting.Candidacies;
+import heartbeat4j.core.voting.Candidacy;
+import heartbeat4j.core.voting.Election;
+import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.LegacyPeerReport;
+import heartbeat4j.core.voting.OnlyPeer;
+import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.core.voting.Phase;
+import heartbeat4j.core.voting.Tiebreak;
+import heartbeat4j.core.voting.Voting;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,10 +55,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides which groups this node owns: those for which a majority of all members votes. Votes are
- * renewed with every heartbeat, and a node that loses the majority stops its groups before the
- * others may take them. In a pair, or with {@code quorum off}, a group is taken when all reachable
- * nodes agree; a tie-breaker may then decide which node is isolated.
+ * Connects voting, fencing and placement to the node: it passes each event to them, and evaluates
+ * them in a fixed order. The rules themselves are in their own packages.
  */
 public final class VotingOwnership implements OwnershipProtocol {
     /** The batching delay per answer that one peer reads from another; 16 nodes have 210. */
@@ -55,7 +68,10 @@ public final class VotingOwnership implements OwnershipProtocol {
     private final ResourceTable resources;
     private final Electorate electorate;
     private final Checks checks;
-    private final Voter voter;
+    private final BundleTable table;
+    private final Voting voting;
+    private final Election election;
+    private final SelfFence selfFence;
     private final Moves moves;
     private final ResourceSets sides;
     private final HeartbeatReader heartbeats;
@@ -66,23 +82,20 @@ public final class VotingOwnership implements OwnershipProtocol {
     private Policy policy;
     private final PhaseTracker stage;
     private Moment now;
+
+    /** The quorum state that was logged last. */
     private boolean wasQuorate;
 
     private List<OwnershipReport.Entry> entries = List.of();
     private Predicate<GroupName> mayStart = _ -> true;
 
-    /**
-     * Creates the protocol, which first waits for the local resources to be probed.
-     *
-     * @param translated the only peer, if it uses Heartbeat 3's protocol; see {@link
-     *     #applyLegacyReport}
-     */
-    public VotingOwnership(
-            Policy policy,
-            Collection<Peer> peers,
-            Optional<OnlyPeer> translated,
-            RuleContext context,
-            Moment now) {
+    /** Creates the protocol, which first waits for the local resources to be probed. */
+    public VotingOwnership(Policy policy, Collection<Peer> peers, RuleContext context, Moment now) {
+        this(policy, new BundleTable(policy, peers, context.placement(), context), context, now);
+    }
+
+    /** Creates the protocol around a table that the caller has adapted to its peer. */
+    public VotingOwnership(Policy policy, BundleTable table, RuleContext context, Moment now) {
         LocalCondition own = context.condition();
         this.policy = policy;
         this.context = context;
@@ -92,24 +105,19 @@ public final class VotingOwnership implements OwnershipProtocol {
         this.checks = own.checks();
         this.now = now;
         this.stage = context.stage();
-        this.electorate = new Electorate(policy, peers, context.consistency(), transmitter, own);
-        Optional<PeerOwnershipState> only = electorate.onlyPeer();
-        translated.ifPresent(it -> only.orElseThrow().translate(it));
-        this.candidacies = new Candidacies(policy, electorate, context);
+        this.table = table;
+        this.voting = table.voting();
+        this.electorate = voting.electorate();
+        this.selfFence = own.selfFence();
+        this.candidacies = table.candidacies();
         this.sides = new ResourceSets(electorate, candidacies.all(), resources, outbox);
-        this.voter = new Voter(electorate, now);
-        this.moves = new Moves(electorate, candidacies::of, transmitter, outbox);
-        this.heartbeats = new HeartbeatReader(electorate, sides, moves, dirty, context);
+        this.election = new Election(now, voting, candidacies, resources);
+        this.moves = new Moves(table.placementContext(), candidacies::of, transmitter, outbox);
+        this.heartbeats = new HeartbeatReader(voting, sides, moves, dirty, context);
         this.fences =
                 new Fences(
-                        policy,
-                        electorate,
-                        this::groupsHeldBy,
-                        own.health(),
-                        transmitter,
-                        outbox,
-                        now);
-        BooleanSupplier certain = () -> fences.runsNothing(only.orElseThrow());
+                        policy, voting, this::groupsHeldBy, own.health(), transmitter, outbox, now);
+        BooleanSupplier certain = () -> fences.runsNothing(electorate.onlyPeer().orElseThrow());
         this.tiebreak = new Tiebreak(policy, other(), certain, own.tiebreaker(), outbox, now);
         bundle();
     }
@@ -145,11 +153,7 @@ public final class VotingOwnership implements OwnershipProtocol {
                             .toList());
         }
         // Expire votes first: the end of one script must not start the next without a majority.
-        boolean lapsed = false;
-        for (Candidacy each : candidacies.all()) {
-            lapsed |= now.reached(each.evaluateAt()) && each.expireVotes(now, ownVote(each));
-        }
-        if (lapsed) {
+        if (election.expireVotes(now)) {
             applyTargets();
         }
     }
@@ -162,7 +166,9 @@ public final class VotingOwnership implements OwnershipProtocol {
     @Override
     public boolean retire() {
         fences.end();
-        return sides.within(Holdings.FOREIGN).stream().anyMatch(Candidacy::manuallyPlaced);
+        return sides.within(Holdings.FOREIGN).stream()
+                .flatMap(it -> table.placementOf(it).manualMoveEnd().stream())
+                .anyMatch(Moment.NEVER::equals);
     }
 
     // ---- events ----
@@ -188,7 +194,7 @@ public final class VotingOwnership implements OwnershipProtocol {
             case RETURNED -> {
                 electorate.member(peer.name()).orElseThrow().returned();
                 // The peer may still be serving groups that this node has taken over.
-                electorate.renewal().answerWith(electorate.nextBeat());
+                voting.renewal().answerWith(electorate.nextBeat());
             }
             case FIRST_SEEN, RESTARTED -> {
                 PeerOwnershipState member = electorate.member(peer.name()).orElseThrow();
@@ -210,7 +216,8 @@ public final class VotingOwnership implements OwnershipProtocol {
                         each ->
                                 concerns(silent)
                                         && !leaving()
-                                        && electorate.isSuccessor(now, each, silent.name()))
+                                        && table.ranking()
+                                                .isSuccessor(now, each.claim(), silent.name()))
                 .flatMap(each -> each.bundle().names().stream())
                 .toList();
     }
@@ -304,7 +311,12 @@ public final class VotingOwnership implements OwnershipProtocol {
                 .flatMap(
                         other ->
                                 sides.within(scope).stream()
-                                        .flatMap(it -> it.heldBack(now, other.name()).stream())
+                                        .flatMap(
+                                                it ->
+                                                        table
+                                                                .placementOf(it)
+                                                                .heldBack(now, other.name())
+                                                                .stream())
                                         .findFirst());
     }
 
@@ -341,16 +353,16 @@ public final class VotingOwnership implements OwnershipProtocol {
         stage.enter(new Phase.Leaving(true, phase().joined(), why), why);
         outbox.add(new Action.DropAddresses());
         fences.stopReporting();
-        electorate.updateSelf(false);
-        candidacies.all().forEach(each -> each.settle(now, ownVote(each), true));
+        electorate.updateSelf(false, checks.points());
+        election.releaseAll(now);
         applyTargets();
     }
 
     @Override
-    public void setPingLimits(boolean home, boolean away) {
+    public void setPingLimits(PingLimits limits) {
         // Ping nodes affect placement only in a pair.
         if (electorate.onlyPeer().isPresent()) {
-            electorate.setPingLimits(home, away);
+            table.placementContext().health().setPingLimits(limits);
         }
     }
 
@@ -360,7 +372,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     public void settle(boolean communicationUp) {
         bundle();
         settlePhase(communicationUp);
-        electorate.updateSelf(willing());
+        electorate.updateSelf(willing(), checks.points());
         settleTiebreak();
         settleAdmin();
         if (phase() instanceof Phase.Init
@@ -369,7 +381,7 @@ public final class VotingOwnership implements OwnershipProtocol {
             assumeTakenOver("this node lost quorum during startup");
         }
         fences.settle(now, tiebreak.undecided(now));
-        electorate.relay().settle(now);
+        voting.relay().settle(now);
         Optional<PeerOwnershipState> partner = electorate.onlyPeer().filter(_ -> phase().stable());
         partner.ifPresent(other -> sides.logPeerLoss(now, other));
         logQuorum();
@@ -378,8 +390,8 @@ public final class VotingOwnership implements OwnershipProtocol {
         partner.filter(other -> !other.translated())
                 .ifPresent(other -> sides.logHandover(other, this::settledHere));
         resources.settle(now);
-        electorate.selfFence().settle(now, electorate, candidacies.all());
-        candidacies.forgetRemoved();
+        selfFence.settle(now, electorate, candidacies.claims());
+        table.forgetRemoved();
         switch (phase()) {
             case Phase.Leaving leaving ->
                     stage.settleLeaving(
@@ -398,21 +410,21 @@ public final class VotingOwnership implements OwnershipProtocol {
         }
         electorate.onlyPeer().ifPresent(it -> it.awaitTiebreak(tiebreak.awaited(now)));
         tiebreak.settle(now);
-        electorate.settle(now, tiebreak, candidacies.all());
+        voting.settle(now, tiebreak, candidacies.claims());
     }
 
     /** What a probe after maintenance has found is treated as if found at daemon start. */
     private void settleAdmin() {
         for (Candidacy each : candidacies.all()) {
-            if (electorate.admin().pinned(each)
+            if (voting.admin().pinned(each.claim())
                     && each.bundle().any(resources::takeDiscovered)
                     && phase().stable()
                     && !each.stance().occupies()) {
-                each.found(now, Optional.empty());
+                each.found(now);
                 dirty.all();
             }
         }
-        if (electorate.admin().settle(now, leaving())) {
+        if (voting.admin().settle(now, leaving())) {
             dirty.all();
         }
     }
@@ -426,13 +438,10 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     /** Updates the votes and candidacies of the groups that may have changed. */
     private void evaluate() {
-        boolean chooses = phase().joined() && voter.mayChoose(now);
-        DirtyGroups.GlobalInputs circumstances =
-                electorate.globalInputs(now, phase(), willing(), chooses);
-        boolean all = dirty.begin(now, circumstances, policy.timing());
+        boolean all = dirty.begin(now, globalInputs(), policy.timing());
         Set<GroupName> groups = new LinkedHashSet<>(dirty.changed());
         if (all) {
-            groups.addAll(voter.named(candidacies.byName()));
+            groups.addAll(election.names());
         } else {
             candidacies.all().stream()
                     .filter(each -> each.inProgress() || now.reached(each.evaluateAt()))
@@ -441,25 +450,24 @@ public final class VotingOwnership implements OwnershipProtocol {
         if (groups.isEmpty() && phase().joined()) {
             return;
         }
-        List<Candidacy> evaluated =
-                candidacies.all().stream().filter(each -> groups.contains(each.name())).toList();
-        evaluated.forEach(each -> groups.addAll(each.bundle().parts()));
-        boolean changed = true;
-        // A stance and this node's vote depend on each other; each changes once or twice.
-        for (int i = 0; changed && i < 4; i++) {
-            changed = voter.settle(now, groups, chooses, candidacies.byPart());
-            for (Candidacy candidacy : evaluated) {
-                changed |= candidacy.settle(now, ownVote(candidacy), mustRelease(candidacy));
-            }
-        }
-        evaluated.forEach(each -> each.scheduleEvaluation(now, ownVote(each)));
-        List<OwnershipReport.Entry> current =
-                candidacies.entries(now, voter, phase(), policy.pair());
+        List<OwnershipReport.Entry> current = election.evaluate(now, phase(), groups);
         checks.setFailedStarts(candidacies.bundles().groupsOf(current, Stance.UNFIT::equals));
         if (!current.equals(entries)) {
             entries = List.copyOf(current);
             updateFences();
         }
+    }
+
+    private DirtyGroups.GlobalInputs globalInputs() {
+        return new DirtyGroups.GlobalInputs(
+                phase(),
+                willing(),
+                electorate.quorate(now),
+                election.mayElect(now, phase()),
+                electorate.memberChange().holdsStarts(),
+                electorate.memberChange().evictsGroups(),
+                electorate.ownPenalty(),
+                electorate.members().stream().map(member -> member.summary(now)).toList());
     }
 
     private int groupsHeldBy(PeerOwnershipState member) {
@@ -475,46 +483,11 @@ public final class VotingOwnership implements OwnershipProtocol {
     private boolean willing() {
         return phase().stable()
                 && !policy.quorum().witnesses().contains(policy.self())
-                && electorate.selfFence().unarmed().isEmpty();
+                && selfFence.unarmed().isEmpty();
     }
 
     private void applyTargets() {
-        if (phase().joined() || leaving()) {
-            // A node that shuts down stops everything that runs here, whichever node owned it.
-            candidacies.all().stream()
-                    .filter(each -> !leaving() && !policy.pair() && candidacies.configured(each))
-                    .forEach(each -> each.renamed(now));
-            resources.confirmOwnership(
-                    group ->
-                            candidacies
-                                    .of(group)
-                                    .filter(it -> it.stance() == Stance.OWNING)
-                                    .isPresent());
-            boolean held = electorate.memberChange().holdsStarts();
-            if (held) {
-                candidacies.ownedGroups().forEach(resources::confirmLeftRunning);
-            }
-            boolean free = !held && electorate.relay().unreachableHolder(now).isEmpty();
-            Predicate<GroupName> ready = mayStart.and(sides.stoppedByPeer(now, policy.moves()));
-            Predicate<GroupName> allowed = free ? ready : ready.and(resources::proven);
-            resources.wantEach(
-                    group -> candidacies.of(group).orElseThrow().wish(group, allowed.test(group)));
-        } else if (resources.probed() && electorate.onlyPeer().isEmpty()) {
-            candidacies.all().forEach(each -> each.yieldWhileStarting(now));
-        }
-    }
-
-    /** Whether this node must release the bundle regardless of votes. */
-    private boolean mustRelease(Candidacy candidacy) {
-        return leaving()
-                || !candidacies.configured(candidacy)
-                || electorate.selfFence().unarmed().isPresent()
-                || electorate.memberChange().evictsGroups()
-                || electorate.admin().evicts(candidacy);
-    }
-
-    private boolean ownVote(Candidacy candidacy) {
-        return voter.vote(candidacy.name()).equals(Optional.of(policy.self()));
+        election.applyTargets(now, phase(), mayStart.and(sides.stoppedByPeer(now, policy.moves())));
     }
 
     @Override
@@ -522,9 +495,9 @@ public final class VotingOwnership implements OwnershipProtocol {
         if (!phase().stable()) {
             return List.of();
         }
-        List<Wait> waits = new ArrayList<>(GroupWaits.of(now, electorate, candidacies.all()));
+        List<Wait> waits = new ArrayList<>(GroupWaits.of(now, table));
         waits.addAll(fences.waits(now));
-        electorate.admin().waits().ifPresent(waits::add);
+        voting.admin().waits().ifPresent(waits::add);
         electorate
                 .onlyPeer()
                 .map(other -> "Groups of %s are not acquired".formatted(other.name()))
@@ -537,9 +510,13 @@ public final class VotingOwnership implements OwnershipProtocol {
         if (!(phase() instanceof Phase.Init) || !communicationUp || !resources.probed()) {
             return;
         }
-        candidacies.all().stream()
-                .filter(candidacy -> !candidacy.released())
-                .forEach(each -> each.found(now, stage.manualMoveEnd(each.bundle())));
+        for (Candidacy each : candidacies.all()) {
+            if (!each.claim().released()) {
+                each.found(now);
+                stage.manualMoveEnd(each.bundle())
+                        .ifPresent(table.placementOf(each)::inheritManualMove);
+            }
+        }
         stage.joins(electorate.translated() ? new Phase.Starting() : new Phase.Stable());
     }
 
@@ -558,14 +535,10 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     @Override
     public Moment wakeAt() {
-        Moment wake = Moment.earlier(resources.wakeAt(), electorate.wakeAt(now));
-        wake = Moment.earlier(wake, voter.wakeAt(now));
-        wake = Moment.earlier(wake, electorate.selfFence().wakeAt());
+        Moment wake = Moment.earlier(resources.wakeAt(), election.wakeAt(now));
+        wake = Moment.earlier(wake, selfFence.wakeAt());
         wake = Moment.earlier(wake, fences.wakeAt());
         wake = Moment.earlier(wake, tiebreak.wakeAt(now, holdsAnything()));
-        for (Candidacy candidacy : candidacies.all()) {
-            wake = Moment.earlier(wake, candidacy.evaluateAt());
-        }
         return Moment.earlier(wake, stage.wakeAt());
     }
 
@@ -582,7 +555,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     @Override
     public Moment extraBeatAt(Moment lastBeat) {
         return Moment.later(
-                electorate.renewal().dueAt(now, lastBeat, transmitter.lastBeat()),
+                voting.renewal().dueAt(now, lastBeat, transmitter.lastBeat()),
                 lastBeat.plus(batchDelay()));
     }
 
@@ -593,7 +566,7 @@ public final class VotingOwnership implements OwnershipProtocol {
                 OptionalLong.of(deadtime.toMillis()),
                 true,
                 reportablePhase().flatMap(_ -> sides.claim(settledHere())),
-                reportablePhase().map(_ -> electorate.ownReport(now, entries)));
+                reportablePhase().map(_ -> voting.ownReport(now, entries)));
     }
 
     /** Nothing is reported before the resources have been probed. */
@@ -656,17 +629,17 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     @Override
     public List<Status.GroupView> explained(List<Status.GroupView> views) {
-        return candidacies.explained(now, views);
+        return table.explained(now, views);
     }
 
     @Override
     public Map<GroupName, List<NodeName>> ownersByGroup() {
-        return candidacies.ownersByGroup(now);
+        return table.ownersByGroup(now);
     }
 
     @Override
     public PeerAcknowledgements acknowledgements() {
-        return electorate.acknowledgements();
+        return PeerAcknowledgements.of(electorate);
     }
 
     @Override
@@ -681,12 +654,12 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     @Override
     public RestartRules restartRules() {
-        return new RestartRules(policy, electorate, candidacies, fences, context);
+        return new RestartRules(policy, table, fences, context);
     }
 
     @Override
     public Optional<OwnershipState> state() {
-        return Optional.of(new OwnershipState(this, policy, electorate, candidacies, context));
+        return Optional.of(new OwnershipState(this, policy, table, context));
     }
 
     public ResourceSets sides() {

@@ -1,2 +1,2 @@
-/** Decides which node owns each group: placement, votes and fencing. */
+/** Connects voting, fencing and placement to a node, and explains their decisions. */
 package heartbeat4j.core.ownership;

@@ -11,6 +11,7 @@ import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.address.AddressPolicy;
+import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.engine.EngineConfig;
 import heartbeat4j.engine.SignedMessageCodec;
@@ -42,7 +43,12 @@ public final class ConfigMapper {
                         rules.conflict() == AddressRules.Conflict.TAKE,
                         rules.families() == AddressRules.Families.ANY);
         return new EngineConfig(
-                policy, addresses, keyring(configuration.keys()), sending(configuration), uuid);
+                policy,
+                addresses,
+                keyring(configuration.keys()),
+                sending(configuration),
+                uuid,
+                PlacementFactory.STANDARD);
     }
 
     public static List<RespawnedPrograms.Line> programs(Configuration configuration) {

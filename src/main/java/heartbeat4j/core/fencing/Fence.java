@@ -1,0 +1,262 @@
+package heartbeat4j.core.fencing;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Formats;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.FenceDevice;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Wait;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The attempts to fence one node. They run one at a time with exponential backoff and never stop,
+ * because nothing else is safe.
+ *
+ * <pre>
+ * Idle --wanted--> Due --delay has elapsed----> Running --OK--> Confirmed
+ *                   ^                              |                ^
+ *                   +--failed: after 5 s, 10 s, ...+                |
+ * any but Idle --an operator confirms it is off---------------------+
+ * any --cancelled--> Idle: a running attempt is aborted and its result ignored
+ * </pre>
+ */
+public final class Fence {
+    /** The delay after the first failed attempt; it doubles after each further failure. */
+    static final Duration RETRY = Duration.ofSeconds(5);
+
+    static final Duration RETRY_MAX = Duration.ofSeconds(60);
+
+    private sealed interface State {
+        record Idle() implements State {}
+
+        /** The next attempt may start at this time, provided the victim's silence is conclusive. */
+        record Due(Moment from) implements State {}
+
+        /** Only the result of this attempt counts. */
+        record Running(FenceId attempt) implements State {}
+
+        /** The node is off. */
+        record Confirmed() implements State {}
+    }
+
+    /** What has caused the fencing; only silence must first become conclusive. */
+    private enum Trigger {
+        SILENCE,
+        VICTIM,
+        OPERATOR
+    }
+
+    private final NodeName victim;
+    private final Supplier<FenceId> ids;
+    private final Outbox outbox;
+    private State state = new State.Idle();
+    private Optional<FenceId> underWay = Optional.empty();
+    private String reason = "";
+    private String waitsFor = "";
+    private Trigger trigger = Trigger.SILENCE;
+    private Moment evidenceFrom = Moment.LONG_AGO;
+    private long failures;
+    private String lastFailure = "";
+
+    public Fence(NodeName victim, Supplier<FenceId> ids, Outbox outbox) {
+        this.victim = victim;
+        this.ids = ids;
+        this.outbox = outbox;
+    }
+
+    public NodeName victim() {
+        return victim;
+    }
+
+    /**
+     * Schedules fencing and resets the failure count.
+     *
+     * @param why passed to the fence device, as an argument of a fence script
+     * @param waitsFor why the first attempt is delayed; may be empty
+     */
+    public void schedule(Moment from, String why, String waitsFor) {
+        failures = 0;
+        lastFailure = "";
+        reason = why;
+        this.waitsFor = waitsFor;
+        trigger = Trigger.SILENCE;
+        enter(new State.Due(from));
+    }
+
+    /** Fences immediately, even if heartbeats arrive: the victim has requested it. */
+    public void requestByVictim(Moment now, String why) {
+        schedule(now, why, "");
+        trigger = Trigger.VICTIM;
+    }
+
+    /** Fences immediately, even if heartbeats arrive: an operator has requested it. */
+    public void requestByOperator(Moment now) {
+        if (!running()) {
+            requestByVictim(now, "an operator asked for it");
+        }
+        trigger = Trigger.OPERATOR;
+    }
+
+    /** Whether the next attempt is based only on the victim's silence. */
+    boolean dueForSilence() {
+        return state instanceof State.Due && trigger == Trigger.SILENCE;
+    }
+
+    /** Whether an operator requested this fencing, in which case nothing else cancels it. */
+    public boolean manual() {
+        return trigger == Trigger.OPERATOR;
+    }
+
+    public boolean running() {
+        return state instanceof State.Running;
+    }
+
+    /** Cancels fencing and discards any confirmation. */
+    public void end() {
+        enter(new State.Idle());
+    }
+
+    /** The only place where the state changes; aborts a running attempt. */
+    private void enter(State next) {
+        if (running()) {
+            underWay.ifPresent(attempt -> outbox.add(new Action.CancelFence(attempt)));
+        }
+        if (next instanceof State.Running(FenceId attempt)) {
+            underWay = Optional.of(attempt);
+        }
+        state = next;
+    }
+
+    /** Records an operator's confirmation that the node is off. */
+    public void confirm() {
+        enter(new State.Confirmed());
+    }
+
+    /** Applies the result of an attempt; returns false if the attempt was obsolete. */
+    public boolean finished(Moment now, FenceId attempt, FenceResult result) {
+        if (underWay.equals(Optional.of(attempt))) {
+            underWay = Optional.empty();
+        }
+        if (!state.equals(new State.Running(attempt))) {
+            return false;
+        }
+        switch (result.verdict()) {
+            case OK -> {
+                outbox.decide(INFO, "Fencing of node %s confirmed".formatted(victim), "");
+                enter(new State.Confirmed());
+            }
+            case BAD, BAD_HOST -> {
+                Duration pause = pauseAfter(failures);
+                failures++;
+                // An operator's request covers one attempt.
+                if (trigger == Trigger.OPERATOR) {
+                    trigger = Trigger.SILENCE;
+                }
+                lastFailure = result.reason();
+                waitsFor = "";
+                outbox.decide(
+                        ERROR,
+                        "STONITH of %s failed.  Retrying...".formatted(victim),
+                        ("%s; next attempt in %s; takeover is blocked; if you are sure"
+                                        + " that the node is off, run: ha fence-confirm %s")
+                                .formatted(result.reason(), Formats.seconds(pause), victim));
+                enter(new State.Due(now.plus(pause)));
+            }
+        }
+        return true;
+    }
+
+    /** 5, 10, 20, 40 seconds, then a minute each time. */
+    public static Duration pauseAfter(long failures) {
+        return Durations.shorter(Durations.times(RETRY, 1L << Math.min(failures, 4)), RETRY_MAX);
+    }
+
+    /**
+     * Starts the attempt that is due, once any aborted attempt has ended.
+     *
+     * @param evidence when the victim's silence becomes conclusive, because this node has run
+     *     without a stall for long enough
+     */
+    public void settle(Moment now, Moment evidence, FenceDevice device) {
+        evidenceFrom = evidence;
+        if (!now.reached(nextAt()) || underWay.isPresent()) {
+            return;
+        }
+        FenceId attempt = ids.get();
+
+        enter(new State.Running(attempt));
+        outbox.add(new Action.Fence(attempt, victim, reason, device.limit()));
+    }
+
+    /** The time of the next attempt; NEVER if none is due. */
+    private Moment nextAt() {
+        if (!(state instanceof State.Due(Moment from))) {
+            return Moment.NEVER;
+        }
+        return trigger == Trigger.SILENCE ? Moment.later(from, evidenceFrom) : from;
+    }
+
+    public Moment wakeAt() {
+        return underWay.isPresent() ? Moment.NEVER : nextAt();
+    }
+
+    public boolean pending() {
+        return state instanceof State.Due || state instanceof State.Running;
+    }
+
+    public boolean confirmed() {
+        return state instanceof State.Confirmed;
+    }
+
+    /** The status of a pending fencing operation. */
+    public Optional<Status.Fence> view(Moment now, FenceDevice device) {
+        if (!pending()) {
+            return Optional.empty();
+        }
+        Optional<Duration> next =
+                state instanceof State.Due && !now.reached(nextAt())
+                        ? Optional.of(nextAt().since(now))
+                        : Optional.empty();
+        return Optional.of(
+                new Status.Fence(
+                        victim,
+                        device.name(),
+                        failures + 1,
+                        lastFailure,
+                        next,
+                        next.isPresent() ? waitsFor(now) : ""));
+    }
+
+    /** The wait after a stall, during which the victim's silence proves nothing. */
+    public Optional<Wait> waits(Moment now) {
+        return pending() && !running() && stalledRecently(now)
+                ? Optional.of(
+                        Wait.until(
+                                evidenceFrom,
+                                "Node %s is not fenced".formatted(victim),
+                                "this node stalled and must first listen for a full"
+                                        + " deadtime, which ends"))
+                : Optional.empty();
+    }
+
+    private boolean stalledRecently(Moment now) {
+        return trigger == Trigger.SILENCE && !now.reached(evidenceFrom);
+    }
+
+    private String waitsFor(Moment now) {
+        return stalledRecently(now)
+                ? "this node stalled and must first listen for a full deadtime"
+                : waitsFor;
+    }
+}

@@ -1,0 +1,112 @@
+package heartbeat4j.core.fencing;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Formats;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.FenceDevice;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** Log messages, reports and refusals about fencing, for clusters of any size. */
+public final class FenceLog {
+    /** The reason passed to the fence device for a dead node. Scripts may match it. */
+    public static final String REASON_DEAD = "it is dead and may still run something";
+
+    /** The reason passed to the fence device for a node that requests it. Scripts may match it. */
+    public static final String REASON_REQUESTED = "it asks for it: something of it does not stop";
+
+    private FenceLog() {}
+
+    /**
+     * Logs the decision to fence a node, in Heartbeat's format.
+     *
+     * @param later the delay, with a leading comma; may be empty
+     */
+    public static void begins(
+            Outbox outbox, FenceDevice device, NodeName node, String later, String why) {
+        outbox.decide(
+                INFO, "Resetting node %s with [%s]%s".formatted(node, device.name(), later), why);
+    }
+
+    /** Logs the decision to fence a dead node after a delay. */
+    public static void beginsAfter(
+            Outbox outbox, FenceDevice device, NodeName node, Duration wait) {
+        String later = wait.isZero() ? "" : ", %s from now".formatted(Formats.seconds(wait));
+        begins(
+                outbox,
+                device,
+                node,
+                later,
+                "it was declared dead and may still be running resources");
+    }
+
+    /** Why the first attempt is delayed; empty if it is not. */
+    public static String delayReason(Duration wait) {
+        return wait.isZero() ? "" : "the peer may fence first, if it is alive";
+    }
+
+    /** Why the node cannot be fenced from here, if so. */
+    public static Optional<String> refusal(Policy policy, NodeName node) {
+        if (node.equals(policy.self())) {
+            return Optional.of("a node cannot fence itself; run the command on another node");
+        }
+        if (!policy.nodes().contains(node)) {
+            return Optional.of("%s is not a node in ha.cf".formatted(node));
+        }
+        return policy.fence().isEmpty()
+                ? Optional.of(
+                        "no fence device is configured; add fence_command or stonith_host to ha.cf")
+                : Optional.empty();
+    }
+
+    /** Whether the node's heartbeats would trigger automatic fencing, and why. */
+    public static String advice(Moment now, Peer peer, boolean left, Moment evidence) {
+        if (peer.alive() && !left) {
+            return "no: it is alive and has not requested fencing";
+        }
+        if (left) {
+            return "no: it has shut down cleanly";
+        }
+        if (!peer.dead()) {
+            return "not yet: no heartbeat has been received from it, and initdead has not expired";
+        }
+        return now.reached(evidence)
+                ? "yes, if it may still be running resources"
+                : "not yet: this node stalled and must listen for another %s"
+                        .formatted(Formats.tenths(evidence.since(now)));
+    }
+
+    /** Warns that a dead node may still be running, because no fence device is configured. */
+    public static void unprotected(Transmitter transmitter, Outbox outbox, NodeName node) {
+        outbox.announce(WARN, "No STONITH device configured.");
+        outbox.announce(WARN, "Shared disks are not protected.");
+        report(transmitter, outbox, node, "n_stnth");
+    }
+
+    /** Sends a fencing result to all nodes and to the local handlers. */
+    public static void report(
+            Transmitter transmitter, Outbox outbox, NodeName node, String result) {
+        Message sent = transmitter.sendToAll(new Body.FenceReport(node.text(), result));
+        outbox.add(new Action.RunHandler("stonith", sent));
+    }
+
+    /** The refusal of {@code ha fence-confirm} when no fencing is pending. */
+    public static Optional<String> notAwaited(NodeName node) {
+        return Optional.of("this node is not waiting for %s to be fenced".formatted(node));
+    }
+
+    public static void announce(Outbox outbox, NodeName node) {
+        outbox.decide(WARN, "Fencing node %s".formatted(node), "requested by an operator");
+    }
+}

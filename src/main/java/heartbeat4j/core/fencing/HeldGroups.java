@@ -1,0 +1,93 @@
+package heartbeat4j.core.fencing;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.voting.ClaimState;
+import heartbeat4j.core.voting.Electorate;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The groups that this machine has acquired and not yet stopped, each with the time of the last
+ * heartbeat for which a majority renewed its votes. A service that is merely found running does not
+ * count: one that is enabled at boot would reset the machine in a loop.
+ */
+final class HeldGroups {
+    private final ResourceTable resources;
+    private final Map<GroupName, Moment> renewed = new LinkedHashMap<>();
+
+    HeldGroups(ResourceTable resources) {
+        this.resources = resources;
+    }
+
+    /** Adds the groups that a previous daemon or generation left running. */
+    void inherit(List<Group> leftRunning) {
+        leftRunning.forEach(group -> renewed.put(group.name(), Moment.LONG_AGO));
+    }
+
+    /** Adds every group that runs here. */
+    void adoptRunning() {
+        Moment oldest = any() ? renewedAt() : Moment.LONG_AGO;
+        resources.views().stream()
+                .filter(view -> resources.holds(view.name()))
+                .forEach(view -> renewed.putIfAbsent(view.name(), oldest));
+    }
+
+    boolean any() {
+        return !renewed.isEmpty();
+    }
+
+    /** Follows acquisitions and stops. */
+    void update(Electorate electorate, Collection<ClaimState> claims) {
+        boolean found = claims.stream().anyMatch(each -> each.stance() == Stance.FOUND);
+        if (renewed.keySet().stream().anyMatch(group -> found || stopped(group))) {
+            // A reload may have moved running resources into a group of another name.
+            adoptRunning();
+        }
+        renewed.keySet().removeIf(this::stopped);
+        for (ClaimState each : claims) {
+            if (each.stance() == Stance.OWNING) {
+                for (Group group : each.bundle().groups()) {
+                    renewed.computeIfAbsent(group.name(), _ -> votedAt(electorate, each));
+                }
+            }
+        }
+    }
+
+    private boolean stopped(GroupName group) {
+        return resources.released(group) && !resources.holds(group);
+    }
+
+    /** Counts the votes again. */
+    void renew(Electorate electorate, Collection<ClaimState> claims) {
+        for (ClaimState each : claims) {
+            if (each.bundle().any(renewed::containsKey)) {
+                Moment at = votedAt(electorate, each);
+                for (Group group : each.bundle().groups()) {
+                    renewed.computeIfPresent(group.name(), (_, old) -> Moment.later(old, at));
+                }
+            }
+        }
+    }
+
+    /** The oldest renewal; {@link Moment#NEVER} when nothing is held. */
+    Moment renewedAt() {
+        return renewed.values().stream().reduce(Moment.NEVER, Moment::earlier);
+    }
+
+    /**
+     * When the newest heartbeat was sent that a majority has answered with a vote for this node.
+     * This node counts even before it has joined: it elects no other for a group that runs here.
+     */
+    static Moment votedAt(Electorate electorate, ClaimState claim) {
+        return electorate
+                .majority()
+                .supportedAt(member -> member.hasVoted(claim.name(), electorate.self(), 0, 0));
+    }
+}

@@ -1,0 +1,48 @@
+package heartbeat4j.core.heartbeat3;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.placement.BundlePlacement;
+import heartbeat4j.core.placement.Move;
+import heartbeat4j.core.placement.PlacementContext;
+import heartbeat4j.core.placement.RequestSchedule;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.voting.ClaimState;
+
+import java.util.Map;
+
+/**
+ * Places a bundle beside a peer that uses Heartbeat 3's protocol. Such a peer takes only what it
+ * has agreed to take, so a move is first offered, and an unowned bundle is not left to it.
+ */
+final class LegacyPlacement extends BundlePlacement {
+    private final GroupName name;
+    private final Map<GroupName, Move> offers;
+
+    /**
+     * Creates the placement of one bundle.
+     *
+     * @param offers receives the move that is due, until the bundle's next evaluation
+     */
+    LegacyPlacement(ClaimState claim, PlacementContext context, Map<GroupName, Move> offers) {
+        super(claim, context);
+        this.name = claim.name();
+        this.offers = offers;
+    }
+
+    @Override
+    public void observe(Moment now, boolean occupied) {
+        offers.remove(name);
+        super.observe(now, occupied);
+    }
+
+    @Override
+    protected Moment turnAt(Moment now, RequestSchedule requests) {
+        return requests.unownedSince();
+    }
+
+    @Override
+    protected Advice beginMove(Move move) {
+        offers.put(name, move);
+        return new Advice.Keep();
+    }
+}

@@ -1,0 +1,124 @@
+package heartbeat4j.core.heartbeat3;
+
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.message.OwnershipReport.Handover;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.ownership.ResourceSets;
+import heartbeat4j.core.placement.HealthComparison;
+import heartbeat4j.core.placement.Move;
+import heartbeat4j.core.placement.MoveReason;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.core.voting.Candidacy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The access of Heartbeat 3's protocol to the candidacies, by local and foreign resource set. All
+ * scopes are from this node's viewpoint.
+ */
+final class LegacyResourceSets {
+    /** A handover that placement proposes and the peer must agree to. */
+    record Offer(Holdings scope, MoveReason motive, String because) {}
+
+    private final ResourceSets sets;
+    private final HealthComparison health;
+    private final Map<GroupName, Move> dueMoves;
+
+    LegacyResourceSets(ResourceSets sets, HealthComparison health, Map<GroupName, Move> dueMoves) {
+        this.sets = sets;
+        this.health = health;
+        this.dueMoves = dueMoves;
+    }
+
+    /** One offer for each set that should move to the peer now. */
+    List<Offer> offers() {
+        List<Offer> offers = new ArrayList<>();
+        for (Candidacy each : sets.within(Holdings.ALL)) {
+            Move move = dueMoves.get(each.name());
+            if (move != null) {
+                offers.add(new Offer(sets.resourceSet(each), move.reason(), move.detail()));
+            }
+        }
+        return offers;
+    }
+
+    /** The bundle name of the local or the foreign set. */
+    GroupName name(Holdings resourceSet) {
+        return sets.within(resourceSet).getFirst().name();
+    }
+
+    /** The sets that this node holds and is not releasing. */
+    Holdings kept() {
+        return sets.where(LegacyResourceSets::kept);
+    }
+
+    private static boolean kept(Candidacy each) {
+        return each.stance() == Stance.OWNING || each.stance() == Stance.FOUND;
+    }
+
+    /** The sets that this node is releasing and has yet to stop. */
+    Holdings releasing() {
+        return sets.where(each -> each.stance() == Stance.RELEASING);
+    }
+
+    /** See {@link Candidacy#unstarted}. */
+    Holdings unstarted() {
+        return sets.where(Candidacy::unstarted);
+    }
+
+    /** The sets in which a group recently failed to start here. */
+    Holdings startFailed() {
+        return sets.where(each -> each.claim().startFailed());
+    }
+
+    /** The sets for which the peer has the lower health penalty. */
+    Holdings healthierOnPeer() {
+        return sets.where(each -> health.lead(sets.peer().name(), each.claim()) > 0);
+    }
+
+    /** The sets for which the peer has the higher health penalty. */
+    Holdings healthierHere() {
+        return sets.where(each -> health.lead(sets.peer().name(), each.claim()) < 0);
+    }
+
+    /** Whether the peer was fenced and no newer generation has been seen. */
+    boolean peerOff() {
+        return sets.peer().off();
+    }
+
+    /** Whether this node no longer has to wait for the peer to stop anything. */
+    boolean peerGone(Moment now) {
+        return sets.peer().gone(now);
+    }
+
+    /**
+     * Releases these sets to the peer.
+     *
+     * @param waits the peer waits until they have stopped, so a group that fails to stop is kept
+     */
+    void cede(Moment now, Holdings scope, boolean waits, String because) {
+        Optional<Handover> to =
+                Optional.of(new Handover(sets.peer().name(), true, Duration.ZERO))
+                        .filter(_ -> waits);
+        sets.within(scope).stream()
+                .filter(LegacyResourceSets::kept)
+                .forEach(each -> each.release(now, to, releaseReason(each), because));
+    }
+
+    /** Ignores recent start failures of these sets, because the peer will not take them. */
+    void tryAgain(Moment now, Holdings scope) {
+        sets.within(scope).forEach(each -> each.tryAgain(now));
+    }
+
+    private static OwnershipReason releaseReason(Candidacy candidacy) {
+        return candidacy.claim().failedHere()
+                ? OwnershipReason.FAILED_START
+                : OwnershipReason.LEGACY_PEER;
+    }
+}

@@ -1,0 +1,20 @@
+package heartbeat4j.core.heartbeat3;
+
+/** How this node's count of reachable ping nodes compares with the peer's reported count. */
+enum PingBalance {
+    UNKNOWN(" has not reported its count"),
+    WE_REACH_MORE(" reaches fewer"),
+    SAME(" reaches the same number"),
+    WE_REACH_FEWER(" reaches more");
+
+    private final String otherReaches;
+
+    PingBalance(String otherReaches) {
+        this.otherReaches = otherReaches;
+    }
+
+    /** What follows the other node's name in a sentence. */
+    String otherReaches() {
+        return otherReaches;
+    }
+}

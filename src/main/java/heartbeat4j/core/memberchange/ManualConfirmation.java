@@ -1,0 +1,21 @@
+package heartbeat4j.core.memberchange;
+
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.StateChange;
+
+/** Records {@code ha fence-confirm}, which applies to members and to removed nodes alike. */
+public final class ManualConfirmation {
+    private ManualConfirmation() {}
+
+    /** Logs an operator's confirmation that the node is off. */
+    public static void log(Outbox outbox, NodeName node) {
+        outbox.decide(
+                WARN,
+                "Fencing of node %s confirmed by an operator".formatted(node),
+                "manual confirmation that the node is off");
+        outbox.record(new StateChange.FenceConfirmed(node, true));
+    }
+}

@@ -1,0 +1,542 @@
+package heartbeat4j.core.memberchange;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.MemberReport;
+import heartbeat4j.core.message.MemberReport.Stage;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.status.MemberObstacle;
+import heartbeat4j.core.step.MemberState;
+import heartbeat4j.core.step.MemberState.Activity;
+import heartbeat4j.core.step.MemberState.PeerRecord;
+import heartbeat4j.core.step.Outbox;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Keeps groups from running twice while the member list or the fencing settings differ between
+ * nodes. Votes protect a group only among nodes that count the same votes, so during a difference
+ * running groups continue and nothing else starts.
+ *
+ * <pre>
+ * SETTLED --another node differs, or is unaccounted for--> HOLDING --no longer--> SETTLED
+ * SETTLED, HOLDING --ha.cf has another member list--> PROPOSED --it is changed back--> SETTLED
+ * SETTLED, HOLDING --ha.cf lacks a protection--> ACCEPTED
+ * PROPOSED --a majority of the new list has the new list--> ACCEPTED
+ * ACCEPTED --the former lists cannot start anything any more--> SETTLED
+ * </pre>
+ *
+ * The rule names M1 to M7 are those of the manual's protocol page.
+ */
+public final class MemberChange {
+    private final MemberLedger ledger;
+    private final MemberView view;
+    private final Transmitter transmitter;
+    private final Outbox outbox;
+    private Policy policy;
+    private Moment now;
+
+    /** The first heartbeat that carries the present settings. */
+    private long changedFrom = 1;
+
+    private MemberReport report;
+    private List<MemberObstacle> logged = List.of();
+
+    /**
+     * Derived by {@link #settle}: this node is to become a witness once its groups have stopped.
+     */
+    private boolean evictsGroups;
+
+    /** Set by {@link #acceptByOperator}; cleared when the change completes or ha.cf is reloaded. */
+    private boolean acceptedByOperator;
+
+    public MemberChange(Moment now, Policy policy, Transmitter transmitter, Outbox outbox) {
+        this.now = now;
+        this.policy = policy;
+        this.transmitter = transmitter;
+        this.outbox = outbox;
+        this.ledger = new MemberLedger(policy);
+        this.view = new MemberView(now, policy, ledger, transmitter);
+        this.report = MemberReport.settled(ledger.configured());
+    }
+
+    /** Restores what a previous daemon or generation has stored; call before the first step. */
+    public void restore(MemberState state) {
+        ledger.restore(state);
+        ledger.setPolicy(policy);
+        report = buildReport();
+    }
+
+    public void setPolicy(Policy changed) {
+        policy = changed;
+        changedFrom = transmitter.lastSent() + 1;
+        acceptedByOperator = false;
+        ledger.setPolicy(changed);
+        view.setPolicy(changed);
+    }
+
+    /** Reads any authentic message, whether or not ha.cf lists its sender. */
+    public void received(Moment moment, Message message) {
+        view.received(moment, message);
+    }
+
+    /**
+     * Rule 5: a shutdown notice replaces fencing, so it must not be the recording of an earlier
+     * generation. A rejected notice leaves a gap, and is requested again while its sender is alive.
+     *
+     * @return whether the message may be processed
+     */
+    public boolean admit(Message message) {
+        if (message.body() instanceof Body.ShutdownDone && view.mayBeReplayed(message.header())) {
+            outbox.decide(
+                    WARN,
+                    "Ignoring a shutdown notice from '%s'.".formatted(message.header().source()),
+                    "its sender has not acknowledged this daemon, so the notice may be a replay");
+            return false;
+        }
+        return true;
+    }
+
+    // ---- evaluation ----
+
+    /**
+     * Advances the change; called before the groups are evaluated.
+     *
+     * @param stallFreeSince silence proves something only from then on
+     * @param local this node's own state
+     */
+    public void settle(Moment moment, Moment stallFreeSince, LocalState local) {
+        now = moment;
+        view.expire(now, stallFreeSince);
+        if (ledger.isChanging() || ledger.hasForeignPeer()) {
+            releaseSilentNodes();
+        }
+        if (!ledger.hasAccepted() && mayAccept()) {
+            ledger.accept();
+        }
+        boolean agreed =
+                acceptedByOperator
+                        || (ledger.isChanging() && local != LocalState.IN_TRANSITION && isAgreed());
+        evictsGroups = agreed && !ledger.configured().mayOwn(policy.self());
+        if (agreed && (!evictsGroups || local == LocalState.IDLE)) {
+            complete();
+        }
+        publish();
+    }
+
+    /** What {@link #settle} needs to know about this node. */
+    public enum LocalState {
+        /** It has not joined yet, or is leaving. */
+        IN_TRANSITION,
+        IDLE,
+        HOLDING_GROUPS
+    }
+
+    /** M5: without any fencing, the guarantee never went beyond waiting for a silent node. */
+    private void releaseSilentNodes() {
+        for (NodeName node : unaccounted()) {
+            if (ledger.trustsSilenceOf(node) && view.hasTimedOut(now, node)) {
+                ledger.record(node, ledger.peer(node).with(Activity.SILENT));
+            }
+        }
+    }
+
+    /** M2. Until then no node can rely on the new list, so a mistake can simply be changed back. */
+    private boolean mayAccept() {
+        MemberList list = ledger.configured();
+        if (ledger.isEmpty()) {
+            return !list.quorum() || view.live().stream().anyMatch(beat -> !view.differs(beat));
+        }
+        SortedSet<NodeName> informed = selfAnd(beat -> !view.differs(beat) && knowsOfChange(beat));
+        return list.quorum() ? list.isMajority(informed) : informed.size() > 1;
+    }
+
+    /** M3: nothing runs under the former settings, and nothing can start under them. */
+    private boolean isAgreed() {
+        SortedSet<NodeName> agreeing = selfAnd(this::agrees);
+        return view.live().stream().noneMatch(this::isDifferingMember)
+                && ledger.nodes().stream()
+                        .allMatch(
+                                it ->
+                                        agreeing.contains(it)
+                                                || !ledger.peer(it).activity().mayRunGroups())
+                && ledger.formerLists().stream().allMatch(list -> isRetired(list, agreeing))
+                && (ledger.formerLists().isEmpty() || hasNewMajority());
+    }
+
+    /** The running groups need the votes of the new list from the moment it is in force. */
+    private boolean hasNewMajority() {
+        MemberList list = ledger.configured();
+        return !list.quorum() || list.isMajority(selfAnd(beat -> agrees(beat) && beat.hasJoined()));
+    }
+
+    /** Without quorum, any single node of the list could start a group. */
+    private boolean isRetired(MemberList former, SortedSet<NodeName> agreeing) {
+        if (former.quorum()) {
+            return former.isMajority(agreeing);
+        }
+        return former.nodes().stream()
+                .allMatch(
+                        node ->
+                                ledger.isRemoved(node)
+                                        ? view.live(node).isEmpty()
+                                        : agreeing.contains(node));
+    }
+
+    /** The peer may have voted for a node that this one believes idle, so its knowledge counts. */
+    private boolean agrees(MemberHeartbeat beat) {
+        return !view.differs(beat)
+                && knowsOfChange(beat)
+                && beat.stage() != Stage.PROPOSED
+                && beat.unaccounted().stream().allMatch(this::hasSameSettings);
+    }
+
+    /** Heartbeat 3 acknowledges no heartbeats. */
+    private boolean knowsOfChange(MemberHeartbeat beat) {
+        return beat.report().isEmpty()
+                || (view.acknowledged(beat) >= changedFrom && isRecent(view.acknowledgedAt(beat)));
+    }
+
+    private boolean isRecent(Moment sentAt) {
+        return !now.reached(sentAt.plus(policy.tiebreakHold()));
+    }
+
+    private boolean hasSameSettings(NodeName node) {
+        return node.equals(policy.self())
+                || view.live(node).filter(it -> !view.differs(it)).isPresent();
+    }
+
+    private boolean isDifferingMember(MemberHeartbeat beat) {
+        return !ledger.isRemoved(beat.sender()) && view.differs(beat);
+    }
+
+    private SortedSet<NodeName> selfAnd(Predicate<MemberHeartbeat> rule) {
+        SortedSet<NodeName> nodes = new TreeSet<>(List.of(policy.self()));
+        view.live().stream().filter(rule).forEach(beat -> nodes.add(beat.sender()));
+        return nodes;
+    }
+
+    private void complete() {
+        String reason =
+                acceptedByOperator
+                        ? "an operator has accepted them without the agreement of the other nodes"
+                        : "the other nodes have agreed or run nothing";
+        acceptedByOperator = false;
+        ledger.complete();
+        view.setPolicy(policy);
+        evictsGroups = false;
+        outbox.decide(
+                INFO, "The changed cluster settings are in force: " + ledger.configured(), reason);
+    }
+
+    /** Stores what the next heartbeat promises, and prepares that heartbeat. */
+    private void publish() {
+        ledger.store(outbox);
+        report = buildReport();
+        // Right after a reload of the nodes, every peer is still silent for this generation.
+        if (view.hasListened(now)) {
+            logObstacles();
+        }
+    }
+
+    private void logObstacles() {
+        List<MemberObstacle> obstacles = obstacles();
+        for (MemberObstacle obstacle : obstacles) {
+            if (!logged.contains(obstacle)) {
+                String remedy =
+                        obstacle.kind() == MemberObstacle.Kind.NODE_UNACCOUNTED
+                                ? "; if it is off, run \"ha fence-confirm %s\""
+                                        .formatted(obstacle.node())
+                                : "";
+                outbox.decide(WARN, "No group is started", obstacle.text() + remedy);
+            }
+        }
+        if (obstacles.isEmpty() && !logged.isEmpty()) {
+            outbox.decide(
+                    INFO, "Groups may be started again", "no node has other cluster settings");
+        }
+        logged = obstacles;
+    }
+
+    private MemberReport buildReport() {
+        if (!isUnsettled()) {
+            boolean same = report.stage() == Stage.SETTLED && report.echoes().isEmpty();
+            return same && report.members().equals(ledger.configured())
+                    ? report
+                    : MemberReport.settled(ledger.configured());
+        }
+        SortedMap<NodeName, Generation> stopped = new TreeMap<>();
+        for (MemberHeartbeat beat : view.live()) {
+            for (NodeName node : beat.unaccounted()) {
+                ledger.stoppedGeneration(node).ifPresent(it -> stopped.put(node, it));
+            }
+        }
+        return new MemberReport(
+                ledger.configured(),
+                stage(),
+                unaccounted(),
+                view.live().stream().map(MemberHeartbeat::echo).toList(),
+                stopped);
+    }
+
+    /** A peer's mere report of a difference is not repeated, or two nodes would hold each other. */
+    private Stage stage() {
+        if (ledger.isChanging()) {
+            return ledger.hasAccepted() ? Stage.ACCEPTED : Stage.PROPOSED;
+        }
+        boolean holding =
+                knowsUnprotectedNode() || view.live().stream().anyMatch(this::isDifferingMember);
+        return holding ? Stage.HOLDING : Stage.SETTLED;
+    }
+
+    private SortedSet<NodeName> unaccounted() {
+        SortedSet<NodeName> nodes = ledger.nodes();
+        nodes.removeIf(node -> !isUnaccounted(node));
+        return nodes;
+    }
+
+    // ---- what the ownership rules know ----
+
+    /** Records that a member has shut down or is confirmed off. */
+    public void memberStopped(NodeName node, Generation generation) {
+        view.recordStopped(node, MemberView.newer(generation, ledger.peer(node).generation()));
+    }
+
+    /** Records that the ordinary rules have released the groups of a silent member. */
+    public void memberReleased(NodeName node) {
+        PeerRecord known = ledger.peer(node);
+        if (known.activity() == Activity.ACTIVE && !ledger.isChanging()) {
+            ledger.record(node, known.with(Activity.IDLE));
+        }
+    }
+
+    /** Adds the generations of the unaccounted nodes: fencing an earlier one proves nothing. */
+    public SortedMap<NodeName, Generation> withUnaccounted(SortedMap<NodeName, Generation> known) {
+        SortedMap<NodeName, Generation> generations = new TreeMap<>(known);
+        unaccounted()
+                .forEach(
+                        node ->
+                                generations.merge(
+                                        node, ledger.peer(node).generation(), MemberView::newer));
+        return generations;
+    }
+
+    // ---- operator commands ----
+
+    /** Whether the node is not in ha.cf, but may still run groups. */
+    public boolean awaitsRemovedNode(NodeName node) {
+        return ledger.concerns(node) && ledger.isRemoved(node) && isUnaccounted(node);
+    }
+
+    /** Applies an operator's confirmation that a removed node is off; returns any refusal. */
+    public Optional<String> confirmRemovedNode(NodeName node) {
+        if (view.live(node).filter(it -> isRecent(it.receivedAt())).isPresent()) {
+            return Optional.of(
+                    "%s is still sending heartbeats; stop heartbeat there".formatted(node));
+        }
+        ManualConfirmation.log(outbox, node);
+        view.recordStopped(node, ledger.peer(node).generation());
+        return Optional.empty();
+    }
+
+    /** Discards the stored lists and stops waiting for silent nodes; returns any refusal. */
+    public Optional<String> acceptByOperator() {
+        if (!ledger.isChanging() && !ledger.hasForeignPeer() && ledger.omittingPeers().isEmpty()) {
+            return Optional.of("this node remembers no other cluster settings than those in ha.cf");
+        }
+        for (NodeName node : unaccounted()) {
+            if (view.live(node).isPresent() && !hasSameSettings(node)) {
+                return Optional.of(
+                        "%s is alive and may run groups under other settings; stop heartbeat there"
+                                        .formatted(node)
+                                + " or give it the same ha.cf");
+            }
+        }
+        unaccounted().stream()
+                .filter(node -> view.live(node).isEmpty())
+                .forEach(node -> ledger.record(node, ledger.peer(node).with(Activity.IDLE)));
+        List.copyOf(ledger.omittingPeers()).forEach(ledger::removeOmittingPeer);
+        acceptedByOperator = true;
+        return Optional.empty();
+    }
+
+    // ---- queries ----
+
+    /** Whether a later generation of the peer is on record than the one that is being received. */
+    public boolean isSuperseded(Peer peer) {
+        return view.isSuperseded(peer.name(), peer.generation());
+    }
+
+    /** Whether ha.cf differs from the settings that are in force. */
+    public boolean isChanging() {
+        return ledger.isChanging();
+    }
+
+    private boolean isUnsettled() {
+        return ledger.isChanging() || knowsUnprotectedNode() || view.hasUnsettledMember();
+    }
+
+    /** M1, M6 and M7: whether some node may run groups without regard to this node's votes. */
+    private boolean knowsUnprotectedNode() {
+        return ledger.hasForeignPeer()
+                || !view.unlistedOwners().isEmpty()
+                || !ledger.omittingPeers().isEmpty();
+    }
+
+    /** Whether a live node that ha.cf does not list reports running groups. */
+    public boolean hasRemovedOwner() {
+        return report.stage() != Stage.SETTLED
+                && (!view.unlistedOwners().isEmpty()
+                        || view.live().stream()
+                                .anyMatch(
+                                        it ->
+                                                ledger.isRemoved(it.sender())
+                                                        && it.reportsRunningGroups()));
+    }
+
+    /** M1. Backing is no election, so nothing starts while a group may still rely on it. */
+    public boolean holdsStarts() {
+        return report.stage() != Stage.SETTLED
+                || view.hasUnsettledMember()
+                || isRecent(view.lastBackedAt());
+    }
+
+    /** Whether the node may run groups that neither votes nor this node's settings protect. */
+    public boolean isUnaccounted(NodeName node) {
+        Activity activity = ledger.peer(node).activity();
+        return activity == Activity.FOREIGN
+                || (activity == Activity.ACTIVE && ledger.isChanging() && !hasSameSettings(node));
+    }
+
+    /** Whether that live node's ha.cf no longer lists this node, so that it ignores its claims. */
+    public boolean isIgnoredBy(NodeName node) {
+        return view.live(node).filter(it -> it.omits(policy.self())).isPresent();
+    }
+
+    /** While starts are held, the node's newest heartbeat, unless it may be a replay. */
+    public Optional<MemberHeartbeat> currentHeartbeat(NodeName node) {
+        return view.live(node).filter(it -> holdsStarts() && view.isCurrent(it));
+    }
+
+    public boolean evictsGroups() {
+        return evictsGroups;
+    }
+
+    /**
+     * M4: when this node sent the newest heartbeat that a majority of every list has answered with
+     * a vote or with backing. A peer backs this node by listing it as unaccounted for.
+     *
+     * @param votedAt the same for the ordinary vote of one peer
+     * @return {@link Moment#NEVER} if no list needs a majority
+     */
+    public Moment supportedAt(Function<NodeName, Moment> votedAt) {
+        return majorityAt(node -> Moment.later(view.backedAt(node), votedAt.apply(node)));
+    }
+
+    private Moment majorityAt(Function<NodeName, Moment> answeredAt) {
+        Moment oldest = Moment.NEVER;
+        for (MemberList list : ledger.lists()) {
+            if (list.quorum()) {
+                List<Moment> answers =
+                        list.nodes().stream()
+                                .map(
+                                        node ->
+                                                node.equals(policy.self())
+                                                        ? Moment.NEVER
+                                                        : answeredAt.apply(node))
+                                .sorted(Collections.reverseOrder())
+                                .toList();
+                oldest = Moment.earlier(oldest, answers.get(list.majority() - 1));
+            }
+        }
+        return oldest;
+    }
+
+    /** Whether running groups may rely on {@link #supportedAt} instead of ordinary votes alone. */
+    public boolean reliesOnBacking() {
+        return ledger.isChanging() || isRecent(view.lastBackedAt());
+    }
+
+    /** Whether the peer is silent, and last reported groups under other or changing settings. */
+    public boolean isSilentForeignOwner(NodeName peer) {
+        return view.live(peer).isEmpty() && ledger.peer(peer).activity() == Activity.FOREIGN;
+    }
+
+    /**
+     * Whether the change lets that member fence. A majority of the new list alone must not fence
+     * nodes that form a majority of the former one, and only a changing node knows that list.
+     */
+    public boolean mayFence(NodeName node) {
+        if (node.equals(policy.self()) && ledger.isChanging()) {
+            return isRecent(
+                    majorityAt(
+                            peer ->
+                                    view.live(peer)
+                                            .map(view::acknowledgedAt)
+                                            .orElse(Moment.LONG_AGO)));
+        }
+        Predicate<MemberHeartbeat> changing =
+                beat -> beat.stage().isChanging() && !ledger.isRemoved(beat.sender());
+        return !isUnsettled()
+                || view.live(node).filter(changing).isPresent()
+                || (!ledger.isChanging() && view.live().stream().noneMatch(changing));
+    }
+
+    /** M4: a live node that would stop its groups if this node fell silent during the change. */
+    public Optional<NodeName> dependentOwner() {
+        if (!isUnsettled()) {
+            return Optional.empty();
+        }
+        List<NodeName> others = view.live().stream().map(MemberHeartbeat::sender).toList();
+        return view.live().stream()
+                .filter(MemberHeartbeat::mayHoldGroups)
+                .map(MemberHeartbeat::sender)
+                .filter(
+                        owner ->
+                                ledger.lists().stream()
+                                        .anyMatch(
+                                                list ->
+                                                        list.quorum()
+                                                                && list.mayOwn(owner)
+                                                                && !list.isMajority(others)))
+                .findFirst();
+    }
+
+    /** The part of this node's next heartbeat. */
+    public MemberReport report() {
+        return report;
+    }
+
+    /** Why no group starts, for operators; empty while all nodes agree. */
+    public List<MemberObstacle> obstacles() {
+        return isUnsettled()
+                ? new MemberObstacles(policy.self(), ledger, view)
+                        .list(unaccounted(), selfAnd(this::agrees))
+                : List.of();
+    }
+
+    public Moment wakeAt() {
+        Moment wake = isUnsettled() ? view.wakeAt(now) : Moment.NEVER;
+        Moment backedAt = view.lastBackedAt();
+        return isRecent(backedAt)
+                ? Moment.earlier(wake, backedAt.plus(policy.tiebreakHold()))
+                : wake;
+    }
+}

@@ -1,0 +1,152 @@
+package heartbeat4j.core.memberchange;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.AdminReport;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.MemberReport;
+import heartbeat4j.core.message.MemberReport.Stage;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.message.SelfFenceState;
+import heartbeat4j.core.policy.Protection;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The newest heartbeat of a present or former member, as {@link MemberChange} reads it. Nothing
+ * here depends on group names, which differ between a pair and a larger cluster.
+ *
+ * @param receivedSince when the first heartbeat of this generation arrived
+ */
+public record MemberHeartbeat(
+        NodeName sender,
+        Generation generation,
+        long sequence,
+        Moment receivedAt,
+        Moment receivedSince,
+        Body.Status status) {
+    /** Absent from Heartbeat 3 and from releases up to 4.1.0. */
+    Optional<MemberReport> report() {
+        return status.members();
+    }
+
+    Stage stage() {
+        return report().map(MemberReport::stage).orElse(Stage.SETTLED);
+    }
+
+    Set<NodeName> unaccounted() {
+        return report().<Set<NodeName>>map(MemberReport::unaccounted)
+                .orElse(Collections.emptySet());
+    }
+
+    boolean hasJoined() {
+        return status.state().equals(Peer.ACTIVE);
+    }
+
+    boolean has(Protection protection) {
+        return switch (protection) {
+            case FENCE_DEVICE -> status.fence().hasDevice();
+            case SELF_FENCE -> status.fence().selfFence() != SelfFenceState.OFF;
+        };
+    }
+
+    boolean isGuarded() {
+        return has(Protection.FENCE_DEVICE) || has(Protection.SELF_FENCE);
+    }
+
+    /** Whether the sender runs or requests a group, or cannot tell yet. */
+    boolean mayHoldGroups() {
+        if (status.ownership().isEmpty()) {
+            // A witness that has completed its change of role has stopped everything.
+            return stage().isChanging()
+                    || report().map(it -> it.members().mayOwn(sender)).orElse(true);
+        }
+        return status.admin().filter(AdminReport::unprobed).isPresent()
+                || status.files().held().filter(held -> !held.runs().isEmpty()).isPresent()
+                || reportsStance(Stance::holdsVotes);
+    }
+
+    boolean reportsRunningGroups() {
+        return reportsStance(Stance::occupies);
+    }
+
+    /** Whether the sender owns a group, and has none that it has merely found running. */
+    public boolean ownsWhatItRuns() {
+        return reportsStance(Stance.OWNING::equals) && !reportsStance(Stance.FOUND::equals);
+    }
+
+    public boolean hasDeclaredDead(NodeName node) {
+        return status.ownership()
+                .flatMap(OwnershipReport::connectivity)
+                .filter(it -> it.declaredDead().contains(node))
+                .isPresent();
+    }
+
+    private boolean reportsStance(Predicate<Stance> rule) {
+        if (status.ownership().isEmpty()) {
+            return false;
+        }
+        OwnershipReport ownership = status.ownership().get();
+        return ownership.entries().stream().anyMatch(entry -> rule.test(entry.stance()))
+                || ownership.runs().stream()
+                        .flatMap(runs -> runs.all().stream())
+                        .anyMatch(run -> rule.test(run.stance()));
+    }
+
+    /** Whether the sender reports an ha.cf that does not list the node. */
+    public boolean omits(NodeName node) {
+        return report().filter(it -> it.omits(node)).isPresent();
+    }
+
+    /** False for Heartbeat 3, whose heartbeats name no generation of a peer. */
+    boolean canAcknowledge() {
+        return report().isPresent() || status.ownership().isPresent() || status.claim().isPresent();
+    }
+
+    /** Whether the sender has received that generation of a node, in either protocol of a pair. */
+    boolean acknowledges(NodeName node, Generation ofGeneration) {
+        return acknowledged(node, ofGeneration) > 0
+                || (status.ownership().isEmpty()
+                        && !omits(node)
+                        && status.claim()
+                                .filter(it -> it.heard().equals(ofGeneration))
+                                .isPresent());
+    }
+
+    /** The newest heartbeat of that generation of a node that the sender has received, or 0. */
+    long acknowledged(NodeName node, Generation ofGeneration) {
+        return Stream.concat(
+                        report().stream().flatMap(it -> it.echoes().stream()),
+                        status.ownership().stream().flatMap(it -> it.echoes().stream()))
+                .filter(echo -> echo.node().equals(node) && echo.generation().equals(ofGeneration))
+                .mapToLong(OwnershipReport.Echo::beat)
+                .max()
+                .orElse(0);
+    }
+
+    /** The silence that the sender asks its peers to tolerate. */
+    Duration silenceMax() {
+        return Durations.longer(
+                Duration.ofMillis(status.deadtimeMillis().orElse(0)),
+                status.ownership().map(OwnershipReport::voteTimeout).orElse(Duration.ZERO));
+    }
+
+    /** Whether a message of the sender was sent after this heartbeat. */
+    boolean precedes(Generation otherGeneration, long otherSequence) {
+        int order = otherGeneration.compareTo(generation);
+        return order > 0 || (order == 0 && otherSequence > sequence);
+    }
+
+    OwnershipReport.Echo echo() {
+        return new OwnershipReport.Echo(sender, generation, sequence);
+    }
+}

@@ -1,0 +1,269 @@
+package heartbeat4j.core.memberchange;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.MemberState;
+import heartbeat4j.core.step.MemberState.Activity;
+import heartbeat4j.core.step.MemberState.PeerRecord;
+import heartbeat4j.core.step.Outbox;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Maintains the stored {@link MemberState}, and compares it with the settings in ha.cf. */
+final class MemberLedger {
+    /** With this many lists, no further one is accepted until the change is complete. */
+    private static final int LISTS_MAX = 8;
+
+    /** Beyond this many records of removed nodes, those with the oldest generations are dropped. */
+    private static final int REMOVED_MAX = 16;
+
+    private final NodeName self;
+    private final List<MemberList> lists = new ArrayList<>();
+    private final SortedSet<Protection> protections = new TreeSet<>();
+    private final SortedMap<NodeName, PeerRecord> peers = new TreeMap<>();
+    private final SortedSet<NodeName> omittingPeers = new TreeSet<>();
+    private MemberList configured;
+    private SortedSet<Protection> configuredProtections;
+
+    /** Derived from the fields above by {@link #compare}, because every step needs it. */
+    private boolean changing;
+
+    /** What has been modified since the last {@link #store}. */
+    private Unstored unstored = Unstored.NOTHING;
+
+    private enum Unstored {
+        NOTHING,
+        /** Routine knowledge about peers, for which no heartbeat waits. */
+        KNOWLEDGE,
+        /** Something that the next heartbeat promises to other nodes. */
+        PROMISE
+    }
+
+    MemberLedger(Policy policy) {
+        this.self = policy.self();
+        setPolicy(policy);
+    }
+
+    /** Lists that do not name this node come from a copy of another host's disk. */
+    void restore(MemberState state) {
+        if (state.lists().stream().allMatch(list -> list.nodes().contains(self))) {
+            lists.addAll(state.lists());
+            protections.addAll(state.protections());
+            peers.putAll(state.peers());
+            omittingPeers.addAll(state.omittingPeers());
+            compare();
+        }
+    }
+
+    void setPolicy(Policy policy) {
+        configured = MemberList.of(policy);
+        configuredProtections = Protection.of(policy);
+        // A further protection makes nothing less safe, so it needs no agreement.
+        if (protections.addAll(configuredProtections)) {
+            modified(Unstored.KNOWLEDGE);
+        }
+        compare();
+        // M5: the timeout of a node that may only be hung does not meet the stronger guarantee.
+        for (NodeName node : nodes()) {
+            if (peer(node).activity() == Activity.SILENT && !trustsSilenceOf(node)) {
+                record(node, peer(node).with(Activity.FOREIGN));
+            }
+        }
+    }
+
+    private void compare() {
+        changing =
+                !lists.isEmpty()
+                        && (!lists.equals(List.of(configured)) || !droppedProtections().isEmpty());
+    }
+
+    // ---- the settings ----
+
+    /** The member list in ha.cf. */
+    MemberList configured() {
+        return configured;
+    }
+
+    /** The lists under which groups may be started, here or on other nodes. */
+    List<MemberList> lists() {
+        return lists.isEmpty() ? List.of(configured) : Collections.unmodifiableList(lists);
+    }
+
+    /** The stored lists that differ from ha.cf. */
+    List<MemberList> formerLists() {
+        return lists.stream().filter(list -> !list.equals(configured)).toList();
+    }
+
+    /** The protections that were removed from ha.cf. Those of a witness protect no group. */
+    SortedSet<Protection> droppedProtections() {
+        SortedSet<Protection> dropped = new TreeSet<>(protections);
+        dropped.removeIf(it -> configuredProtections.contains(it) || !configured.mayOwn(self));
+        return dropped;
+    }
+
+    /** Whether ha.cf differs from the settings that are in force. */
+    boolean isChanging() {
+        return changing;
+    }
+
+    /** Whether this node has never taken part in a cluster, so that it has nothing to leave. */
+    boolean isEmpty() {
+        return lists.isEmpty();
+    }
+
+    boolean hasAccepted() {
+        return lists.contains(configured);
+    }
+
+    /** Records that the list in ha.cf may come into force. */
+    void accept() {
+        if (!hasAccepted() && lists.size() < LISTS_MAX) {
+            modified(lists.isEmpty() ? Unstored.KNOWLEDGE : Unstored.PROMISE);
+            lists.add(configured);
+            compare();
+        }
+    }
+
+    /** Leaves only the settings in ha.cf in force. */
+    void complete() {
+        lists.clear();
+        lists.add(configured);
+        protections.retainAll(configuredProtections);
+        omittingPeers.removeIf(node -> !needsListingBy(node));
+        // A member that has missed the change will ask whether the removed nodes have stopped.
+        peers.entrySet().removeIf(it -> isRemoved(it.getKey()) && !isStopped(it.getValue()));
+        peers.entrySet().stream()
+                .filter(it -> isRemoved(it.getKey()))
+                .sorted((a, b) -> b.getValue().generation().compareTo(a.getValue().generation()))
+                .skip(REMOVED_MAX)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(node -> peers.remove(node));
+        modified(Unstored.PROMISE);
+        compare();
+    }
+
+    // ---- the peers ----
+
+    boolean isRemoved(NodeName node) {
+        return !configured.nodes().contains(node);
+    }
+
+    /** Whether the node is a peer in ha.cf or in a stored list, or may still run groups. */
+    boolean concerns(NodeName node) {
+        return !node.equals(self)
+                && (!isRemoved(node)
+                        || lists.stream().anyMatch(list -> list.nodes().contains(node))
+                        || peer(node).activity() == Activity.FOREIGN);
+    }
+
+    /** All nodes that this ledger {@link #concerns}. */
+    SortedSet<NodeName> nodes() {
+        SortedSet<NodeName> nodes = new TreeSet<>(configured.nodes());
+        lists.forEach(list -> nodes.addAll(list.nodes()));
+        nodes.addAll(peers.keySet());
+        nodes.removeIf(node -> !concerns(node));
+        return nodes;
+    }
+
+    /** Unknown is not stopped: a node without a record is active if it was allowed to be. */
+    PeerRecord peer(NodeName node) {
+        PeerRecord known = peers.get(node);
+        if (known != null) {
+            return known;
+        }
+        // A node that is only being added has had no part in the cluster yet.
+        boolean mayOwn =
+                (formerLists().isEmpty() ? lists : formerLists())
+                        .stream().anyMatch(list -> list.mayOwn(node));
+        return new PeerRecord(mayOwn ? Activity.ACTIVE : Activity.IDLE, Generation.UNKNOWN, false);
+    }
+
+    void record(NodeName node, PeerRecord changed) {
+        boolean wasIdle = !peer(node).activity().mayRunGroups();
+        if (!changed.equals(peers.put(node, changed))) {
+            // After a power cut, a stale idle record would let a change complete while the node
+            // runs groups.
+            boolean returned =
+                    wasIdle && changed.activity().mayRunGroups() && !protections.isEmpty();
+            boolean promised = changing || returned || changed.activity() == Activity.FOREIGN;
+            modified(promised ? Unstored.PROMISE : Unstored.KNOWLEDGE);
+        }
+    }
+
+    /** See {@link MemberState#omittingPeers}. */
+    SortedSet<NodeName> omittingPeers() {
+        return Collections.unmodifiableSortedSet(omittingPeers);
+    }
+
+    void addOmittingPeer(NodeName node) {
+        if (needsListingBy(node) && omittingPeers.add(node)) {
+            modified(Unstored.PROMISE);
+        }
+    }
+
+    void removeOmittingPeer(NodeName node) {
+        if (omittingPeers.remove(node)) {
+            modified(Unstored.KNOWLEDGE);
+        }
+    }
+
+    /** With quorum, a node that was removed finds no majority; see rule M3. */
+    private boolean needsListingBy(NodeName node) {
+        return !configured.quorum() && !isRemoved(node);
+    }
+
+    boolean hasForeignPeer() {
+        for (PeerRecord peer : peers.values()) {
+            if (peer.activity() == Activity.FOREIGN) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether silence can prove that the node runs nothing, as it does without any fencing. */
+    boolean trustsSilenceOf(NodeName node) {
+        return protections.isEmpty() && !peer(node).guarded();
+    }
+
+    /** The generation of a removed node that is known to have ended. */
+    Optional<Generation> stoppedGeneration(NodeName node) {
+        return Optional.of(peer(node))
+                .filter(it -> isRemoved(node) && isStopped(it))
+                .map(PeerRecord::generation);
+    }
+
+    private static boolean isStopped(PeerRecord peer) {
+        return peer.activity() == Activity.STOPPED;
+    }
+
+    // ---- storing ----
+
+    private void modified(Unstored kind) {
+        unstored = kind.compareTo(unstored) > 0 ? kind : unstored;
+    }
+
+    /** Stores any modification; call before the next heartbeat is sent. */
+    void store(Outbox outbox) {
+        if (unstored != Unstored.NOTHING) {
+            outbox.addBeforeEnd(
+                    new Action.StoreMembers(
+                            new MemberState(lists, protections, peers, omittingPeers),
+                            unstored == Unstored.PROMISE));
+            unstored = Unstored.NOTHING;
+        }
+    }
+}

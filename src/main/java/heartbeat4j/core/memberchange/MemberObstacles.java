@@ -1,0 +1,142 @@
+package heartbeat4j.core.memberchange;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.MemberReport.Stage;
+import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.status.MemberObstacle;
+import heartbeat4j.core.status.MemberObstacle.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Explains to operators what a {@link MemberChange} is waiting for. */
+record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
+    /**
+     * The obstacles that this node sees itself; without any, those that lie elsewhere.
+     *
+     * @param agreeing this node and the peers that have agreed to its settings
+     */
+    List<MemberObstacle> list(SortedSet<NodeName> unaccounted, SortedSet<NodeName> agreeing) {
+        List<MemberObstacle> obstacles = new ArrayList<>();
+        for (NodeName node : ledger.nodes()) {
+            of(node, unaccounted.contains(node)).ifPresent(obstacles::add);
+        }
+        view.unlistedOwners().forEach(node -> obstacles.add(removedButAlive(node)));
+        if (obstacles.isEmpty()) {
+            view.live().stream()
+                    .filter(beat -> !ledger.isRemoved(beat.sender()) && isHolding(beat))
+                    .forEach(beat -> obstacles.add(heldByPeer(beat)));
+        }
+        if (obstacles.isEmpty() && ledger.isChanging()) {
+            obstacles.add(pending(agreeing));
+        }
+        return obstacles;
+    }
+
+    private Optional<MemberObstacle> of(NodeName node, boolean unaccounted) {
+        Optional<MemberHeartbeat> live = view.live(node);
+        if (ledger.omittingPeers().contains(node)
+                && !ledger.isRemoved(node)
+                && live.filter(view::differs).isEmpty()) {
+            String text = "%s has reported an ha.cf that does not list this node";
+            return Optional.of(
+                    new MemberObstacle(Kind.OMITTED_BY_PEER, node, text.formatted(node)));
+        }
+        if (live.isEmpty()) {
+            String text = "%s is silent and may still run groups under other cluster settings";
+            return Optional.of(
+                            new MemberObstacle(Kind.NODE_UNACCOUNTED, node, text.formatted(node)))
+                    .filter(_ -> unaccounted);
+        }
+        if (ledger.isRemoved(node)) {
+            boolean needsNoMajority =
+                    ledger.formerLists().stream()
+                            .anyMatch(it -> !it.quorum() && it.nodes().contains(node));
+            return Optional.of(removedButAlive(node)).filter(_ -> unaccounted || needsNoMajority);
+        }
+        return live.filter(view::differs)
+                .map(beat -> new MemberObstacle(Kind.MEMBERS_DIFFER, node, difference(beat)));
+    }
+
+    private static MemberObstacle removedButAlive(NodeName node) {
+        return new MemberObstacle(
+                Kind.REMOVED_NODE_ALIVE,
+                node,
+                node + " was removed from ha.cf, but is alive and may run groups");
+    }
+
+    private String difference(MemberHeartbeat beat) {
+        if (!view.hasOtherList(beat)) {
+            return "%s still has %s, which was removed from this node's ha.cf"
+                    .formatted(
+                            beat.sender(), view.keptProtection(beat).orElseThrow().description());
+        }
+        return "%s has %s, but this node has \"%s\""
+                .formatted(
+                        beat.sender(),
+                        beat.report()
+                                .map(it -> "\"" + it.members() + "\"")
+                                .orElse("other node, witness or quorum directives"),
+                        ledger.configured());
+    }
+
+    /** While both nodes are changing, they wait for the same thing unless the peer names a node. */
+    private boolean isHolding(MemberHeartbeat beat) {
+        return ledger.isChanging() ? !awaitedBy(beat).isEmpty() : beat.stage() != Stage.SETTLED;
+    }
+
+    private List<NodeName> awaitedBy(MemberHeartbeat beat) {
+        return beat.unaccounted().stream()
+                .filter(
+                        node ->
+                                !node.equals(self)
+                                        && view.live(node)
+                                                .filter(it -> !view.differs(it))
+                                                .isEmpty())
+                .toList();
+    }
+
+    private MemberObstacle heldByPeer(MemberHeartbeat beat) {
+        String cause =
+                beat.stage().isChanging()
+                        ? "has not completed a change of the cluster settings"
+                        : "reports a node with other cluster settings";
+        String awaited =
+                awaitedBy(beat).isEmpty()
+                        ? ""
+                        : "; it waits for " + names(awaitedBy(beat).stream());
+        return new MemberObstacle(
+                Kind.PEER_HOLDS_STARTS, beat.sender(), beat.sender() + " " + cause + awaited);
+    }
+
+    private MemberObstacle pending(SortedSet<NodeName> agreeing) {
+        String change =
+                ledger.formerLists().isEmpty()
+                        ? "the removal of "
+                                + ledger.droppedProtections().stream()
+                                        .map(Protection::description)
+                                        .collect(Collectors.joining(" and "))
+                        : "the change from \"%s\" to \"%s\""
+                                .formatted(
+                                        ledger.formerLists().stream()
+                                                .map(MemberList::toString)
+                                                .collect(Collectors.joining("\" and \"")),
+                                        ledger.configured());
+        String missing = names(ledger.nodes().stream().filter(node -> !agreeing.contains(node)));
+        return new MemberObstacle(
+                Kind.MEMBER_CHANGE_PENDING,
+                self,
+                change
+                        + " is not complete"
+                        + (missing.isEmpty() ? "" : "; no agreement from " + missing));
+    }
+
+    private static String names(Stream<NodeName> nodes) {
+        return nodes.map(NodeName::text).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,144 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.placement.BundlePlacement;
+import heartbeat4j.core.placement.HealthComparison;
+import heartbeat4j.core.placement.PlacementContext;
+import heartbeat4j.core.placement.PlacementFactory;
+import heartbeat4j.core.placement.Ranking;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.voting.Bundles;
+import heartbeat4j.core.voting.Candidacies;
+import heartbeat4j.core.voting.Candidacy;
+import heartbeat4j.core.voting.ClaimState;
+import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.Voting;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Gives each bundle its candidacy, its placement and its log, and combines them for the status. */
+public final class BundleTable {
+    private final RuleContext context;
+    private final Voting voting;
+    private final Electorate electorate;
+    private final PlacementFactory factory;
+    private final PlacementContext placementContext;
+    private final Candidacies candidacies;
+    private final Map<GroupName, BundlePlacement> placements = new LinkedHashMap<>();
+
+    public BundleTable(
+            Policy policy, Collection<Peer> peers, PlacementFactory factory, RuleContext context) {
+        LocalCondition local = context.condition();
+        this.context = context;
+        this.factory = factory;
+        this.voting =
+                new Voting(
+                        policy,
+                        peers,
+                        context.consistency(),
+                        context.transmitter(),
+                        local.members(),
+                        local.admin(),
+                        local.selfFence());
+        this.electorate = voting.electorate();
+        this.placementContext =
+                new PlacementContext(
+                        voting,
+                        new HealthComparison(electorate, local.checks(), local.health()),
+                        local.failbackSchedule(),
+                        context.outbox());
+        this.candidacies = new Candidacies(policy, context.resources(), this::newCandidacy);
+    }
+
+    private Candidacy newCandidacy(ClaimState claim) {
+        BundlePlacement placement = factory.create(claim, placementContext);
+        placements.put(claim.name(), placement);
+        return new Candidacy(
+                claim,
+                voting,
+                context.resources(),
+                placement,
+                new OwnershipLog(claim, placement, electorate, context.outbox()));
+    }
+
+    /** Drops the bundles that haresources no longer has, once they have stopped. */
+    void forgetRemoved() {
+        if (candidacies.forgetRemoved()) {
+            placements.keySet().retainAll(candidacies.byName().keySet());
+        }
+    }
+
+    public Voting voting() {
+        return voting;
+    }
+
+    public Candidacies candidacies() {
+        return candidacies;
+    }
+
+    public PlacementContext placementContext() {
+        return placementContext;
+    }
+
+    Ranking ranking() {
+        return placementContext.ranking();
+    }
+
+    BundlePlacement placementOf(Candidacy candidacy) {
+        return placements.get(candidacy.name());
+    }
+
+    CandidacyExplanation explain(Candidacy candidacy) {
+        return new CandidacyExplanation(candidacy, placementOf(candidacy), placementContext);
+    }
+
+    Map<GroupName, List<NodeName>> ownersByGroup(Moment now) {
+        Map<GroupName, List<NodeName>> owners = new LinkedHashMap<>();
+        for (Candidacy candidacy : candidacies.all()) {
+            List<NodeName> nodes = electorate.owners(now, candidacy.claim());
+            candidacy
+                    .bundle()
+                    .groups()
+                    .forEach(line -> owners.put(line.name(), owners(line, nodes)));
+        }
+        return owners;
+    }
+
+    /** A peer with another member list may own the line under a name that this node cannot read. */
+    private List<NodeName> owners(Group line, List<NodeName> byName) {
+        return electorate.memberChange().holdsStarts()
+                ? Stream.concat(
+                                byName.stream(),
+                                context.consistency().runningUnderAnotherName(line).stream())
+                        .distinct()
+                        .toList()
+                : byName;
+    }
+
+    /** Adds each group's owner, its target node and the reason to the status. */
+    List<Status.GroupView> explained(Moment now, List<Status.GroupView> views) {
+        Map<GroupName, List<NodeName>> owners = ownersByGroup(now);
+        Map<GroupName, UnaryOperator<Status.GroupView>> entries = new LinkedHashMap<>();
+        Bundles bundles = candidacies.bundles();
+        candidacies
+                .byName()
+                .forEach((name, each) -> entries.put(name, explain(each).annotation(now, owners)));
+        return views.stream()
+                .map(
+                        it ->
+                                bundles.hasGroup(it.name())
+                                        ? entries.get(bundles.nameOf(it.name())).apply(it)
+                                        : it)
+                .toList();
+    }
+}

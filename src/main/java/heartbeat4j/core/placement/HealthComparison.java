@@ -1,0 +1,97 @@
+package heartbeat4j.core.placement;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.Checks;
+import heartbeat4j.core.membership.LocalHealth;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.voting.ClaimState;
+import heartbeat4j.core.voting.Electorate;
+
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Compares the health and connectivity of this node with those of a move's target. */
+public final class HealthComparison {
+    private final Electorate electorate;
+    private final Checks checks;
+    private final LocalHealth health;
+    private PingLimits pingLimits = PingLimits.NONE;
+
+    public HealthComparison(Electorate electorate, Checks checks, LocalHealth health) {
+        this.electorate = electorate;
+        this.checks = checks;
+        this.health = health;
+    }
+
+    public void setPingLimits(PingLimits limits) {
+        pingLimits = limits;
+    }
+
+    /** Why the ping nodes prevent a move to an otherwise better node. */
+    Optional<String> pingsAgainst(NodeName node, MoveReason reason) {
+        boolean allowed =
+                reason == MoveReason.FAILBACK
+                        ? pingLimits.allowsFailback()
+                        : pingLimits.allowsHealthMove();
+        return allowed
+                ? Optional.empty()
+                : Optional.of(node + " reaches fewer ping nodes, or has not reported its count");
+    }
+
+    /** How much lower the node's penalty for the bundle is than this node's. */
+    public int lead(NodeName node, ClaimState claim) {
+        return HealthPenalty.lead(
+                electorate.penalty(electorate.self(), claim), electorate.penalty(node, claim));
+    }
+
+    /** A clause that lists this node's health problems for the bundle; may be empty. */
+    public String healthProblems(ClaimState claim) {
+        if (electorate.ownPenalty().none()) {
+            return "";
+        }
+        return claim.bundle().names().stream()
+                .map(checks::failures)
+                .filter(why -> !why.isEmpty())
+                .distinct()
+                .collect(Collectors.joining(", "));
+    }
+
+    /** A clause that explains a health-based move to the node. */
+    String because(NodeName node, ClaimState claim) {
+        return "%s; %s is %s"
+                .formatted(
+                        healthProblems(claim),
+                        node,
+                        HealthPenalty.describe(electorate.penalty(node, claim)));
+    }
+
+    /** Why the peer should not take the group now, according to its heartbeats. */
+    Optional<String> unready(Moment now, NodeName node, ClaimState claim) {
+        Optional<String> staleReport = staleReport(now, node);
+        if (staleReport.isPresent()) {
+            return staleReport;
+        }
+        boolean unfit = electorate.peer(node).stance(now, claim.name()) == Stance.UNFIT;
+        return unfit
+                ? Optional.of("it recently failed to start on %s".formatted(node))
+                : Optional.empty();
+    }
+
+    /** Why the peer's current health is unknown. */
+    Optional<String> unsure(Moment now, NodeName node) {
+        return staleReport(now, node).or(() -> electorate.peer(node).peer().health().unsure(node));
+    }
+
+    /** The peer's last report may predate a fault that has hit both nodes. */
+    private Optional<String> staleReport(Moment now, NodeName node) {
+        boolean heard = electorate.peer(node).peer().recentlySeen(now) && !health.unplugged();
+        return heard ? Optional.empty() : Optional.of("no recent heartbeat from " + node);
+    }
+
+    /** Why the peer is no better than this node, for an optional move. */
+    Optional<String> worse(Moment now, NodeName node) {
+        return unsure(now, node).or(() -> health.worse(electorate.peer(node).peer()));
+    }
+}

@@ -1,0 +1,61 @@
+package heartbeat4j.core.placement;
+
+import heartbeat4j.core.Moment;
+
+import java.util.Optional;
+
+/** Tracks how long a manually moved group stays on this node, and whether it then fails back. */
+final class ManualPlacement {
+    private enum State {
+        NONE,
+        /** A manual move keeps the group here. */
+        HOLDING,
+        /** The group fails back regardless of auto_failback. */
+        EXPIRED
+    }
+
+    private State state = State.NONE;
+    private Moment until = Moment.NEVER;
+
+    /** Begins or continues a manual move; {@link Moment#NEVER} means no time limit. */
+    void holdUntil(Moment end) {
+        state = State.HOLDING;
+        until = end;
+    }
+
+    /** The group has left this node. */
+    void end() {
+        state = State.NONE;
+        until = Moment.NEVER;
+    }
+
+    /** Makes the group fail back now, however it came here. */
+    void expire() {
+        state = State.EXPIRED;
+        until = Moment.NEVER;
+    }
+
+    void expireIfDue(Moment now) {
+        if (manual() && now.reached(until)) {
+            expire();
+        }
+    }
+
+    boolean manual() {
+        return state == State.HOLDING;
+    }
+
+    boolean expired() {
+        return state == State.EXPIRED;
+    }
+
+    /** When the manual move ends, if there is one. */
+    Optional<Moment> until() {
+        return manual() ? Optional.of(until) : Optional.empty();
+    }
+
+    /** An expired placement needs no timer: it waits until the group runs or is released. */
+    Moment wakeAt(Moment now) {
+        return now.reached(until) ? Moment.NEVER : until;
+    }
+}

@@ -1,0 +1,164 @@
+package heartbeat4j.core.placement;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.voting.DualOwnership;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Computes which node a group belongs on, and why. The daemon, the observer and {@code ha explain}
+ * all use it.
+ *
+ * @param candidates the allowed owners, in haresources order
+ */
+public record Placement(List<Candidate> candidates) {
+    /**
+     * One allowed owner of the group.
+     *
+     * @param unable why the node would not take it now, such as "is dead"
+     * @param penalty the node's health penalty
+     */
+    public record Candidate(NodeName node, boolean owns, Optional<String> unable, int penalty) {
+        boolean able() {
+            return unable.isEmpty();
+        }
+    }
+
+    /** The rule that produced a verdict. */
+    public enum Rule {
+        /** The group has several owners. */
+        DUAL_OWNER,
+        /** The group has no owner. */
+        UNOWNED,
+        /** The owner keeps the group. */
+        STAYS,
+        /** The group fails back to the preferred node. */
+        FAILS_BACK
+    }
+
+    /** The node on which the group belongs, with the reason for operators. */
+    public record Verdict(NodeName node, Rule rule, String because) {
+        public Status.Wanted wanted() {
+            return new Status.Wanted(node, because);
+        }
+    }
+
+    /** Sorts the healthiest node first; equally healthy nodes keep their order. */
+    static List<NodeName> byHealth(List<NodeName> order, ToIntFunction<NodeName> penalty) {
+        List<NodeName> sorted = new ArrayList<>(order);
+        sorted.sort(Comparator.comparingInt(penalty));
+        return sorted;
+    }
+
+    /** The eligible nodes, best first. */
+    Stream<NodeName> eligible(List<NodeName> order) {
+        Map<NodeName, Candidate> byName = new LinkedHashMap<>();
+        candidates.forEach(candidate -> byName.put(candidate.node(), candidate));
+        return byHealth(order, node -> byName.get(node).penalty()).stream()
+                .filter(node -> byName.get(node).able());
+    }
+
+    /** The verdict when equally healthy nodes take over in haresources order. */
+    public Optional<Verdict> verdict(Function<NodeName, Optional<String>> stays) {
+        return verdict(candidates.stream().map(Candidate::node).toList(), stays);
+    }
+
+    /** See {@link DualOwnership#keeper}. */
+    private Optional<NodeName> keeper() {
+        return DualOwnership.keeper(
+                        candidates.stream().filter(Candidate::owns).toList(), Candidate::penalty)
+                .map(Candidate::node);
+    }
+
+    /**
+     * The failback target: the first node before the owner that is eligible, not unhealthy, and has
+     * no higher penalty.
+     */
+    Optional<NodeName> failbackTarget(NodeName owner) {
+        int now =
+                candidates.stream()
+                        .filter(it -> it.node().equals(owner))
+                        .mapToInt(Candidate::penalty)
+                        .findFirst()
+                        .orElse(HealthPenalty.UNHEALTHY);
+        return candidates.stream()
+                .takeWhile(candidate -> !candidate.node().equals(owner))
+                .filter(
+                        candidate ->
+                                candidate.able()
+                                        && candidate.penalty() < HealthPenalty.UNHEALTHY
+                                        && candidate.penalty() <= now)
+                .map(Candidate::node)
+                .findFirst();
+    }
+
+    /**
+     * The verdict; absent if the group has no owner and no eligible node.
+     *
+     * @param order the takeover order of equally healthy nodes
+     * @param stays why an owner does not fail back although it could; empty if it does
+     */
+    public Optional<Verdict> verdict(
+            List<NodeName> order, Function<NodeName, Optional<String>> stays) {
+        return keeper().map(owner -> owned(owner, stays))
+                .or(
+                        () ->
+                                eligible(order)
+                                        .findFirst()
+                                        .map(node -> new Verdict(node, Rule.UNOWNED, whyOn(node))));
+    }
+
+    private Verdict owned(NodeName owner, Function<NodeName, Optional<String>> stays) {
+        if (candidates.stream().filter(Candidate::owns).count() > 1) {
+            return new Verdict(
+                    owner,
+                    Rule.DUAL_OWNER,
+                    "it has more than one owner, and %s has priority".formatted(owner));
+        }
+        NodeName first = candidates.getFirst().node();
+        if (failbackTarget(owner).filter(first::equals).isEmpty()) {
+            return new Verdict(owner, Rule.STAYS, whyOn(owner));
+        }
+        return stays.apply(owner)
+                .map(why -> new Verdict(owner, Rule.STAYS, why))
+                .orElseGet(
+                        () ->
+                                new Verdict(
+                                        first,
+                                        Rule.FAILS_BACK,
+                                        "auto_failback on: preferred node %s is available again"
+                                                .formatted(first)));
+    }
+
+    private String whyOn(NodeName node) {
+        Candidate first = candidates.getFirst();
+        if (first.node().equals(node)) {
+            return node
+                    + " is the preferred node in haresources"
+                    + first.unable().map(why -> ", but " + why).orElse("");
+        }
+        return "preferred node "
+                + first.node()
+                + " "
+                + first.unable().orElseGet(() -> "is " + HealthPenalty.describe(first.penalty()));
+    }
+
+    /** Why a group does not fail back to an eligible node, as far as any node can know. */
+    public static String stays(Failback failback, NodeName owner) {
+        return failback == Failback.OFF
+                ? "auto_failback off: it stays until it is moved or %s fails".formatted(owner)
+                : "a manual move or a failback delay keeps it there; see the log on %s"
+                        .formatted(owner);
+    }
+}

@@ -1,0 +1,13 @@
+package heartbeat4j.core.placement;
+
+import heartbeat4j.core.voting.ClaimState;
+
+/**
+ * Creates the placement of each bundle. Heartbeat 3's protocol and the simulator have their own.
+ */
+@FunctionalInterface
+public interface PlacementFactory {
+    PlacementFactory STANDARD = BundlePlacement::new;
+
+    BundlePlacement create(ClaimState claim, PlacementContext context);
+}

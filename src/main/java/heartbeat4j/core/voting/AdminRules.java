@@ -1,0 +1,116 @@
+package heartbeat4j.core.voting;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.admin.Administration;
+import heartbeat4j.core.admin.Restrictions;
+import heartbeat4j.core.groups.TargetState;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Wait;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Applies maintenance, standby and disabled groups to bundles. Votes, quorum and the rules that
+ * stop a group to protect data work as always.
+ */
+public final class AdminRules {
+    private final Electorate electorate;
+    private final Administration admin;
+    private Restrictions restrictions = Restrictions.NONE;
+
+    AdminRules(Electorate electorate, Administration admin) {
+        this.electorate = electorate;
+        this.admin = admin;
+    }
+
+    /** Updates the restrictions; returns true if they have changed. */
+    public boolean settle(Moment now, boolean leaving) {
+        Restrictions before = restrictions;
+        Restrictions current = admin.settle(now, peer -> gone(now, peer.name()), leaving);
+        // Heartbeat 3 takes over any group that this node does not run, and waits for groups that
+        // this node has agreed to run, so restrictions cannot apply.
+        restrictions = electorate.translated() ? Restrictions.NONE : current;
+        admin.limitLines(restrictions);
+        return !restrictions.equals(before);
+    }
+
+    private boolean gone(Moment now, NodeName node) {
+        return electorate.member(node).orElseThrow().gone(now);
+    }
+
+    public Optional<Wait> waits() {
+        return admin.waits();
+    }
+
+    /** One group in maintenance pins its whole bundle to the current node. */
+    public boolean pinned(ClaimState claim) {
+        return !restrictions.unmanaged().isEmpty()
+                && claim.bundle().any(restrictions.unmanaged()::contains);
+    }
+
+    /** Whether maintenance is ending and this node has probed the bundle's resources. */
+    boolean probed(ClaimState claim) {
+        return pinned(claim) && !claim.bundle().any(restrictions.unprobed()::contains);
+    }
+
+    /** Why the node may not take the bundle: a predicate, as in "bob is in standby". */
+    Optional<String> excludes(NodeName node, ClaimState claim) {
+        if (pinned(claim)) {
+            return Optional.of("cannot take over during maintenance");
+        }
+        return restrictions.standby().contains(node)
+                ? Optional.of("is in standby")
+                : Optional.empty();
+    }
+
+    /** Whether this node must release the bundle because of standby. Maintenance postpones that. */
+    boolean evicts(ClaimState claim) {
+        return restrictions.standby().contains(electorate.self()) && !pinned(claim);
+    }
+
+    /** A disabled group stays stopped, although this node may own it. */
+    public boolean disabled(GroupName group) {
+        return restrictions.disabled().contains(group);
+    }
+
+    /** Applies the restrictions to the target state that the ownership rules set for a group. */
+    TargetState restrict(GroupName group, TargetState wish) {
+        if (restrictions.unmanaged().contains(group)) {
+            return wish == TargetState.WANTED ? TargetState.UNMANAGED : wish;
+        }
+        return disabled(group) ? TargetState.UNWANTED : wish;
+    }
+
+    /** No group would be started after fencing, so it waits until maintenance is switched off. */
+    public boolean defersFencing() {
+        return restrictions.wholeCluster();
+    }
+
+    /** Why an operator cannot move these bundles (to the given node, if any). */
+    public Optional<String> refusal(List<ClaimState> moved, Optional<NodeName> to) {
+        return moved.stream()
+                .filter(this::pinned)
+                .findFirst()
+                .map(it -> it.bundle() + " cannot move during maintenance; see ha status")
+                .or(
+                        () ->
+                                to.filter(restrictions.standby()::contains)
+                                        .map("%1$s is in standby; run: ha online %1$s"::formatted));
+    }
+
+    /** The restriction on the group, for status output; may be empty. */
+    public String explain(GroupName group, ClaimState claim) {
+        if (restrictions.unmanaged().contains(group)) {
+            return "in maintenance";
+        }
+        if (disabled(group)) {
+            return "disabled";
+        }
+        if (pinned(claim)) {
+            return "it moves with a group that is in maintenance";
+        }
+        return evicts(claim) ? "this node is in standby" : "";
+    }
+}

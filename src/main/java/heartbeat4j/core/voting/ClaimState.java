@@ -1,0 +1,129 @@
+package heartbeat4j.core.voting;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.message.OwnershipReport.Handover;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The state of this node's claim on one {@link Bundle}. Other packages can only read it; {@link
+ * Candidacy} alone changes it.
+ */
+public final class ClaimState {
+    /** What has led to the present stance, where that affects the next transition. */
+    enum Cause {
+        ORDINARY,
+        /** In the stance FOUND: a reload has moved running groups into this bundle. */
+        REGROUPED,
+        /** In the stance RELEASING: a start has failed, so the release ends in the stance UNFIT. */
+        FAILED_START
+    }
+
+    private final ResourceTable resources;
+    private Bundle bundle;
+    private Stance stance = Stance.IDLE;
+    private Cause cause = Cause.ORDINARY;
+    private Moment since;
+    private Optional<Handover> handover = Optional.empty();
+
+    ClaimState(Moment now, Bundle bundle, ResourceTable resources) {
+        this.since = now;
+        this.bundle = bundle;
+        this.resources = resources;
+    }
+
+    void setBundle(Bundle changed) {
+        bundle = changed;
+    }
+
+    void setStance(Moment now, Stance next, Cause nextCause) {
+        stance = next;
+        cause = nextCause;
+        since = now;
+    }
+
+    void setHandover(Optional<Handover> next) {
+        handover = next;
+    }
+
+    public Bundle bundle() {
+        return bundle;
+    }
+
+    public GroupName name() {
+        return bundle.name();
+    }
+
+    public Stance stance() {
+        return stance;
+    }
+
+    Cause cause() {
+        return cause;
+    }
+
+    /** When the present stance began. */
+    public Moment since() {
+        return since;
+    }
+
+    /** The node that this one has named as the next owner, until that node has taken over. */
+    public Optional<Handover> handover() {
+        return handover;
+    }
+
+    /** Whether haresources allows the node to own the bundle. */
+    public boolean mayBeOwnedBy(NodeName node) {
+        return bundle.order().contains(node);
+    }
+
+    /** Whether none of the bundle's resources runs here. */
+    public boolean released() {
+        return bundle.all(resources::released);
+    }
+
+    /** Whether this node owns the bundle, but some resource has never started here. */
+    public boolean incomplete() {
+        return stance == Stance.OWNING && !bundle.all(resources::proven);
+    }
+
+    /** The bundle's resources that may be active here. */
+    List<Resource> activeResources() {
+        return bundle.names().stream().flatMap(it -> resources.active(it).stream()).toList();
+    }
+
+    /** Whether every group of the bundle runs here, apart from the exempted ones. */
+    public boolean isRunningExcept(Predicate<GroupName> exempted) {
+        return bundle.all(it -> resources.running(it) || exempted.test(it));
+    }
+
+    /** Whether a previous daemon left the bundle running and this one does not own it yet. */
+    boolean leftOver() {
+        return stance == Stance.FOUND && cause != Cause.REGROUPED;
+    }
+
+    /** Whether the bundle has failed to start here, now or recently. */
+    public boolean startFailed() {
+        return stance == Stance.UNFIT || cause == Cause.FAILED_START || failedHere();
+    }
+
+    public boolean failedHere() {
+        return bundle.any(resources::failedHere);
+    }
+
+    /** The names of the groups that have failed here, for messages. */
+    public String failedGroupNames() {
+        return bundle.names().stream()
+                .filter(resources::failedHere)
+                .map(GroupName::text)
+                .collect(Collectors.joining(", "));
+    }
+}

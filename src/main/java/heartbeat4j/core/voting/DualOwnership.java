@@ -1,0 +1,192 @@
+package heartbeat4j.core.voting;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.ConfigConsistency;
+import heartbeat4j.core.memberchange.MemberHeartbeat;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.ToIntFunction;
+
+/**
+ * Decides which node yields when two find that both own a group, or that both run one resource
+ * under different haresources files.
+ */
+public final class DualOwnership {
+
+    /** The node to which this node yields the group, and the reason for the log. */
+    record Loss(NodeName to, String because) {}
+
+    private final Electorate electorate;
+    private final ConfigConsistency consistency;
+    private final SortedSet<NodeName> declaredDead = new TreeSet<>();
+
+    DualOwnership(Electorate electorate, ConfigConsistency consistency) {
+        this.electorate = electorate;
+        this.consistency = consistency;
+    }
+
+    /** Remembers a peer's death until it is back and shares nothing with this node. */
+    void settle(Moment now, Collection<ClaimState> claims) {
+        for (PeerOwnershipState member : electorate.members()) {
+            if (member.peer().dead()) {
+                declaredDead.add(member.name());
+            } else if (declaredDead.contains(member.name())
+                    && member.informed()
+                    && !consistency.owesResources(member.peer())
+                    && claims.stream().noneMatch(it -> shares(now, member, it))) {
+                declaredDead.remove(member.name());
+            }
+        }
+    }
+
+    private boolean shares(Moment now, PeerOwnershipState member, ClaimState claim) {
+        return (claim.stance() == Stance.OWNING && owns(now, member, claim))
+                || !sharedResources(member, claim).isEmpty();
+    }
+
+    private List<Resource> sharedResources(PeerOwnershipState member, ClaimState claim) {
+        return consistency.differs(member.peer())
+                        && (member.informed() || ownerDuringChange(member).isPresent())
+                ? consistency.alsoActiveOn(member.peer(), claim.activeResources())
+                : List.of();
+    }
+
+    List<NodeName> declaredDead() {
+        return List.copyOf(declaredDead);
+    }
+
+    /** Present when this node, an owner of the group, has to give it up. */
+    Optional<Loss> loss(Moment now, ClaimState claim) {
+        for (PeerOwnershipState member : electorate.members()) {
+            Optional<String> because =
+                    owns(now, member, claim) ? wins(now, member, claim) : Optional.empty();
+            if (because.isPresent()) {
+                return Optional.of(new Loss(member.name(), member.name() + " " + because.get()));
+            }
+        }
+        return resourceLoss(claim);
+    }
+
+    /**
+     * Group names cannot show the conflict while the files differ. A service may run on both nodes
+     * by the peer's file, so it counts only after a takeover, or if it begins a line while the
+     * members change.
+     */
+    Optional<Loss> resourceLoss(ClaimState claim) {
+        for (PeerOwnershipState member : electorate.members()) {
+            for (Resource resource : sharedResources(member, claim)) {
+                boolean service =
+                        ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.SERVICE;
+                boolean conflicts =
+                        !service
+                                || (electorate.memberChange().holdsStarts()
+                                        && beginsLine(resource, claim));
+                if (tookOver(member)
+                        || (conflicts && (claim.leftOver() || prevailsDuringChange(member)))) {
+                    return Optional.of(
+                            new Loss(
+                                    member.name(),
+                                    "%s is also active on %s, which has a different haresources"
+                                            .formatted(resource, member.name())));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean beginsLine(Resource resource, ClaimState claim) {
+        return claim.bundle().groups().stream()
+                .anyMatch(line -> line.resources().getFirst().same(resource));
+    }
+
+    /** Unlike the peer's ordinary report, this is also readable if it has other members. */
+    private Optional<MemberHeartbeat> ownerDuringChange(PeerOwnershipState member) {
+        return electorate
+                .memberChange()
+                .currentHeartbeat(member.name())
+                .filter(beat -> member.present() && beat.ownsWhatItRuns());
+    }
+
+    /**
+     * While the members change, both owners may be backed. A node that the other does not list
+     * yields; otherwise the one that took over prevails, and else the lower name.
+     */
+    private boolean prevailsDuringChange(PeerOwnershipState other) {
+        Optional<MemberHeartbeat> beat = ownerDuringChange(other);
+        if (beat.isEmpty()) {
+            return false;
+        }
+        boolean missedThere = beat.get().hasDeclaredDead(electorate.self());
+        boolean tied = missedThere == declaredDead.contains(other.name());
+        return beat.get().omits(electorate.self())
+                || (tied ? other.name().compareTo(electorate.self()) < 0 : missedThere);
+    }
+
+    /** If each node declared the other dead, the one with the lower name keeps the resource. */
+    private boolean tookOver(PeerOwnershipState other) {
+        return missedBy(other).orElse(false)
+                && (!declaredDead.contains(other.name())
+                        || other.name().compareTo(electorate.self()) < 0);
+    }
+
+    /** Whether that peer has declared this node dead; an earlier release does not report it. */
+    private Optional<Boolean> missedBy(PeerOwnershipState other) {
+        return other.connectivity().map(it -> it.declaredDead().contains(electorate.self()));
+    }
+
+    private static boolean owns(Moment now, PeerOwnershipState member, ClaimState claim) {
+        return member.stance(now, claim.name()) == Stance.OWNING;
+    }
+
+    private Optional<String> wins(Moment now, PeerOwnershipState other, ClaimState claim) {
+        boolean missedHere = declaredDead.contains(other.name());
+        boolean missedThere = missedBy(other).orElse(missedHere);
+        // A paused VM sees no gap, as its clock stopped too. The other node has the newer data.
+        if (missedThere && !missedHere && other.informed()) {
+            return Optional.of(
+                    "declared this node dead and took over; this node was paused, or its"
+                            + " heartbeats were lost");
+        }
+        if (electorate.memberChange().isIgnoredBy(other.name())) {
+            return Optional.of("is also an owner, and its ha.cf no longer lists this node");
+        }
+        if (electorate.majority().decides()) {
+            // Unless the members change, only one of them has its votes renewed.
+            return Optional.of("is also an owner while the cluster settings change")
+                    .filter(_ -> prevailsDuringChange(other));
+        }
+        if ((missedThere || !missedHere) && hasPriority(other.name(), claim)) {
+            return Optional.of("is also an owner and has priority");
+        }
+        return other.deaf(now)
+                ? Optional.of("receives no heartbeats from this node and has taken over")
+                : Optional.empty();
+    }
+
+    private boolean hasPriority(NodeName other, ClaimState claim) {
+        List<NodeName> both =
+                claim.bundle().order().stream()
+                        .filter(node -> node.equals(other) || node.equals(electorate.self()))
+                        .toList();
+        return keeper(both, node -> electorate.penalty(node, claim)).equals(Optional.of(other));
+    }
+
+    /**
+     * The owner that keeps a group: the first in haresources, except that unhealthy nodes come
+     * last. This is not left to placement, because an overlap ends only if all owners agree.
+     */
+    public static <T> Optional<T> keeper(List<T> owners, ToIntFunction<T> penalty) {
+        return owners.stream()
+                .min(Comparator.comparing(it -> penalty.applyAsInt(it) == HealthPenalty.UNHEALTHY));
+    }
+}

@@ -1,0 +1,137 @@
+package heartbeat4j.core.voting;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.GroupName;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Brings this node's votes and claims to a fixed point, and derives from them which groups may run
+ * here. No other class lets a group start.
+ */
+public final class Election {
+    /** Each round changes a stance or a vote, and a few suffice; reaching this stops the daemon. */
+    private static final int ROUNDS_MAX = 32;
+
+    private final Voting voting;
+    private final Electorate electorate;
+    private final Candidacies candidacies;
+    private final ResourceTable resources;
+    private final Voter voter;
+
+    public Election(Moment now, Voting voting, Candidacies candidacies, ResourceTable resources) {
+        this.voting = voting;
+        this.electorate = voting.electorate();
+        this.candidacies = candidacies;
+        this.resources = resources;
+        this.voter = new Voter(electorate, now);
+    }
+
+    /** Releases the bundles whose votes have expired; returns true if there was one. */
+    public boolean expireVotes(Moment now) {
+        boolean expired = false;
+        for (Candidacy each : candidacies.all()) {
+            expired |= now.reached(each.evaluateAt()) && each.expireVotes(now, hasOwnVote(each));
+        }
+        return expired;
+    }
+
+    /** Releases every bundle, without moving any vote. */
+    public void releaseAll(Moment now) {
+        candidacies.all().forEach(each -> each.settle(now, hasOwnVote(each), true));
+    }
+
+    /** Whether this node may vote for a candidate that is not yet an owner. */
+    public boolean mayElect(Moment now, Phase phase) {
+        return phase.joined() && voter.mayChoose(now);
+    }
+
+    /** Every name that is voted on, here or by a peer. */
+    public Set<GroupName> names() {
+        return voter.named(candidacies.byName());
+    }
+
+    /** Updates the votes and claims for these names; returns the entries of the next heartbeat. */
+    public List<OwnershipReport.Entry> evaluate(Moment now, Phase phase, Set<GroupName> names) {
+        List<Candidacy> evaluated =
+                candidacies.all().stream().filter(each -> names.contains(each.name())).toList();
+        Set<GroupName> parts = new LinkedHashSet<>(names);
+        evaluated.forEach(each -> parts.addAll(each.bundle().parts()));
+        boolean mayElect = mayElect(now, phase);
+        boolean changed = true;
+        // A stance and this node's vote depend on each other.
+        for (int round = 0; changed; round++) {
+            check(round < ROUNDS_MAX, "the votes and claims for %s do not converge", names);
+            changed = voter.settle(now, parts, mayElect, candidacies.byPart());
+            for (Candidacy each : evaluated) {
+                changed |= each.settle(now, hasOwnVote(each), mustRelease(phase, each));
+            }
+        }
+        evaluated.forEach(each -> each.scheduleEvaluation(now, hasOwnVote(each)));
+        return candidacies.entries(now, voter, phase, electorate.policy().pair());
+    }
+
+    /** Whether this node must release the bundle regardless of votes. */
+    private boolean mustRelease(Phase phase, Candidacy candidacy) {
+        return phase.isLeaving()
+                || !candidacies.configured(candidacy)
+                || voting.watchdog().unarmed().isPresent()
+                || electorate.memberChange().evictsGroups()
+                || voting.admin().evicts(candidacy.claim());
+    }
+
+    private boolean hasOwnVote(Candidacy candidacy) {
+        return voter.vote(candidacy.name()).equals(Optional.of(electorate.self()));
+    }
+
+    /**
+     * Sets the target state of every group from its claim.
+     *
+     * @param ready a further condition for a start; it can only delay one
+     */
+    public void applyTargets(Moment now, Phase phase, Predicate<GroupName> ready) {
+        if (!phase.joined() && !phase.isLeaving()) {
+            if (resources.probed() && electorate.onlyPeer().isEmpty()) {
+                candidacies.all().forEach(each -> each.yieldWhileStarting(now));
+            }
+            return;
+        }
+        // A node that shuts down stops everything that runs here, whichever node owned it.
+        if (!phase.isLeaving() && !electorate.policy().pair()) {
+            candidacies.all().stream()
+                    .filter(candidacies::configured)
+                    .forEach(each -> each.renamed(now));
+        }
+        resources.confirmOwnership(this::ownsGroup);
+        boolean held = electorate.memberChange().holdsStarts();
+        if (held) {
+            candidacies.ownedGroups().forEach(resources::confirmLeftRunning);
+        }
+        boolean free = !held && voting.relay().unreachableHolder(now).isEmpty();
+        Predicate<GroupName> allowed = free ? ready : ready.and(resources::proven);
+        resources.wantEach(
+                group -> candidacies.of(group).orElseThrow().wish(group, allowed.test(group)));
+    }
+
+    private boolean ownsGroup(GroupName group) {
+        return candidacies.of(group).filter(it -> it.stance() == Stance.OWNING).isPresent();
+    }
+
+    /** When a vote or a claim may change by time alone. */
+    public Moment wakeAt(Moment now) {
+        Moment wake = Moment.earlier(electorate.wakeAt(now), voter.wakeAt(now));
+        for (Candidacy candidacy : candidacies.all()) {
+            wake = Moment.earlier(wake, candidacy.evaluateAt());
+        }
+        return wake;
+    }
+}

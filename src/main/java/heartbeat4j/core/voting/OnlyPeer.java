@@ -1,0 +1,35 @@
+package heartbeat4j.core.voting;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
+
+/** The peer in a two-node cluster, independent of the ownership protocol that it uses. */
+public interface OnlyPeer {
+    Peer peer();
+
+    default NodeName name() {
+        return peer().name();
+    }
+
+    /** Whether the peer has shut down cleanly; it takes nothing more in this generation. */
+    boolean left();
+
+    /** Whether the peer's last report acknowledged this generation of this node. */
+    boolean hasReported();
+
+    /** Whether the peer may be running or acquiring a resource, or has not reported otherwise. */
+    boolean mayHold();
+
+    /** Whether the peer has acknowledged a heartbeat sent at or after this time. */
+    boolean acknowledgedSince(Moment moment);
+
+    /** The time of the last two-way contact, according to the peer's acknowledgements. */
+    Moment lastContactAt();
+
+    /** Whether the peer is active and sends no heartbeat4j fields, so runs Heartbeat 3. */
+    boolean isHeartbeat3();
+
+    /** Whether the peer is known to run heartbeat4j. */
+    boolean isHeartbeat4j();
+}

@@ -1,0 +1,69 @@
+package heartbeat4j.core.voting;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.step.OwnershipReason;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Everything that voting asks of placement, for one bundle. The answers are only advice: a wrong
+ * one can leave the bundle stopped or on an unsuitable node, but cannot start it twice.
+ */
+public interface PlacementAdvisor {
+    /** What the owner should do with the bundle. */
+    sealed interface Advice {
+        record Keep() implements Advice {}
+
+        /** Release it, and name the node that should take it. */
+        record HandOver(NodeName to, OwnershipReason reason, String detail) implements Advice {}
+
+        /** Release it after a failed start, and do not request it until a retry is advised. */
+        record LeaveToOthers() implements Advice {}
+    }
+
+    // ---- advice ----
+
+    /** All allowed owners, in the order in which competing candidates get this node's vote. */
+    List<NodeName> priority();
+
+    /** Whether it is this node's turn to request the unowned bundle. */
+    boolean shouldRequest(Moment now);
+
+    /** Whether this node should leave the election to another candidate. */
+    boolean shouldYield(Moment now);
+
+    /** Called in each evaluation in which this node owns the bundle and may keep it. */
+    Advice evaluateOwned(Moment now);
+
+    /** The node to name as the next owner when this one must release the bundle. */
+    Optional<NodeName> successor(Moment now);
+
+    /** Whether the wait after a failed start is over. */
+    boolean shouldRetry(Moment now);
+
+    /** Whether any heartbeat of a peer can change the advice, even one with unchanged content. */
+    boolean isUndecided();
+
+    /** When the advice may change by time alone. */
+    Moment wakeAt(Moment now);
+
+    // ---- notifications ----
+
+    /**
+     * Called at the start of each evaluation.
+     *
+     * @param occupied a peer may run the bundle
+     */
+    void observe(Moment now, boolean occupied);
+
+    /** The {@link ClaimState} already has the new stance. */
+    void onStanceChanged(Moment now, Stance previous);
+
+    /** The {@link ClaimState} already has the new definition. */
+    void onRedefined(Bundle previous);
+
+    void onRequestTimedOut(Moment now);
+}

@@ -1,0 +1,64 @@
+package heartbeat4j.core.voting;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.VoteLease;
+
+import java.time.Duration;
+import java.util.OptionalInt;
+
+/**
+ * Decides how long a starting node waits for a peer from which it has received no report.
+ *
+ * <p>While the cluster forms, that is initdead: the peer may be booting, or in a planned restart.
+ * If a member that has already joined does not receive the peer either, the cluster is running
+ * without that peer and may need this node's vote. The vote timeout then suffices, or the longer
+ * wait that this node had promised and stored before it restarted. Without quorum, this node would
+ * fence the peer by itself, so a fence device keeps initdead.
+ */
+final class StartupWait {
+    private StartupWait() {}
+
+    /** The vote timeout to assume until the peer advertises its own. */
+    static Duration initial(Peer peer, Policy policy, WatchdogGuard watchdog) {
+        // If a previous generation of this node knew the peer, its deadtime covers its restart.
+        Duration silence = peer.known() ? peer.deadtime() : policy.timing().initdead();
+        return Durations.longer(silence, minimum(peer, policy, watchdog));
+    }
+
+    /** Shortens the wait for the peers that a running cluster misses too. */
+    static void settle(Policy policy, Electorate electorate, WatchdogGuard watchdog) {
+        for (PeerOwnershipState member : electorate.members()) {
+            Peer peer = member.peer();
+            if ((policy.majorityDecides() || policy.fence().isEmpty())
+                    && isAwaited(member)
+                    && !peer.startupWaitLimited()
+                    && electorate.any(other -> joined(other) && other.misses(peer.name()))) {
+                Duration wait = minimum(peer, policy, watchdog);
+                member.assume(wait, false);
+                peer.limitStartupWait(wait);
+            }
+        }
+    }
+
+    /** A peer that died while it probed its resources has sent heartbeats, but no report. */
+    private static boolean isAwaited(PeerOwnershipState member) {
+        Peer peer = member.peer();
+        return peer.heard() ? peer.dead() && !member.hasAdvertisedVoteTimeout() : !peer.dead();
+    }
+
+    private static boolean joined(PeerOwnershipState member) {
+        return member.peer().state().equals(Peer.ACTIVE);
+    }
+
+    private static Duration minimum(Peer peer, Policy policy, WatchdogGuard watchdog) {
+        Duration wait = Durations.longer(VoteLease.waitOf(policy), peer.deadtime());
+        OptionalInt lease = policy.lease().seconds(policy.timing());
+        if (!peer.known() && !policy.probesAddresses() && lease.isPresent()) {
+            wait = Durations.longer(wait, AddressLease.expiredAfter(lease.getAsInt()));
+        }
+        return Durations.longer(wait, watchdog.initialWait());
+    }
+}

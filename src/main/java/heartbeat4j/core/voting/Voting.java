@@ -1,0 +1,126 @@
+package heartbeat4j.core.voting;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.admin.Administration;
+import heartbeat4j.core.groups.ConfigConsistency;
+import heartbeat4j.core.memberchange.MemberChange;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Connectivity;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.policy.Policy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The voting rules and state that all bundles of this node share, and the report of them to peers.
+ */
+public final class Voting {
+    private final Electorate electorate;
+    private final AdminRules admin;
+    private final Eligibility eligibility;
+    private final DualOwnership dualOwnership;
+    private final ReportRelay relay;
+    private final WatchdogGuard watchdog;
+    private final Transmitter transmitter;
+    private final VoteRenewal renewal = new VoteRenewal();
+
+    /** Derived by {@link #settle}: the peer is silent, and this node may be the isolated one. */
+    private boolean tiebreakLost;
+
+    public Voting(
+            Policy policy,
+            Collection<Peer> peers,
+            ConfigConsistency consistency,
+            Transmitter transmitter,
+            MemberChange memberChange,
+            Administration administration,
+            WatchdogGuard watchdog) {
+        List<PeerOwnershipState> members = new ArrayList<>();
+        for (Peer peer : peers) {
+            members.add(
+                    new PeerOwnershipState(
+                            peer, policy, StartupWait.initial(peer, policy, watchdog)));
+        }
+        this.electorate = new Electorate(policy, members, consistency, transmitter, memberChange);
+        this.admin = new AdminRules(electorate, administration);
+        this.eligibility = new Eligibility(electorate, admin, watchdog);
+        this.dualOwnership = new DualOwnership(electorate, consistency);
+        this.relay = new ReportRelay(electorate, consistency);
+        this.watchdog = watchdog;
+        this.transmitter = transmitter;
+    }
+
+    /** Updates the state that depends on connectivity; called before the groups are evaluated. */
+    public void settle(Moment now, Tiebreak tiebreak, Collection<ClaimState> claims) {
+        tiebreakLost = tiebreak.undecided(now);
+        StartupWait.settle(electorate.policy(), electorate, watchdog);
+        dualOwnership.settle(now, claims);
+        if (electorate.majority().decides()) {
+            renewal.expiresAt(electorate.majority().recordQuorum(now), electorate.voteTimeout());
+            return;
+        }
+        renewal.expiresAt(tiebreak.isolatedFrom(), electorate.voteTimeout());
+        for (PeerOwnershipState member : electorate.members()) {
+            member.settleAbstention(now, transmitter.generation(), tiebreak.won(now));
+        }
+    }
+
+    /** Builds this node's ownership report from these group entries. */
+    public OwnershipReport ownReport(Moment now, List<OwnershipReport.Entry> entries) {
+        List<OwnershipReport.Echo> heard = new ArrayList<>();
+        for (PeerOwnershipState member : electorate.members()) {
+            Peer peer = member.peer();
+            if (peer.alive()) {
+                heard.add(
+                        new OwnershipReport.Echo(
+                                peer.name(), peer.generation(), peer.lastStatusSequence()));
+            }
+        }
+        Duration wait = Durations.longer(electorate.voteTimeout(), watchdog.advertisedWait());
+        return new OwnershipReport(
+                        electorate.willing(),
+                        electorate.quorate(now) && !tiebreakLost,
+                        wait,
+                        heard,
+                        entries)
+                .with(
+                        new Connectivity(
+                                renewal.retrying(now),
+                                dualOwnership.declaredDead(),
+                                relay.holders(now),
+                                relay.reports()));
+    }
+
+    public Electorate electorate() {
+        return electorate;
+    }
+
+    public AdminRules admin() {
+        return admin;
+    }
+
+    public Eligibility eligibility() {
+        return eligibility;
+    }
+
+    DualOwnership dualOwnership() {
+        return dualOwnership;
+    }
+
+    public ReportRelay relay() {
+        return relay;
+    }
+
+    public WatchdogGuard watchdog() {
+        return watchdog;
+    }
+
+    public VoteRenewal renewal() {
+        return renewal;
+    }
+}

@@ -1,0 +1,33 @@
+package heartbeat4j.core.voting;
+
+import heartbeat4j.core.Moment;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** The conditions that self-fencing adds to the votes; without it, none of them objects. */
+public interface WatchdogGuard {
+    /** Why this node may own nothing. */
+    Optional<String> unarmed();
+
+    /** Why the group may not be acquired yet, even with the votes of a majority. */
+    Optional<String> objection(Moment now, Electorate electorate, ClaimState claim);
+
+    /**
+     * A restarted daemon may not vote until it has waited for every absent peer. Meanwhile it keeps
+     * a group that it found at that time, if the others still vote for it.
+     */
+    boolean awaitsOwnVote(Moment now, Moment found, Electorate electorate, ClaimState claim);
+
+    /** Whether the given peer, or this node if none is given, reports an unarmed watchdog. */
+    boolean lacksWatchdog(Optional<PeerOwnershipState> member);
+
+    /** Whether only an operator can confirm that this silent peer runs nothing. */
+    boolean awaitsOperator(PeerOwnershipState member);
+
+    /** How long voters must keep their votes for this node when it falls silent. */
+    Duration advertisedWait();
+
+    /** The wait for a peer that has sent no heartbeat: it may still rely on a forgotten vote. */
+    Duration initialWait();
+}
