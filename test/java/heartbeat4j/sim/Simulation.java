@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import heartbeat4j.auth.Method;
 import heartbeat4j.config.DefaultPolicy;
+import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Timing;
@@ -242,7 +243,15 @@ final class Simulation {
                 .toList();
     }
 
-    private void run() {
+    /** Runs the seed up to the healing with another placement; throws if a check fails. */
+    static void runFaultPhase(long seed, PlacementFactory placement, Consumer<String> transcript) {
+        Simulation simulation =
+                new Simulation(seed, ClusterSetup.moves(seed), Sabotage.NONE, transcript);
+        simulation.world.setPlacement(placement);
+        simulation.injectFaults();
+    }
+
+    private void injectFaults() {
         chaos.begin();
         chaos.plan(pingChaos.mean(), pingChaos::unplug);
         leaseChaos.begin();
@@ -268,6 +277,10 @@ final class Simulation {
                                                 timing.equals(DefaultPolicy.POLICY.timing())
                                                         ? 10
                                                         : 40)));
+    }
+
+    private void run() {
+        injectFaults();
         heal();
         adminChaos.ifPresent(it -> it.heal(livenessBound()));
         pingChaos.settleCounts();
