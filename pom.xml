@@ -31,6 +31,7 @@
     <skipAotCaches>${skipLab}</skipAotCaches>
     <bouncycastle.version>1.86</bouncycastle.version>
     <aaa4j.version>0.4.0</aaa4j.version>
+    <archunit.version>1.4.1</archunit.version>
     <commonmark.version>0.27.0</commonmark.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-exec.version>1.5.0</commons-exec.version>
@@ -155,6 +156,12 @@
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -40,6 +40,9 @@ class PagesTest {
                     "fencing.md",
                     "database.md");
 
+    /** Their blocks are a diagram and commands that would load a driver into the host's kernel. */
+    private static final Set<String> NOT_RUNNABLE = Set.of("developers.md", "watchdog.md");
+
     private static final Pattern BLOCK =
             Pattern.compile("^```(.*)\n((?s:.*?))^```$", Pattern.MULTILINE);
 
@@ -123,7 +126,7 @@ class PagesTest {
         for (Path page : pages()) {
             String name = page.getFileName().toString();
             Matcher block = BLOCK.matcher(Files.readString(page));
-            while (!FOLLOWED.contains(name) && block.find()) {
+            while (!FOLLOWED.contains(name) && !NOT_RUNNABLE.contains(name) && block.find()) {
                 String first = block.group(2).lines().findFirst().orElse("").strip();
                 if (!JUDGED.matcher(block.group(1)).matches() && !BUILD.matcher(first).matches()) {
                     untried.add(name + ": " + first);
@@ -131,12 +134,7 @@ class PagesTest {
             }
         }
 
-        // A drawing, and a driver that would be loaded into the kernel of the machine that tests.
-        assertEquals(
-                List.of(
-                        "developers.md: sockets - link --+",
-                        "watchdog.md: echo softdog >/etc/modules-load.d/softdog.conf"),
-                untried.stream().map(line -> line.replaceFirst("--\\+ .*", "--+")).toList());
+        assertEquals(List.of(), untried);
     }
 
     @Test

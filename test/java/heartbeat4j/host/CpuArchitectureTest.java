@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ArchitectureTest {
+class CpuArchitectureTest {
     @ParameterizedTest
     @CsvSource({"amd64, false", "aarch64, false", "ppc64le, true", "mips64el, true", "arm, true"})
     void anUncheckedArchitectureIsRefused(String name, boolean refused) {
