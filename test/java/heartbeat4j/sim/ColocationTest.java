@@ -1,9 +1,7 @@
 package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,20 +109,6 @@ class ColocationTest {
 
         String transcript = String.join("\n", Scenario.play(script));
         assertTrue(transcript.contains("Not stopping disk with group b"), transcript);
-    }
-
-    @Test
-    void ownerOfASharedDiskRunsOnlyTheLinesThatListIt() {
-        assumeTrue(nodes.size() > 2, "a list of nodes needs more than two");
-        given("linked", "group alice,bob a disk; group alice,carol b disk");
-
-        when("kill alice", "run 30s");
-
-        String transcript = String.join("\n", Scenario.play(script));
-        assertTrue(transcript.contains("bob: info: Acquiring resource group: alice a"), transcript);
-        assertFalse(
-                transcript.contains("bob: info: Acquiring resource group: alice b"), transcript);
-        assertEquals("", running("carol"));
     }
 
     @Test

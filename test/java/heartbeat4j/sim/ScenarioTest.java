@@ -1,7 +1,6 @@
 package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.core.policy.GroupMoves;
 
@@ -14,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -47,13 +47,24 @@ class ScenarioTest {
                     "standby-on-both.txt",
                     "both get what they are asked for: the groups change places");
 
+    /** The scenarios of a pair whose outcome must not depend on groups_move. */
+    static List<String> comparableScenarios() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (String name : scenarios()) {
+            List<String> lines = Files.readAllLines(Path.of("test/scenarios", name));
+            boolean pair = lines.stream().noneMatch(line -> line.matches(OTHER_KIND));
+            if (pair && !DIFFERENT.containsKey(name)) {
+                names.add(name);
+            }
+        }
+        return names;
+    }
+
     /** Placement is the same with independent groups and with the Heartbeat 3 protocol. */
     @ParameterizedTest
-    @MethodSource("scenarios")
+    @MethodSource("comparableScenarios")
     void placementIsTheSameForEveryGroupsMoveSetting(String name) throws IOException {
         List<String> written = Files.readAllLines(Path.of("test/scenarios", name));
-        boolean pair = written.stream().noneMatch(line -> line.matches(OTHER_KIND));
-        assumeTrue(pair && !DIFFERENT.containsKey(name), "no such story");
 
         for (GroupMoves moves : List.of(GroupMoves.AS_HEARTBEAT, GroupMoves.ALONE)) {
             List<String> actual = Scenario.play(written, moves);

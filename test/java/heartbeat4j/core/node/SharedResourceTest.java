@@ -2,7 +2,6 @@ package heartbeat4j.core.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.policy.Failback;
@@ -79,18 +78,6 @@ class SharedResourceTest {
         reload(kept);
 
         assertEquals(List.of("bob stop web"), hosts.scripts());
-    }
-
-    @Test
-    void pairStopsAllLinesBeforeAnyStartsOnTheOtherNode() {
-        assumeTrue(nodes.size() == 2 && moves != GroupMoves.ALONE, "lines are handed over singly");
-        start("alice 192.0.2.1", MAIL);
-        hosts.scripts();
-
-        standby();
-
-        List<String> callers = hosts.scripts().stream().map(call -> call.split(" ")[0]).toList();
-        assertEquals(callers.lastIndexOf("alice") + 1, callers.indexOf("bob"), callers::toString);
     }
 
     @Test

@@ -1,0 +1,38 @@
+package heartbeat4j.core.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.step.Event;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The order of stops and starts in a pair whose groups are not handed over singly. */
+class PairHandoverOrderTest {
+    @ParameterizedTest
+    @CsvSource({"TOGETHER", "LINKED"})
+    void pairStopsAllLinesBeforeAnyStartsOnTheOtherNode(GroupMoves moves) {
+        ReloadedHosts hosts =
+                new ReloadedHosts(
+                        1,
+                        Failback.OFF,
+                        Optional.of(moves),
+                        List.of("alice", "bob"),
+                        "alice 192.0.2.1",
+                        "alice 192.0.2.2 disk mail spool filter");
+        hosts.run(20);
+        hosts.scripts();
+
+        hosts.host("alice").order(new Event.OperatorCommand.Standby(Holdings.ALL));
+        hosts.run(20);
+
+        List<String> callers = hosts.scripts().stream().map(call -> call.split(" ")[0]).toList();
+        assertEquals(callers.lastIndexOf("alice") + 1, callers.indexOf("bob"), callers::toString);
+    }
+}
