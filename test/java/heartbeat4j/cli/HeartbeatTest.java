@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.ControlRequest;
@@ -175,7 +176,7 @@ class HeartbeatTest {
             assertEquals(ExitCode.HUNG.number(), run("-r"));
         }
         assertTrue(err.text().contains("The reload may still succeed"), err.text());
-        assertFalse(err.text().contains("Config errors"), err.text());
+        assertFalse(err.text().contains(ProductText.CONFIG_ERRORS.text()), err.text());
     }
 
     @Test

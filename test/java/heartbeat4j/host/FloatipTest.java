@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 /** floatip with its default provider, against a mock of DigitalOcean's API and metadata service. */
 @Tag("slow")
 class FloatipTest {
+    private static final String ATTEMPT = "attempt ";
     private static final String TOKEN = "dop_v1_secret";
     private static final String OWN_ID = "4711";
     private static final String OTHER_ID = "815";
@@ -281,7 +282,7 @@ class FloatipTest {
         ScriptCall call = floatip("start");
 
         assertEquals(1, call.exitCode());
-        assertFalse(call.output().contains("attempt 2"), call.output());
+        assertFalse(call.output().contains(ATTEMPT + "2"), call.output());
     }
 
     @Test
@@ -292,8 +293,8 @@ class FloatipTest {
         ScriptCall call = floatip("start");
 
         assertEquals(1, call.exitCode());
-        assertTrue(call.output().contains("attempt 3 of 3"), call.output());
-        assertFalse(call.output().contains("attempt 4"), call.output());
+        assertTrue(call.output().contains(ATTEMPT + "3 of 3"), call.output());
+        assertFalse(call.output().contains(ATTEMPT + "4"), call.output());
         assertTrue(call.output().contains("is still assigned to " + OTHER_ID), call.output());
     }
 

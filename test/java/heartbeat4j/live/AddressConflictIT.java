@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -252,7 +254,7 @@ class AddressConflictIT {
 
             cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
             assertFalse(
-                    log(cluster.secondary).contains("still answers for it"),
+                    log(cluster.secondary).contains(ProductText.ADDRESS_STILL_ANSWERED.text()),
                     cluster.lab::diagnostics);
             assertEquals(1, count(log(cluster.secondary), WAITED));
         }
@@ -279,7 +281,7 @@ class AddressConflictIT {
                     "it gives up", () -> log(cluster.secondary).contains("was released meanwhile"));
             cluster.awaitRscStatus("local", "local");
             assertFalse(
-                    log(cluster.secondary).contains("still answers for it"),
+                    log(cluster.secondary).contains(ProductText.ADDRESS_STILL_ANSWERED.text()),
                     cluster.lab::diagnostics);
             cluster.assertAddressOn(cluster.primary);
         }

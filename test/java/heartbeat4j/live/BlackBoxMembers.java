@@ -1,5 +1,7 @@
 package heartbeat4j.live;
 
+import heartbeat4j.control.status.StatusProblem;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,12 +26,12 @@ final class BlackBoxMembers {
     /** The problem codes in ha status of a change that has not completed. */
     private static final List<String> OBSTACLES =
             List.of(
-                    "members_differ",
-                    "removed_node_alive",
-                    "node_unaccounted",
-                    "omitted_by_peer",
-                    "member_change_pending",
-                    "peer_holds_starts");
+                    StatusProblem.Code.MEMBERS_DIFFER.id(),
+                    StatusProblem.Code.REMOVED_NODE_ALIVE.id(),
+                    StatusProblem.Code.NODE_UNACCOUNTED.id(),
+                    StatusProblem.Code.OMITTED_BY_PEER.id(),
+                    StatusProblem.Code.MEMBER_CHANGE_PENDING.id(),
+                    StatusProblem.Code.PEER_HOLDS_STARTS.id());
 
     /** How a running daemon gets the edited file. */
     private enum Loading {
@@ -177,7 +179,7 @@ final class BlackBoxMembers {
             return false;
         }
         String status = host.command("ha", "status", "--json").text();
-        if (removed.isPresent() && status.contains("node_unaccounted")) {
+        if (removed.isPresent() && status.contains(StatusProblem.Code.NODE_UNACCOUNTED.id())) {
             journal.accept("    " + host.name() + " is told that the removed node is off");
             box.note(host.command("ha", "fence-confirm", removed.get().name()));
         }

@@ -2,6 +2,8 @@ package heartbeat4j.live;
 
 import static heartbeat4j.live.ManyBench.print;
 
+import heartbeat4j.ProductText;
+
 import java.time.Duration;
 import java.util.List;
 
@@ -55,8 +57,9 @@ final class CalmBench {
                         .flatMap(host -> host.log("ha-log").lines())
                         .filter(
                                 line ->
-                                        line.contains(": is dead")
-                                                || line.contains("No local heartbeat"))
+                                        line.contains(ProductText.NODE_DEAD.text())
+                                                || line.contains(
+                                                        ProductText.NO_LOCAL_HEARTBEAT.text()))
                         .count();
         long takeovers =
                 theirs.hosts()

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -115,7 +117,9 @@ class DaemonControlIT {
                     () -> sandbox.run(sbin + "/ha", "status").text().contains("Web"));
             for (String name : List.of("hb_standby", "hb_takeover")) {
                 Shell.Output output = sandbox.run(sbin + "/" + name, "everything");
-                assertFalse(output.text().contains("installation is incomplete"), output::text);
+                assertFalse(
+                        output.text().contains(ProductText.INSTALLATION_INCOMPLETE.text()),
+                        output::text);
                 assertFalse(output.text().contains("Exception"), output::text);
             }
             sandbox.run(sbin + "/heartbeat", "-k").mustSucceed();

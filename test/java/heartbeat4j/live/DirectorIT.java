@@ -10,6 +10,7 @@ import static heartbeat4j.live.BalancerLab.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.host.netlink.TrackedConnections;
 
 import org.junit.jupiter.api.Order;
@@ -234,7 +235,7 @@ class DirectorIT {
 
     /** Whether all real servers have a health check result. */
     private static boolean allChecked(String view) {
-        return view.contains(" weight ") && !view.contains("unknown");
+        return view.contains(" weight ") && !view.contains(ProductText.SERVER_UNKNOWN.text());
     }
 
     private static void reload(LabHost host, String services) {
@@ -397,13 +398,13 @@ class DirectorIT {
         lab.await("all are checked", () -> allChecked(view(lab, alice)));
         awaitAnswers(lab, "the override still applies", "{web2=10}");
         String view = alice.command("ha", "director").text();
-        assertTrue(view.contains("drained"), view);
+        assertTrue(view.contains(ProductText.SERVER_DRAINED.text()), view);
         LabHost bob = lab.host("bob");
-        awaitView(lab, bob, "drained");
+        awaitView(lab, bob, ProductText.SERVER_DRAINED.text());
         bob.command("ha", "director", "ready", "192.0.2.7").mustSucceed();
         awaitAnswers(lab, "it is ready for both", "{web1=5, web2=5}");
         alice.command("ha", "director", "drain", "192.0.2.8").mustSucceed();
-        awaitView(lab, bob, "drained");
+        awaitView(lab, bob, ProductText.SERVER_DRAINED.text());
     }
 
     private static void awaitView(Lab lab, LabHost host, String text) {
@@ -431,7 +432,7 @@ class DirectorIT {
                     String view = view(lab, alice);
                     return view.contains("standby here")
                             && allChecked(view)
-                            && !view.contains("drained");
+                            && !view.contains(ProductText.SERVER_DRAINED.text());
                 });
     }
 

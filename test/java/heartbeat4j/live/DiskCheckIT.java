@@ -3,6 +3,8 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.control.status.StatusProblem;
+
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
@@ -40,7 +42,7 @@ class DiskCheckIT {
 
             sandbox.awaitLog("The state directory is writable again");
             awaitStatus(sandbox, "configuration_invalid", false);
-            assertFalse(status(sandbox).contains("state_unwritable"));
+            assertFalse(status(sandbox).contains(StatusProblem.Code.STATE_UNWRITABLE.id()));
         }
     }
 

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -207,7 +209,7 @@ class DopdIT {
         cluster.lab.await("it is dead", () -> host.sees(cluster.secondary).equals("dead"));
         Shell.Output dead = host.run(OUTDATER, "-p", "secondary", "-r", "exit0");
         assertEquals(5, dead.exit());
-        assertFalse(dead.text().contains("no answer"), dead::text);
+        assertFalse(dead.text().contains(ProductText.DOPD_TIMED_OUT.text()), dead::text);
 
         host.command("heartbeat", "-k").mustSucceed();
         assertEquals(5, outdate(host, "secondary", "exit0"));

@@ -2,6 +2,8 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.stream.Collectors;
@@ -46,7 +48,9 @@ class DroppedFragmentsIT {
 
             cluster.lab.await("the added address is up", () -> cluster.primary.holds(ADDED));
             for (LabHost host : cluster.lab.hosts()) {
-                assertFalse(host.log("ha-log").contains(": is dead"), cluster.lab::diagnostics);
+                assertFalse(
+                        host.log("ha-log").contains(ProductText.NODE_DEAD.text()),
+                        cluster.lab::diagnostics);
             }
         }
     }

@@ -13,6 +13,7 @@ import java.util.List;
 /** A group with an IPv4 and an IPv6 address, one of which another host has. */
 @LabTest
 class DualStackIT {
+    private static final String MISSING = "missing";
     private static final String V4 = Cluster.FLOATING;
     private static final String V6 = "2001:db8::100";
 
@@ -81,7 +82,7 @@ class DualStackIT {
         String status = ha("status");
         assertTrue(status.contains("address " + taken + ": its group runs without"), status);
         String explained = ha("explain");
-        assertTrue(explained.contains("address " + taken + " missing"), explained);
+        assertTrue(explained.contains("address " + taken + " " + MISSING), explained);
 
         conflictingHost("del", taken);
 
@@ -92,7 +93,7 @@ class DualStackIT {
                         !cluster.primary
                                 .command("ha", "status", "--verbose")
                                 .text()
-                                .contains("missing"));
+                                .contains(MISSING));
         assertEquals(1, startsOfP(), cluster.lab::diagnostics);
         assertTrue(cluster.primary.serves("p"));
     }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -48,8 +50,10 @@ class FloodIT {
             assertEquals(before, SvcLog.of(cluster.lab).done());
             for (LabHost host : cluster.lab.hosts()) {
                 String log = host.log("ha-log");
-                assertFalse(log.contains(": is dead"), log);
-                assertFalse(log.contains("Late heartbeat"), () -> figures + "\n" + log);
+                assertFalse(log.contains(ProductText.NODE_DEAD.text()), log);
+                assertFalse(
+                        log.contains(ProductText.LATE_HEARTBEAT.text()),
+                        () -> figures + "\n" + log);
             }
             long written = flooded.log("ha-log").lines().count() - lines;
             assertTrue(written < LINES_MAX, written + " log lines");

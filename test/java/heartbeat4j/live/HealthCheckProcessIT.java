@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The process that runs the health checks is killed, stopped and flooded. */
 @LabTest
 class HealthCheckProcessIT {
+    private static final String SERVER_DOWN = " tcp is down: ";
     private static final String READABLE = "rw-r--r--";
     private static final String DAEMON = "$(tr -d ' ' </run/heartbeat.pid)";
     private static final int FLOODING = 300;
@@ -95,10 +98,10 @@ class HealthCheckProcessIT {
             lab.await("the checks go on", () -> checks.get() > before + 3);
 
             aStoppedProcessIsReplacedAndNoCheckTimesOut(lab, alice);
-            assertFalse(alice.log("ha-log").contains(":80 tcp is down: "), lab::diagnostics);
+            assertFalse(alice.log("ha-log").contains(":80" + SERVER_DOWN), lab::diagnostics);
 
             healthy.set(false);
-            awaitLogged(lab, alice, ":80 tcp is down: HTTP 500");
+            awaitLogged(lab, alice, ":80" + SERVER_DOWN + "HTTP 500");
 
             String last = child(alice);
             shell(alice, "kill -KILL " + DAEMON);
@@ -120,7 +123,7 @@ class HealthCheckProcessIT {
         String log = host.log("ha-log");
         assertTrue(log.contains("stale health check result for 198.51.100.6:80"), log);
         String whileStopped = log.substring(stopped, log.indexOf("(no response for", stopped));
-        assertFalse(whileStopped.contains(" tcp is down: "), log);
+        assertFalse(whileStopped.contains(SERVER_DOWN), log);
     }
 
     private static void awaitLogged(Lab lab, LabHost host, String text) {
@@ -156,7 +159,9 @@ class HealthCheckProcessIT {
 
             lab.await("all have a verdict", () -> count(lab, alice, "the page") == FLOODING);
             assertEquals(FLOODING / 10, count(lab, alice, "does not match"));
-            assertFalse(alice.log("ha-log").contains("has failed"), lab::diagnostics);
+            assertFalse(
+                    alice.log("ha-log").contains(ProductText.CHECK_PROCESS_FAILED.text()),
+                    lab::diagnostics);
         }
     }
 

@@ -2,6 +2,8 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.params.ParameterizedTest;
 
 import java.time.Instant;
@@ -73,7 +75,9 @@ class KeyChangeIT {
 
     private static void assertNobodyDied(Cluster cluster) {
         for (LabHost host : cluster.lab.hosts()) {
-            assertFalse(host.log("ha-log").contains("ary: is dead"), cluster.lab::diagnostics);
+            assertFalse(
+                    host.log("ha-log").contains(ProductText.NODE_DEAD.with("ary")),
+                    cluster.lab::diagnostics);
         }
     }
 }

@@ -4,6 +4,8 @@ import static heartbeat4j.live.BalancerLab.view;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -104,7 +106,8 @@ class LdirectordVerdictsIT {
                     "the daemon has checked all",
                     () ->
                             view(lab, alice).contains(" in ")
-                                    && !view(lab, alice).contains(" unknown"));
+                                    && !view(lab, alice)
+                                            .contains(" " + ProductText.SERVER_UNKNOWN.text()));
 
             String expected = verdicts(i -> CASES.get(i).startsWith("in"));
             assertEquals(expected, verdicts(i -> inLdirectord(alice, i)), "ldirectord");

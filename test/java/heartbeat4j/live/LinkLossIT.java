@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Each of two links fails in turn and nothing moves; then the node itself fails. */
@@ -36,7 +38,9 @@ class LinkLossIT {
         awaitLink(rows, rows.primary, "eth0", "up");
 
         for (LabHost host : rows.lab.hosts()) {
-            assertFalse(host.log("ha-log").contains("ary: is dead"), rows.lab::diagnostics);
+            assertFalse(
+                    host.log("ha-log").contains(ProductText.NODE_DEAD.with("ary")),
+                    rows.lab::diagnostics);
         }
         assertTrue(rows.primary.serves("p1") && rows.primary.serves("p2"));
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.core.message.Body;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +48,9 @@ class LossIT {
 
     private static void assertNobodyDied(Cluster cluster) {
         for (LabHost host : cluster.lab.hosts()) {
-            assertFalse(host.log("ha-log").contains("ary: is dead"), cluster.lab::diagnostics);
+            assertFalse(
+                    host.log("ha-log").contains(ProductText.NODE_DEAD.with("ary")),
+                    cluster.lab::diagnostics);
         }
     }
 }

@@ -8,6 +8,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.core.ScriptText;
 
 import org.junit.jupiter.api.Test;
@@ -160,7 +161,7 @@ class MaintenanceIT {
         assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "s", "start"));
         String status = primary.command("ha", "status").text();
         assertTrue(status.contains("Node primary is in standby: set by "), status);
-        assertFalse(status.contains("runs nowhere"), status);
+        assertFalse(status.contains(ProductText.GROUP_RUNS_NOWHERE.text()), status);
 
         ha(primary, "online", "--wait");
         ha(primary, "enable", "Svc::s", "--wait");

@@ -3,6 +3,8 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -54,7 +56,7 @@ class MembersIT {
             awaitStatus(lab, beta, "OK: 2 of 2 nodes online, 1 of 1 group started");
 
             assertTrue(alpha.serves("a") && alpha.holds(ADDRESS));
-            assertEquals(-1, alpha.log("ha-log").indexOf("Releasing resource group"));
+            assertEquals(-1, alpha.log("ha-log").indexOf(ProductText.GROUP_RELEASING.text()));
             SvcLog.of(lab).assertNotStarted("beta", "a");
             assertTrue(beta.command("ha", "accept-members").text().contains("remembers no other"));
             alpha.powerCut();

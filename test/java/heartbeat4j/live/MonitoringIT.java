@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -203,7 +205,10 @@ class MonitoringIT {
 
             reload(host, base);
             awaitCode(lab, host, moved, 0);
-            assertFalse(host.command("ha", "status", "--json").text().contains("metrics"));
+            assertFalse(
+                    host.command("ha", "status", "--json")
+                            .text()
+                            .contains(ProductText.METRICS_LISTENER.text()));
         }
     }
 

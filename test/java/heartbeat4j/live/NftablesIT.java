@@ -8,6 +8,8 @@ import static heartbeat4j.live.NamingServer.SECOND_PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -100,7 +102,10 @@ class NftablesIT {
             awaitServers(lab.client(), VIRTUAL, PORT, "1122");
         }
         awaitLog(alice, "nftables table heartbeat4j was changed or deleted by nft (pid ");
-        assertEquals(-1, bob.log("ha-log").indexOf("was changed"), "own changes do not count");
+        assertEquals(
+                -1,
+                bob.log("ha-log").indexOf(ProductText.NFT_TABLE_CHANGED.text()),
+                "own changes do not count");
 
         firewallIsNamed();
 
@@ -305,7 +310,10 @@ class NftablesIT {
         lab.await(
                 "the rules are rewritten",
                 () -> !alice.run("nft", "list set inet heartbeat4j marks4").text().contains("0x"));
-        awaitView(alice, "all are checked", view -> !view.contains("unknown"));
+        awaitView(
+                alice,
+                "all are checked",
+                view -> !view.contains(ProductText.SERVER_UNKNOWN.text()));
     }
 
     /**

@@ -3,6 +3,8 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +55,10 @@ class ObserveIT {
     }
 
     private static List<String> differences(LabHost host) {
-        return observed(host).lines().filter(line -> line.contains("Difference: ")).toList();
+        return observed(host)
+                .lines()
+                .filter(line -> line.contains(ProductText.OBSERVED_DIFFERENCE.text()))
+                .toList();
     }
 
     private static void awaitSaid(Lab lab, LabHost observer, String text) {
@@ -149,7 +154,12 @@ class ObserveIT {
         LabHost secondary = lab.host("secondary");
         startBoth(lab, primary, secondary);
         observe(secondary);
-        lab.await("both nodes are heard", () -> !ha(secondary, "status").text().contains("never"));
+        lab.await(
+                "both nodes are heard",
+                () ->
+                        !ha(secondary, "status")
+                                .text()
+                                .contains(ProductText.NODE_NEVER_HEARD.text()));
 
         primary.command("hb_standby", "local").mustSucceed();
         awaitRscStatus(lab, "none", "all");

@@ -2,6 +2,7 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.core.message.Body;
 
 import org.junit.jupiter.api.Order;
@@ -107,7 +108,9 @@ class PacketReorderingIT {
 
     private static void assertNobodyDied(Cluster cluster) {
         for (LabHost host : cluster.lab.hosts()) {
-            assertFalse(host.log("ha-log").contains("ary: is dead"), cluster.lab::diagnostics);
+            assertFalse(
+                    host.log("ha-log").contains(ProductText.NODE_DEAD.with("ary")),
+                    cluster.lab::diagnostics);
         }
     }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,7 +155,9 @@ class PartitionIT {
             cluster.primary.heal("eth1");
             cluster.awaitRscStatus("local", "local");
             assertFalse(
-                    cluster.primary.log("ha-log").contains("Releasing resource group: primary"));
+                    cluster.primary
+                            .log("ha-log")
+                            .contains(ProductText.GROUP_RELEASING_PREFIX.text() + "primary"));
             cluster.assertAddressOn(cluster.primary);
 
             cluster.primary.silence("eth1");

@@ -8,6 +8,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -45,7 +47,8 @@ class PlanIT {
             assertEquals(before, SvcLog.of(cluster.lab).done());
             cluster.awaitRscStatus("local", "local");
             assertFalse(
-                    secondary.log("ha-log").contains("is in standby"), cluster.lab::diagnostics);
+                    secondary.log("ha-log").contains(ProductText.NODE_IN_STANDBY.text()),
+                    cluster.lab::diagnostics);
             assertEquals(List.of("primary s start"), services(kill));
             assertTrue(standby.contains("1. primary stops Svc::p, " + Cluster.FLOATING), standby);
             assertEquals(List.of("secondary t start"), services(reload));

@@ -11,6 +11,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,8 +108,7 @@ class ReleaseIT {
         assertArrayEquals(uuid, primary.bytes("lib/hb_uuid"));
         assertEquals(generation + 2, generation(primary));
         cluster.assertAddressOn(primary);
-        assertFalse(
-                cluster.secondary.log("ha-log").contains(": is dead"), cluster.lab::diagnostics);
+        assertNotLogged(cluster, cluster.secondary, ProductText.NODE_DEAD, ": is dead");
     }
 
     private void settingsReachThePeerInBothDirections(Cluster cluster) {
@@ -333,7 +334,7 @@ class ReleaseIT {
                 "the daemon has read its history", () -> events(host).size() > events.size());
         assertEquals(events, events(host).subList(0, events.size()));
         assertEquals(settings, settings(host));
-        assertFalse(host.log("ha-log").contains("damaged"), cluster.lab::diagnostics);
+        assertNotLogged(cluster, host, ProductText.STATE_FILE_DAMAGED, "damaged");
     }
 
     /** Describes each setting by the keys that the third release prints. */
@@ -463,5 +464,13 @@ class ReleaseIT {
                     .asMap()
                     .forEach((key, value) -> addKeys(path + "." + key, value, keys));
         }
+    }
+
+    /** The host may have run an earlier release, whose wording does not follow the constant. */
+    private static void assertNotLogged(
+            Cluster cluster, LabHost host, ProductText current, String released) {
+        String log = host.log("ha-log");
+        assertFalse(
+                log.contains(current.text()) || log.contains(released), cluster.lab::diagnostics);
     }
 }

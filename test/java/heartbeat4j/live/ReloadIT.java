@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -166,7 +168,9 @@ class ReloadIT {
 
     private static void assertNobodyDied(Cluster cluster) {
         for (LabHost host : cluster.lab.hosts()) {
-            assertFalse(host.log("ha-log").contains("ary: is dead"), cluster.lab::diagnostics);
+            assertFalse(
+                    host.log("ha-log").contains(ProductText.NODE_DEAD.with("ary")),
+                    cluster.lab::diagnostics);
         }
     }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -47,7 +49,9 @@ class RestartIT {
         rows.await(host.name() + " has read it", () -> parameter(host, "warntime").equals("9"));
         rows.awaitRscStatus("local", "local");
         rows.assertMoved(0);
-        assertFalse(rows.other(host).log("ha-log").contains("ary: is dead"), rows.lab::diagnostics);
+        assertFalse(
+                rows.other(host).log("ha-log").contains(ProductText.NODE_DEAD.with("ary")),
+                rows.lab::diagnostics);
         rows.record(22, "ok");
     }
 

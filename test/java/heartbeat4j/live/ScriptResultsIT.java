@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 /** Scripts that hang, or cannot tell whether their resource is active. */
@@ -25,7 +27,7 @@ class ScriptResultsIT {
                     () -> lab.hosts().stream().anyMatch(it -> it.serves("db")));
             Safety.check(() -> assertFalse(alpha.serves("disk")));
             assertTrue(alpha.log("svc.log").contains("db stop end 0"));
-            assertFalse(alpha.log("ha-log").contains("due to failure"));
+            assertFalse(alpha.log("ha-log").contains(ProductText.GROUP_GIVEN_UP.text()));
         }
     }
 

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -38,7 +40,9 @@ class SelfFenceIT {
             ThreeNodesIT.awaitOwner(lab, "a", "alpha");
             String status = beta.command("ha", "status", "--verbose").text();
             assertTrue(status.contains("not armed"), status);
-            assertFalse(lab.host("gamma").log("ha-log").contains("watchdog"), lab::diagnostics);
+            assertFalse(
+                    lab.host("gamma").log("ha-log").contains(ProductText.WATCHDOG.text()),
+                    lab::diagnostics);
 
             alpha.command("ha", "restart", "--stop", "--within", "90").mustSucceed();
             assertTrue(first.running(), lab::diagnostics);

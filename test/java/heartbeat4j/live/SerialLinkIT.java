@@ -3,6 +3,8 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -92,7 +94,9 @@ class SerialLinkIT {
                 "the backlog is dropped",
                 () -> survivor.log("ha-log").contains("delayed on the line"));
         assertFalse(
-                survivor.log("ha-log").substring(before).contains("returning after partition"),
+                survivor.log("ha-log")
+                        .substring(before)
+                        .contains(ProductText.NODE_RETURNING.text()),
                 cluster.lab::diagnostics);
     }
 

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,7 +127,10 @@ class StartupErrorsIT {
         for (String file : List.of("authkeys", "hidden/notify", "lb.cf")) {
             assertTrue(partly.contains(file + ": warning: this user cannot read"), partly);
         }
-        assertFalse(partly.contains("INVALID") || partly.contains("signed with key"), partly);
+        assertFalse(
+                partly.contains(ProductText.FILE_INVALID.text())
+                        || partly.contains(ProductText.SIGNING_KEY.text()),
+                partly);
         assertEquals(4, unchecked.exit(), unchecked::text);
         assertTrue(unchecked.text().contains("ha.cf: warning: this user"), unchecked::text);
         sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf());

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** The status page of a real daemon in Chromium; writes screenshots to target. */
 @LabTest
 class StatusPageIT {
+    private static final String WARNING = "WARNING";
     private static final String URL = "http://127.0.0.1:9694/";
     private static final String PASSWORD = "hunter2";
     private static final String MARKUP = "<img>&amp";
@@ -70,7 +71,7 @@ class StatusPageIT {
             await(
                     lab,
                     browser,
-                    "WARNING",
+                    WARNING,
                     "node primary is dead",
                     "Next: check the power",
                     Cluster.FLOATING + " running secondary",
@@ -120,7 +121,7 @@ class StatusPageIT {
 
     private static boolean unknown(String text) {
         return text.contains("UNKNOWN")
-                && Stream.of(Cluster.FLOATING, "WARNING").noneMatch(text::contains);
+                && Stream.of(Cluster.FLOATING, WARNING).noneMatch(text::contains);
     }
 
     private static void screenshots(LabBrowser browser) throws IOException {

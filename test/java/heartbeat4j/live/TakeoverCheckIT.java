@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.control.status.StatusProblem;
+
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
@@ -80,7 +82,8 @@ class TakeoverCheckIT {
                 "the group is healthy",
                 () -> standby.command("ha", "status", "App::s").exit() == 0);
         String status = standby.command("ha", "status", "--json").text();
-        assertFalse(status.contains("\"code\":\"takeover_at_risk\""), status);
+        String atRisk = StatusProblem.Code.TAKEOVER_AT_RISK.id();
+        assertFalse(status.contains("\"code\":\"" + atRisk + "\""), status);
         assertTrue(status.contains("\"code\":\"peer_problem\""), status);
         assertTrue(standby.log("ha-log").contains("Takeover is no longer at risk"));
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.wire.Compression;
 
@@ -118,7 +119,8 @@ class VariantsIT {
 
         cluster.awaitRscStatus("none", "all");
         cluster.awaitOwner("p", cluster.secondary);
-        assertFalse(cluster.secondary.log("ha-log").contains("primary: is dead"));
+        assertFalse(
+                cluster.secondary.log("ha-log").contains(ProductText.NODE_DEAD.with("primary")));
         assertTrue(cluster.secondary.log("ha-log").contains("Link primary:eth0 up."));
         SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
         for (LabHost host : cluster.lab.hosts()) {

@@ -3,6 +3,7 @@ package heartbeat4j.migrate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.director.config.DirectorDirective;
@@ -64,7 +65,7 @@ class NothingIsLostTest {
         }
         ready.remarks().stream()
                 .map(Remark::toString)
-                .filter(remark -> remark.endsWith(": not imported"))
+                .filter(remark -> remark.endsWith(ProductText.STATEMENT_OVERLOOKED.text()))
                 .forEach(lost::add);
         assertEquals(List.of(), lost);
     }

@@ -8,11 +8,13 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusEditor;
 import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.control.status.StatusJson;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.step.OwnershipReason;
 import heartbeat4j.director.DirectorView;
 import heartbeat4j.history.EventKind;
 import heartbeat4j.history.Failover;
@@ -234,7 +236,7 @@ class EndpointsTest {
         assertTrue(body("/").contains("<title>UNKNOWN"));
         assertFalse(body("/").contains("192.0.2.10"));
         assertHasLine(metrics(), "heartbeat_up 0.0");
-        assertFalse(metrics().contains("heartbeat_group_owner"));
+        assertFalse(metrics().contains(ProductText.GROUP_OWNER_METRIC.text()));
         assertEquals(2, daemon.requests.size());
     }
 
@@ -367,7 +369,7 @@ class EndpointsTest {
 
     @Test
     void takeoversAreCountedAndTimed() throws IOException, InterruptedException {
-        for (String reason : List.of("node_failure", "already_running")) {
+        for (String reason : List.of("node_failure", OwnershipReason.ALREADY_RUNNING.code())) {
             takeovers.recorded(HistoryEvent.of(EventKind.GROUP_ACQUIRED).withReason(reason));
         }
         takeovers.recorded(HistoryEvent.of(EventKind.GROUP_RELEASED).withReason("standby"));
@@ -378,6 +380,6 @@ class EndpointsTest {
         assertHasLine(metrics(), "heartbeat_releases_total{reason=\"node_failure\"} 0.0");
         assertHasLine(metrics(), "heartbeat_releases_total{reason=\"standby\"} 1.0");
         assertHasLine(metrics(), "heartbeat_takeover_duration_seconds_sum{phase=\"start\"} 1.5");
-        assertFalse(metrics().contains("already_running"));
+        assertFalse(metrics().contains(OwnershipReason.ALREADY_RUNNING.code()));
     }
 }

@@ -2,6 +2,9 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.ProductText;
+import heartbeat4j.core.membership.Peer;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,7 +24,9 @@ class DroppedFragmentsTest {
         List<String> transcript = play(nodes, "kill bob", "run 10s", "start bob", "run 20s");
 
         assertJoined(transcript);
-        assertEquals(List.of(), matching(transcript, ".*node (alice|carol): is dead.*"));
+        assertEquals(
+                List.of(),
+                matching(transcript, ".*" + ProductText.NODE_DEAD.with("(alice|carol)") + ".*"));
     }
 
     @ParameterizedTest
@@ -32,7 +37,8 @@ class DroppedFragmentsTest {
 
     private static void assertJoined(List<String> transcript) {
         List<String> status = matching(transcript, ".*; runs \\[.*");
-        assertEquals(List.of(), matching(status, ".*(dead|transition).*"));
+        assertEquals(
+                List.of(), matching(status, ".*(" + Peer.DEAD + "|" + Scenario.UNSETTLED + ").*"));
         assertEquals(
                 1, matching(status, ".*alice: .*runs \\[(\\S+ ){" + (GROUPS - 1) + "}\\S+").size());
         assertEquals(status.size() - 1, matching(status, ".*runs \\[]").size());

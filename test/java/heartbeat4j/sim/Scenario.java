@@ -48,6 +48,9 @@ import java.util.stream.Collectors;
  * </pre>
  */
 final class Scenario {
+    /** What the status command prints for a node that is in transition. */
+    static final String UNSETTLED = "transition";
+
     private static final Timing TIMING =
             new Timing(
                     Duration.ofSeconds(1),
@@ -478,7 +481,7 @@ final class Scenario {
     }
 
     private String words(Status status) {
-        return (status.settled() ? owned(status) : "transition")
+        return (status.settled() ? owned(status) : UNSETTLED)
                 + ", sees "
                 + status.nodes().stream()
                         .filter(node -> !node.self() && node.kind() == Status.Kind.NORMAL)

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.core.resource.Verb;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -24,7 +26,9 @@ import java.util.List;
 class SelfFenceTest {
     private static final String START = "start alice; start bob; start carol; run 6s; ";
     private static final String STUCK = "hang disk on alice stop 99; ";
-    private static final String RESET = "alice: RESET";
+    private static final String RESET_EVENT = "RESET";
+    private static final String REBOOT_EVENT = "REBOOT";
+    private static final String RESET = "alice: " + RESET_EVENT;
     private static final String TAKEOVER = "bob: info: Acquiring resource group";
 
     private static String play(String commands, Sabotage sabotage) {
@@ -51,6 +55,10 @@ class SelfFenceTest {
                 first,
                 second,
                 transcript);
+    }
+
+    private static String diskCall(String node, Verb verb) {
+        return node + ": " + verb.word() + " disk";
     }
 
     private static void assertRunsOn(String node, String transcript) {
@@ -152,7 +160,8 @@ class SelfFenceTest {
     void ownerThatStopsInTimeIsNotReset(String fault) {
         String transcript = play(START + fault + "; run 60s");
 
-        assertFalse(transcript.contains("RESET") || transcript.contains("REBOOT"), transcript);
+        assertFalse(
+                transcript.contains(RESET_EVENT) || transcript.contains(REBOOT_EVENT), transcript);
         assertRunsOn("bob", transcript);
     }
 
@@ -173,7 +182,8 @@ class SelfFenceTest {
         String transcript = play(START + event + "; run 90s");
 
         assertFalse(
-                transcript.contains("RESET") || transcript.contains("alice: stop disk"),
+                transcript.contains(RESET_EVENT)
+                        || transcript.contains(diskCall("alice", Verb.STOP)),
                 transcript);
         assertRunsOn("alice", transcript);
     }
@@ -182,7 +192,7 @@ class SelfFenceTest {
     void slowStopWithAMajorityIsNotCutShort() {
         String transcript = play(START + "hang disk on alice stop 2; shutdown alice; run 90s");
 
-        assertFalse(transcript.contains("RESET"), transcript);
+        assertFalse(transcript.contains(RESET_EVENT), transcript);
         assertRunsOn("bob", transcript);
     }
 
@@ -197,7 +207,8 @@ class SelfFenceTest {
                                 + START
                                 + "kill carol; run 90s; reason disk on alice");
 
-        assertFalse(transcript.contains("alice: start disk"), transcript);
+        assertFalse(transcript.contains(diskCall("alice", Verb.START)), transcript);
+        assertTrue(transcript.contains(diskCall("bob", Verb.START)), transcript);
         assertTrue(transcript.contains("this node has no armed watchdog"), transcript);
         assertRunsOn("bob", transcript);
     }
@@ -206,7 +217,7 @@ class SelfFenceTest {
     void daemonRebootsAnOwnerWhoseDeviceHasFailed() {
         String transcript = play(START + STUCK + "isolate alice; watchdog alice broken; run 40s");
 
-        assertOrder(transcript, "alice: REBOOT", TAKEOVER);
+        assertOrder(transcript, "alice: " + REBOOT_EVENT, TAKEOVER);
     }
 
     @ParameterizedTest

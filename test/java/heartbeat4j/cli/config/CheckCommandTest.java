@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.config.Judged;
 import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.daemon.config.ConfigReader;
@@ -91,7 +92,7 @@ class CheckCommandTest {
         write(HA_CF + "auto_failback after 60s\nmonitor web\nkeepalive 2s\n");
 
         check("--node", "alice");
-        assertFalse(out.toString().contains("Heartbeat 3"), out.toString());
+        assertFalse(out.toString().contains(ProductText.HEARTBEAT3_NOTE.text()), out.toString());
         check("--node", "alice", "-v");
 
         assertEquals(
@@ -220,7 +221,7 @@ class CheckCommandTest {
 
         assertEquals(5, check("--node", "alice"), out.toString());
         assertTrue(out.toString().contains("ldirectord.cf: valid"), out.toString());
-        assertFalse(out.toString().contains("does not name it"), out.toString());
+        assertFalse(out.toString().contains(ProductText.FILE_UNUSED.text()), out.toString());
     }
 
     @Test
@@ -233,7 +234,7 @@ class CheckCommandTest {
                 out.toString().contains("there is no such file; starting its resource fails"),
                 out.toString());
         assertTrue(out.toString().contains("ldirectord.cf: missing: 0 errors"), out.toString());
-        assertFalse(out.toString().contains("INVALID"), out.toString());
+        assertFalse(out.toString().contains(ProductText.FILE_INVALID.text()), out.toString());
         assertEquals(6, check("--node", "alice", "--strict"), out.toString());
     }
 

@@ -83,7 +83,9 @@ class DecodeCommandTest {
 
         assertEquals(0, run(vector.hex(), "--json", "--key", vector.keyNumber() + ":" + key));
         assertEquals(0, run(vector.hex(), "--json", "--key", key));
-        assertFalse(out.toString().contains("not checked"), out.toString());
+        assertFalse(
+                out.toString().contains(Inspection.Verification.NOT_CHECKED.word()),
+                out.toString());
         assertEquals(1, run(vector.hex(), "--json", "--key", "sha1:another"));
         assertTrue(out.toString().contains("\"verdict\":\"wrong\""), out.toString());
     }

@@ -3,6 +3,7 @@ package heartbeat4j.config.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.FakeSurroundings;
 import heartbeat4j.config.Judged;
@@ -104,7 +105,9 @@ class PrerequisitesTest {
         assertEquals(Map.of(), missing(line));
         assertEquals(
                 List.of(),
-                Judged.warnings(check(line)).stream().filter(it -> it.contains("CAP_")).toList());
+                Judged.warnings(check(line)).stream()
+                        .filter(it -> it.contains(ProductText.CAPABILITY_MISSING.text()))
+                        .toList());
     }
 
     @Test

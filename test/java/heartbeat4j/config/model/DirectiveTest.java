@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.Judged;
 
@@ -28,7 +29,8 @@ class DirectiveTest {
     private static void assertIsKnown(String line) {
         ConfigResult checked = Judged.haCfWith(line + "\n");
 
-        assertFalse(checked.problems().toString().contains("unknown directive"), line);
+        assertFalse(
+                checked.problems().toString().contains(ProductText.UNKNOWN_DIRECTIVE.text()), line);
     }
 
     @Test

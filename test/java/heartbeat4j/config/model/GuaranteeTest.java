@@ -5,6 +5,7 @@ import static heartbeat4j.config.Judged.accepted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.Judged;
 import heartbeat4j.config.explain.Explanation;
@@ -77,7 +78,7 @@ class GuaranteeTest {
     @Test
     void sharedResourceIsReportedWhereGroupsShouldMoveAlone() {
         assertEquals(1, warnings(check("groups_move alone", SHARED), "shared with line 1").size());
-        assertEquals(List.of(), warnings(check("", SHARED), "shared"));
+        assertEquals(List.of(), warnings(check("", SHARED), ProductText.RESOURCE_SHARED.text()));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
@@ -85,7 +86,9 @@ class RosterTest {
         Holdings before = alice.status(now).holdings();
         pass(Duration.ofSeconds(12));
         assertTrue(Fixture.lines(seen).contains("node carol: is dead"));
-        assertFalse(Fixture.lines(seen).stream().anyMatch(l -> l.contains("acquired from carol")));
+        assertFalse(
+                Fixture.lines(seen).stream()
+                        .anyMatch(l -> l.contains(ProductText.RESOURCES_ACQUIRED.with("carol"))));
         assertEquals(before, alice.status(now).holdings());
     }
 

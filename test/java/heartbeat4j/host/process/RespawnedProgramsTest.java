@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.ProductText;
 import heartbeat4j.host.process.RespawnedPrograms.Line;
 import heartbeat4j.host.process.RespawnedPrograms.State;
 
@@ -133,7 +134,9 @@ class RespawnedProgramsTest {
         keep(line("exit 100", false));
 
         await("it is over", () -> state() instanceof State.Over);
-        assertFalse(log.stream().anyMatch(l -> l.contains("Respawning")), log::toString);
+        assertFalse(
+                log.stream().anyMatch(l -> l.contains(ProductText.CLIENT_RESPAWNED.text())),
+                log::toString);
     }
 
     @Test
