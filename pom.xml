@@ -226,8 +226,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- "mvn test" is the quick build: no format check, no lint and no slow tests. A profile cannot
-           depend on the goals, so two properties are derived from their list, such as "[clean, test]". -->
+      <!-- "mvn test" is the quick build, without the slow tests. A profile cannot depend on the
+           goals, so a property is derived from their list, such as "[clean, test]". -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -240,13 +240,6 @@
             </goals>
             <configuration>
               <regexPropertySettings>
-                <!-- "true" in the quick build; otherwise the value of skipTests. -->
-                <regexPropertySetting>
-                  <name>skipFormatAndLint</name>
-                  <value>${session.goals} true ${skipTests}</value>
-                  <regex>^.*[\[ ]test\] (true) .*|^.* (.*)</regex>
-                  <replacement>$1$2</replacement>
-                </regexPropertySetting>
                 <!-- The value of quick.excludedTags in the quick build; otherwise empty. -->
                 <regexPropertySetting>
                   <name>excludedTags</name>
@@ -270,11 +263,6 @@
             <version>${google-java-format.version}</version>
           </dependency>
           <dependency>
-            <groupId>com.google.errorprone</groupId>
-            <artifactId>error_prone_core</artifactId>
-            <version>${error-prone.version}</version>
-          </dependency>
-          <dependency>
             <groupId>org.commonmark</groupId>
             <artifactId>commonmark-ext-gfm-tables</artifactId>
             <version>${commonmark.version}</version>
@@ -290,12 +278,10 @@
                mvn -q validate exec:exec@format -Dformat.mode=write repairs. -->
           <execution>
             <id>format</id>
-            <phase>process-test-classes</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipFormatAndLint}</skip>
               <arguments>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
@@ -311,42 +297,6 @@
                 <classpath />
                 <argument>${project.basedir}/.mvn/Format.java</argument>
                 <argument>${format.mode}</argument>
-                <argument>src/main/java</argument>
-                <argument>test/java</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <!-- Every warning and every finding of Error Prone is an error, in main and test sources alike. -->
-          <execution>
-            <id>lint</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${skipFormatAndLint}</skip>
-              <includeProjectDependencies>true</includeProjectDependencies>
-              <classpathScope>test</classpathScope>
-              <arguments>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-                <argument>--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                <argument>--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                <argument>-XX:MaxInlineLevel=6</argument>
-                <argument>-XX:FreqInlineSize=60</argument>
-                <argument>-XX:InlineSmallCode=500</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-XX:+UseTransparentHugePages</argument>
-                <argument>-Xmn256m</argument>
-                <argument>-classpath</argument>
-                <classpath />
-                <argument>${project.basedir}/.mvn/Lint.java</argument>
                 <argument>src/main/java</argument>
                 <argument>test/java</argument>
               </arguments>
@@ -414,7 +364,7 @@
             </path>
           </annotationProcessorPaths>
           <compilerArgs>
-            <!-- Compiling again and again is quick: the strict part is the execution "lint" above. -->
+            <!-- Tuned for a short run; the profile "lint" replaces these arguments. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-XX:+UseTransparentHugePages</arg>
@@ -519,6 +469,92 @@
   </build>
 
   <profiles>
+    <!-- Checks the format, and compiles main and test sources with Error Prone. Every warning is
+         an error. test/run uses this profile. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <!-- These checks contradict the house style. -->
+        <error-prone.options>-Xep:AnnotateFormatMethod:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:NotJavadoc:OFF -Xep:StringSplitter:OFF -Xep:VoidUsed:OFF</error-prone.options>
+      </properties>
+      <build>
+        <plugins>
+          <!-- Classes from a build without this profile would count as current and go unchecked. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <version>3.5.0</version>
+            <executions>
+              <execution>
+                <id>force-compilation</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>initialize</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+              <compilerArgs combine.self="override">
+                <!-- "processing" reports each annotation that picocli's processor does not claim. -->
+                <arg>-Xlint:all,-processing,-restricted</arg>
+                <arg>-Xmaxwarns</arg>
+                <arg>1000</arg>
+                <arg>-Xplugin:ErrorProne ${error-prone.options}</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J-XX:MaxInlineLevel=6</arg>
+                <arg>-J-XX:FreqInlineSize=60</arg>
+                <arg>-J-XX:InlineSmallCode=500</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-XX:+UseTransparentHugePages</arg>
+                <arg>-J-Xmn256m</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- mvn package -Pdeb: target/heartbeat4j_VERSION_ARCH.deb, with a Java of its own. -->
     <profile>
       <id>deb</id>
