@@ -295,7 +295,7 @@
                 <argument>-Xmn256m</argument>
                 <argument>-classpath</argument>
                 <classpath />
-                <argument>${project.basedir}/.mvn/Format.java</argument>
+                <argument>${project.basedir}/src/build/Format.java</argument>
                 <argument>${format.mode}</argument>
                 <argument>src/main/java</argument>
                 <argument>test/java</argument>
@@ -315,7 +315,7 @@
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-classpath</argument>
                 <classpath />
-                <argument>${project.basedir}/.mvn/Pages.java</argument>
+                <argument>${project.basedir}/src/build/Pages.java</argument>
                 <argument>${project.build.directory}/pages</argument>
                 <argument>${project.version}</argument>
                 <argument>${project.build.outputTimestamp}</argument>
@@ -573,7 +573,7 @@
                 <configuration>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
-                    <argument>${project.basedir}/.mvn/OwnJava.java</argument>
+                    <argument>${project.basedir}/src/build/OwnJava.java</argument>
                     <argument>${project.build.directory}/runtime</argument>
                     <argument>${project.build.outputDirectory}</argument>
                     <!-- What the libraries use, and the drivers of databases that Debian brings. -->
