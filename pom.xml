@@ -211,6 +211,31 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.8,)</version>
+                  <message>heartbeat4j needs Maven 3.8 or newer, but this is Maven ${maven.version}. Install a newer one from your distribution or from https://maven.apache.org.</message>
+                </requireMavenVersion>
+                <!-- This rule sees only Maven's own JVM; the toolchain below requires the JDK 25. -->
+                <requireJavaVersion>
+                  <version>[17,)</version>
+                  <message>heartbeat4j needs JDK 25 to compile and Java 17 or newer to run Maven, but Maven runs on Java ${java.version}. Install JDK 25 and set JAVA_HOME to it.</message>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.2.0</version>
         <executions>
