@@ -126,6 +126,11 @@
       <outputDirectory>lib</outputDirectory>
       <destName>bcprov-jdk18on-${bouncycastle.version}-trimmed.jar</destName>
     </file>
+    <file>
+      <source>src/main/deb/copyright</source>
+      <outputDirectory>share/doc</outputDirectory>
+      <destName>THIRD-PARTY-LICENSES</destName>
+    </file>
     <!-- One launcher serves all commands; its file name selects the command. -->
     <file>
       <source>src/main/launcher/command</source>

@@ -31,7 +31,7 @@ class PackageMetadataIT {
 
     @Test
     void everyLibraryHasACopyrightEntryAndEveryLicenceItsText() throws IOException {
-        String copyright = Files.readString(Path.of("src/main/deb/copyright"));
+        String copyright = Files.readString(Program.HOME.resolve("share/doc/THIRD-PARTY-LICENSES"));
         List<String> prefixes = matches("lib/heartbeat4j/lib/(\\S+)\\*\\.jar", copyright);
         try (Stream<Path> files = Files.list(Program.HOME.resolve("lib"))) {
             List<String> unlisted =
