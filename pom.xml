@@ -22,6 +22,8 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <skipTests>false</skipTests>
     <quick.excludedTags>slow</quick.excludedTags>
+    <!-- The profile "coverage" sets this to the JVM option that loads JaCoCo. -->
+    <coverage.agent/>
     <format.mode>check</format.mode>
     <!-- The tests that start real daemons; -DskipLab leaves them out. -->
     <skipLab>${skipTests}</skipLab>
@@ -401,7 +403,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <argLine>${test.jvm.flags}</argLine>
+          <argLine>@{coverage.agent} ${test.jvm.flags}</argLine>
           <excludedGroups>${excludedTags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -576,6 +578,41 @@
                 <arg>-J-Xmn256m</arg>
               </compilerArgs>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- mvn test -Pcoverage: the coverage of the unit tests, in target/site/jacoco. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.14</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>coverage.agent</propertyName>
+                  <append>false</append>
+                  <includes>
+                    <include>heartbeat4j.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
