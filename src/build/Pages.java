@@ -220,14 +220,13 @@ public final class Pages {
 
     private static void directive(Directive directive, ManPage page) {
         List<String> lines = new ArrayList<>(List.of(ManPage.escape(directive.help())));
-        directive.initial().ifPresent(value -> lines.add("Default: " + ManPage.escape(value)));
+        directive.defaultValue().ifPresent(value -> lines.add("Default: " + ManPage.escape(value)));
         switch (directive.effect()) {
             case WORKS -> {}
             case OWN -> lines.add("Not supported by Heartbeat 3.");
             case NONE -> lines.add("No effect.");
-            case LATER -> lines.add("Not implemented.");
         }
-        page.tagged(ManPage.bold(directive.name()) + " " + ManPage.escape(directive.grammar()), lines);
+        page.tagged(ManPage.bold(directive.keyword()) + " " + ManPage.escape(directive.grammar()), lines);
     }
 
     private void complete(String name, CommandLine command) throws IOException {

@@ -66,7 +66,7 @@ class ConfigFuzzTest {
     @Provide
     Arbitrary<List<String>> lines() {
         Arbitrary<String> names =
-                Arbitraries.of(Directive.all().stream().map(Directive::name).toList());
+                Arbitraries.of(Directive.all().stream().map(Directive::keyword).toList());
         Arbitrary<String> words =
                 Arbitraries.of(
                         "eth0",

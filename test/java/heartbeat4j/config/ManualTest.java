@@ -105,16 +105,15 @@ class ManualTest {
     private static String lists() {
         Stream<String> defaults =
                 Directive.all().stream()
-                        .flatMap(it -> it.initial().map(value -> it.name() + " " + value).stream());
+                        .flatMap(it -> it.defaultValue().map(value -> it + " " + value).stream());
         return list("Only in heartbeat4j", names(Directive.Effect.OWN))
                 + list("Accepted without effect", names(Directive.Effect.NONE))
-                + list("Not implemented", names(Directive.Effect.LATER))
                 + list("Recorded defaults", defaults)
                 + "\n";
     }
 
     private static Stream<String> names(Directive.Effect effect) {
-        return Directive.all().stream().filter(it -> it.effect() == effect).map(Directive::name);
+        return Directive.all().stream().filter(it -> it.effect() == effect).map(Directive::keyword);
     }
 
     private static String list(String title, Stream<String> items) {

@@ -11,6 +11,7 @@ import heartbeat4j.config.host.SafeFiles;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.Entry;
@@ -93,7 +94,7 @@ public record ConfigFiles(
                     "%d groups exceed the voting limit of %d, and the rest never start; combine"
                             + " resources into fewer lines",
                     groups, OwnershipReport.ENTRIES_MAX);
-        } else if ("alone".equals(draft.parameters.get("groups_move"))) {
+        } else if (draft.scalars.isSetTo(Directive.GROUPS_MOVE, "alone")) {
             file.error(
                     "%d groups, but at most %d can move alone; combine resources into fewer"
                             + " lines, or set \"groups_move together\" in ha.cf",

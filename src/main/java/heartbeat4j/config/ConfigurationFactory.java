@@ -1,6 +1,7 @@
 package heartbeat4j.config;
 
 import heartbeat4j.config.hacf.ConfigDraft;
+import heartbeat4j.config.hacf.ScalarValues;
 import heartbeat4j.config.model.AddressRules;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.ConfigText;
@@ -13,6 +14,7 @@ import heartbeat4j.config.model.Configuration.Logging;
 import heartbeat4j.config.model.Configuration.MessageFormat;
 import heartbeat4j.config.model.Configuration.Source;
 import heartbeat4j.config.model.Configuration.Wire;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.FenceConfig;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.MediumConfig;
@@ -34,10 +36,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 
 /** Builds the {@link Configuration} from a draft that has no errors. */
@@ -56,9 +56,11 @@ final class ConfigurationFactory {
     }
 
     private final ConfigDraft draft;
+    private final ScalarValues scalars;
 
     private ConfigurationFactory(ConfigDraft draft) {
         this.draft = draft;
+        this.scalars = draft.scalars;
     }
 
     static Configuration of(
@@ -82,8 +84,8 @@ final class ConfigurationFactory {
                 timing(),
                 pings(),
                 draft.failback,
-                draft.numbers.get("udpport"),
-                draft.numbers.get("hopfudge"),
+                scalars.number(Directive.UDPPORT).orElseThrow(),
+                scalars.number(Directive.HOPFUDGE).orElseThrow(),
                 logging(),
                 wire(),
                 daemon(),
@@ -98,34 +100,29 @@ final class ConfigurationFactory {
                 limits(timeouts),
                 addressRules(),
                 new Quorum(
-                        !"off".equals(draft.parameters.get("quorum")),
+                        !scalars.isSetTo(Directive.QUORUM, "off"),
                         List.copyOf(draft.witnesses),
-                        "watchdog".equals(draft.parameters.get("self_fence"))),
+                        scalars.isSetTo(Directive.SELF_FENCE, "watchdog")),
                 draft.lease,
                 draft.flaps,
                 new Tiebreaker(List.copyOf(draft.tiebreakers)),
                 health,
-                draft.parameters,
-                draft.places.keySet());
+                scalars.textsByKeyword(),
+                draft.given());
     }
 
     private GroupMoves groupMoves(List<Group> groups) {
-        return Optional.ofNullable(draft.parameters.get("groups_move"))
-                .map(word -> GroupMoves.valueOf(word.toUpperCase(Locale.ROOT)))
+        return scalars.choice(Directive.GROUPS_MOVE, GroupMoves.class)
                 .orElseGet(() -> GroupMoves.defaultFor(draft.nodes.size(), groups));
-    }
-
-    private Duration millis(String name) {
-        return Duration.ofMillis(draft.millis.get(name));
     }
 
     private Timing timing() {
         return new Timing(
-                millis("keepalive"),
-                millis("warntime"),
-                millis("deadtime"),
-                millis("initdead"),
-                Duration.ofMillis(draft.numbers.get("max_rexmit_delay")));
+                scalars.duration(Directive.KEEPALIVE).orElseThrow(),
+                scalars.duration(Directive.WARNTIME).orElseThrow(),
+                scalars.duration(Directive.DEADTIME).orElseThrow(),
+                scalars.duration(Directive.INITDEAD).orElseThrow(),
+                Duration.ofMillis(scalars.number(Directive.MAX_REXMIT_DELAY).orElseThrow()));
     }
 
     private PingNodes pings() {
@@ -144,43 +141,41 @@ final class ConfigurationFactory {
                                         groups.contains(name) ? PingNodes.GROUP : PingNodes.HOST,
                                         before)));
         boolean asked = draft.clients.stream().anyMatch(Client::ipfail);
-        return new PingNodes(nodes, millis("deadping"), asked && draft.failback != Failback.LEGACY);
-    }
-
-    private Optional<String> parameter(String name) {
-        return Optional.ofNullable(draft.parameters.get(name));
+        return new PingNodes(
+                nodes,
+                scalars.duration(Directive.DEADPING).orElseThrow(),
+                asked && draft.failback != Failback.LEGACY);
     }
 
     private Logging logging() {
         return new Logging(
-                parameter("logfacility").filter(facility -> !facility.equals("none")),
-                draft.occurred("logfile") ? parameter("logfile") : Optional.empty(),
-                draft.occurred("debugfile") ? parameter("debugfile") : Optional.empty(),
-                Optional.ofNullable(draft.booleans.get("use_logd")),
-                draft.numbers.get("debug"),
-                draft.booleans.get("log_badpack"));
+                scalars.text(Directive.LOGFACILITY).filter(facility -> !facility.equals("none")),
+                draft.occurred(Directive.LOGFILE)
+                        ? scalars.text(Directive.LOGFILE)
+                        : Optional.empty(),
+                draft.occurred(Directive.DEBUGFILE)
+                        ? scalars.text(Directive.DEBUGFILE)
+                        : Optional.empty(),
+                scalars.bool(Directive.USE_LOGD),
+                scalars.number(Directive.DEBUG).orElseThrow(),
+                scalars.bool(Directive.LOG_BADPACK).orElseThrow());
     }
 
     private Wire wire() {
         return new Wire(
-                MessageFormat.valueOf(upper("msgfmt")),
-                Compression.valueOf(upper("compression")),
-                draft.numbers.get("compression_threshold"),
-                draft.booleans.get("traditional_compression"));
-    }
-
-    private String upper(String name) {
-        return draft.parameters.get(name).toUpperCase(Locale.ROOT);
+                scalars.choice(Directive.MSGFMT, MessageFormat.class).orElseThrow(),
+                scalars.choice(Directive.COMPRESSION, Compression.class).orElseThrow(),
+                scalars.number(Directive.COMPRESSION_THRESHOLD).orElseThrow(),
+                scalars.bool(Directive.TRADITIONAL_COMPRESSION).orElseThrow());
     }
 
     private Daemon daemon() {
-        Integer priority = draft.numbers.get("rtprio");
         return new Daemon(
-                Source.valueOf(upper("uuidfrom")),
-                Source.valueOf(upper("hbgenmethod")),
-                draft.booleans.get("realtime"),
-                priority == null ? OptionalInt.empty() : OptionalInt.of(priority),
-                parameter("watchdog"),
+                scalars.choice(Directive.UUIDFROM, Source.class).orElseThrow(),
+                scalars.choice(Directive.HBGENMETHOD, Source.class).orElseThrow(),
+                scalars.bool(Directive.REALTIME).orElseThrow(),
+                scalars.number(Directive.RTPRIO),
+                scalars.text(Directive.WATCHDOG),
                 draft.metrics);
     }
 
@@ -193,11 +188,10 @@ final class ConfigurationFactory {
 
     private ScriptLimits limits(List<ResourceTimeout> timeouts) {
         ScriptLimits defaults = ScriptLimits.DEFAULT;
-        Long limit = draft.millis.get("script_timeout");
-        Duration script = limit == null ? defaults.start() : Duration.ofMillis(limit);
+        Optional<Duration> limit = scalars.duration(Directive.SCRIPT_TIMEOUT);
         return new ScriptLimits(
-                script,
-                limit == null ? defaults.stop() : script,
+                limit.orElse(defaults.start()),
+                limit.orElse(defaults.stop()),
                 defaults.status(),
                 stopRetries(defaults.stopRetries()),
                 defaults.stopRetryDelay(),
@@ -205,38 +199,39 @@ final class ConfigurationFactory {
     }
 
     private FenceConfig fencing() {
-        Long delay = draft.millis.get("fence_delay");
         return new FenceConfig(
                 draft.fence,
-                delay == null ? FenceConfig.defaultDelay(draft.fence) : Duration.ofMillis(delay),
+                scalars.duration(Directive.FENCE_DELAY)
+                        .orElseGet(() -> FenceConfig.defaultDelay(draft.fence)),
                 stopFailure());
     }
 
     /** Defaults to a reboot, as in Heartbeat, if a fence device or watchdog can enforce it. */
     private StopFailure stopFailure() {
-        boolean surely = draft.fence.isPresent() || draft.occurred("watchdog");
-        return parameter("on_stop_failure")
-                .map(word -> StopFailure.valueOf(upper("on_stop_failure").replace('-', '_')))
+        boolean surely = draft.fence.isPresent() || draft.occurred(Directive.WATCHDOG);
+        return scalars.choice(Directive.ON_STOP_FAILURE, StopFailure.class)
                 .orElse(surely ? StopFailure.REBOOT : StopFailure.BLOCK);
     }
 
     private AddressRules addressRules() {
-        boolean take = parameter("address_conflict").filter("take"::equals).isPresent();
-        boolean any = parameter("dual_stack").filter("any"::equals).isPresent();
+        boolean take = scalars.isSetTo(Directive.ADDRESS_CONFLICT, "take");
+        boolean any = scalars.isSetTo(Directive.DUAL_STACK, "any");
         return new AddressRules(
-                orOff("address_probe", AddressRules.defaultProbe(millis("deadtime"))),
+                orOff(
+                        Directive.ADDRESS_PROBE,
+                        AddressRules.defaultProbe(
+                                scalars.duration(Directive.DEADTIME).orElseThrow())),
                 take ? AddressRules.Conflict.TAKE : AddressRules.Conflict.REFUSE,
                 any ? AddressRules.Families.ANY : AddressRules.Families.ALL,
-                orOff("announce_refresh", AddressRules.REFRESH_DEFAULT));
+                orOff(Directive.ANNOUNCE_REFRESH, AddressRules.REFRESH_DEFAULT));
     }
 
     /** The duration of a directive that also accepts {@code off}; empty for off. */
-    private Optional<Duration> orOff(String name, Duration defaults) {
-        if (parameter(name).filter("off"::equals).isPresent()) {
+    private Optional<Duration> orOff(Directive directive, Duration defaults) {
+        if (scalars.isSetTo(directive, "off")) {
             return Optional.empty();
         }
-        Long millis = draft.millis.get(name);
-        return Optional.of(millis == null ? defaults : Duration.ofMillis(millis));
+        return Optional.of(scalars.duration(directive).orElse(defaults));
     }
 
     private int stopRetries(int defaults) {

@@ -2,6 +2,7 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Configuration.MessageFormat;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.control.OpenResult;
 import heartbeat4j.control.Version;
 import heartbeat4j.control.clientapi.ApiPermissions;
@@ -181,7 +182,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
                 Version.text(),
                 now.timing().deadtime().toMillis(),
                 now.timing().keepalive().toMillis(),
-                parameter("pacemaker").orElse("false"),
+                context.configuration().parameter(Directive.PACEMAKER).orElse("false"),
                 facility);
     }
 

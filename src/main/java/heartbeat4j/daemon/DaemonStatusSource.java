@@ -1,5 +1,6 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.director.DirectorView;
@@ -56,7 +57,7 @@ final class DaemonStatusSource implements StatusSource {
                             components.status(engine),
                             context.configuration().groups(),
                             engine.silent(),
-                            context.configuration().parameters().getOrDefault("cluster", ""),
+                            context.configuration().parameter(Directive.CLUSTER).orElse(""),
                             context.configuration().quorum().witnesses()));
         } catch (RuntimeException e) {
             // A request from the network must not end the daemon.

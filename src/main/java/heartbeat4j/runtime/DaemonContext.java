@@ -1,6 +1,7 @@
 package heartbeat4j.runtime;
 
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.engine.Engine;
@@ -156,8 +157,7 @@ public final class DaemonContext {
     }
 
     public Optional<String> parameter(String name) {
-        String known = name.equals("crm") ? "pacemaker" : name;
-        return Optional.ofNullable(configuration.parameters().get(known));
+        return Directive.named(name).flatMap(configuration::parameter);
     }
 
     public ScriptEnvironment environment() {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 class DirectiveTest {
@@ -22,8 +23,8 @@ class DirectiveTest {
                 .map(
                         directive ->
                                 DynamicTest.dynamicTest(
-                                        directive.name(),
-                                        () -> assertIsKnown(directive.name() + " a b c d e")));
+                                        directive.keyword(),
+                                        () -> assertIsKnown(directive.keyword() + " a b c d e")));
     }
 
     private static void assertIsKnown(String line) {
@@ -38,8 +39,17 @@ class DirectiveTest {
         List<Directive> all = Directive.all();
 
         assertTrue(all.size() >= 58, "directives: " + all.size());
-        all.forEach(d -> assertTrue(d.help().length() + d.grammar().length() < 90, d.name()));
-        assertEquals(all.size(), all.stream().map(Directive::name).distinct().count());
+        all.forEach(d -> assertTrue(d.help().length() + d.grammar().length() < 90, d.keyword()));
+        all.forEach(d -> assertFalse(d.help().isEmpty() || d.grammar().isEmpty(), d.keyword()));
+        assertEquals(all.size(), all.stream().map(Directive::keyword).distinct().count());
+    }
+
+    @Test
+    void aliasReadsTheValueOfItsCanonicalDirective() {
+        Configuration configuration = Judged.accepted(Judged.haCfWith("crm no\n"));
+
+        assertEquals(Optional.of("no"), configuration.parameter(Directive.CRM));
+        assertEquals(Optional.of("no"), configuration.parameter(Directive.PACEMAKER));
     }
 
     @Test
@@ -47,8 +57,8 @@ class DirectiveTest {
         StringBuilder lines = new StringBuilder();
         for (Directive directive : Directive.all()) {
             // crm and pacemaker are one directive, and the file of the test has its own times.
-            if (directive.initial().isPresent() && directive.recorded()) {
-                lines.append(directive.name() + " " + directive.initial().get() + "\n");
+            if (directive.defaultValue().isPresent() && directive.isScalar()) {
+                lines.append(directive.keyword() + " " + directive.defaultValue().get() + "\n");
             }
         }
 

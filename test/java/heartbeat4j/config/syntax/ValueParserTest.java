@@ -100,7 +100,7 @@ class ValueParserTest {
     @ParameterizedTest
     @CsvSource({"deadtme,deadtime", "udpprot,udpport", "Node,node", "autofailback,auto_failback"})
     void nearMatchesAreFound(String word, String known) {
-        assertEquals(Optional.of(known), ConfigText.nearest(word, Directive.names()));
+        assertEquals(Optional.of(known), ConfigText.nearest(word, Directive.keywords()));
     }
 
     @Test

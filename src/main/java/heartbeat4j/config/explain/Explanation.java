@@ -2,6 +2,7 @@ package heartbeat4j.config.explain;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.config.model.PublicNames;
@@ -132,24 +133,27 @@ public final class Explanation {
 
     private List<String> times(Timing timing) {
         return List.of(
-                time("keepalive", timing.keepalive(), "interval between heartbeats"),
-                time("warntime", timing.warntime(), "silence after which a warning is logged"),
+                time(Directive.KEEPALIVE, timing.keepalive(), "interval between heartbeats"),
                 time(
-                        "deadtime",
+                        Directive.WARNTIME,
+                        timing.warntime(),
+                        "silence after which a warning is logged"),
+                time(
+                        Directive.DEADTIME,
                         timing.deadtime(),
                         "silence after which a node is declared dead and its groups fail over"),
-                time("initdead", timing.initdead(), "deadtime while this node starts"));
+                time(Directive.INITDEAD, timing.initdead(), "deadtime while this node starts"));
     }
 
-    private String time(String name, Duration duration, String meaning) {
-        return "%s %s%s: %s".formatted(name, shown(duration), origin(name), meaning);
+    private String time(Directive directive, Duration duration, String meaning) {
+        return "%s %s%s: %s".formatted(directive, shown(duration), origin(directive), meaning);
     }
 
-    private String origin(String name) {
-        if (configuration.given().contains(name)) {
+    private String origin(Directive directive) {
+        if (configuration.given().contains(directive)) {
             return "";
         }
-        boolean derived = List.of("warntime", "initdead").contains(name);
+        boolean derived = directive == Directive.WARNTIME || directive == Directive.INITDEAD;
         return derived ? " (from deadtime)" : " (default)";
     }
 

@@ -3,6 +3,7 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.AddressFault;
 import heartbeat4j.config.model.Configuration.ApiPermission;
 import heartbeat4j.config.model.Configuration.Client;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.config.model.HostFacts;
@@ -16,6 +17,8 @@ import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.diagnostics.Problems.Place;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The mutable state of parsing ha.cf, with the values of scalar directives by name. */
+/** The mutable state of parsing ha.cf. */
 public final class ConfigDraft {
     /** Ping nodes and ping groups count too. */
     static final int NODES_MAX = 100;
@@ -37,13 +40,10 @@ public final class ConfigDraft {
     public final Problems problems;
     public final NodeName self;
 
-    public final Map<String, String> parameters = new LinkedHashMap<>();
-    public final Map<String, Long> millis = new HashMap<>();
-    public final Map<String, Integer> numbers = new HashMap<>();
-    public final Map<String, Boolean> booleans = new HashMap<>();
+    public final ScalarValues scalars = new ScalarValues();
 
     /** The last occurrence of each directive, valid or not. */
-    public final Map<String, Place> places = new HashMap<>();
+    private final Map<Directive, Place> places = new EnumMap<>(Directive.class);
 
     public final Set<NodeName> nodes = new LinkedHashSet<>();
 
@@ -62,7 +62,7 @@ public final class ConfigDraft {
     int mediaCount;
 
     /** The udpport in effect at the first use of each medium type; the type keeps that port. */
-    final Map<String, Integer> portOfType = new HashMap<>();
+    final Map<Directive, Integer> portOfType = new EnumMap<>(Directive.class);
 
     public Failback failback = Failback.LEGACY;
     boolean failbackChosen;
@@ -90,19 +90,31 @@ public final class ConfigDraft {
         this.self = self;
     }
 
-    public boolean occurred(String directive) {
+    void recordOccurrence(Directive directive, Place place) {
+        places.put(directive, place);
+    }
+
+    /** The directives that occur in the file, with aliases resolved. */
+    public Set<Directive> given() {
+        return Collections.unmodifiableSet(places.keySet());
+    }
+
+    public boolean occurred(Directive directive) {
         return places.containsKey(directive);
     }
 
     /** The place of a directive; the file as a whole when it does not occur. */
-    Place placeOf(String directive) {
-        return places.getOrDefault(directive, problems.at(file, 0));
+    Place placeOf(Directive directive) {
+        return places.getOrDefault(directive, wholeFile());
+    }
+
+    Place wholeFile() {
+        return problems.at(file, 0);
     }
 
     int udpport() {
-        return numbers.getOrDefault(
-                "udpport",
-                hostFacts.servicePort("ha-cluster").orElse(MediumConfig.UDPPORT_DEFAULT));
+        return scalars.number(Directive.UDPPORT)
+                .orElse(hostFacts.servicePort("ha-cluster").orElse(MediumConfig.UDPPORT_DEFAULT));
     }
 
     public boolean knows(NodeName node) {
@@ -137,19 +149,19 @@ public final class ConfigDraft {
         if (nodes.size() <= 2) {
             return tiebreakers.isEmpty() ? Guarantee.PLAIN_PAIR : Guarantee.QUORUM;
         }
-        if ("off".equals(parameters.get("quorum"))) {
+        if (scalars.isSetTo(Directive.QUORUM, "off")) {
             return Guarantee.PLAIN_PAIR;
         }
-        return "watchdog".equals(parameters.get("self_fence"))
+        return scalars.isSetTo(Directive.SELF_FENCE, "watchdog")
                 ? Guarantee.SELF_FENCING
                 : Guarantee.QUORUM;
     }
 
     /** The nodes that may take over groups but cannot fence. */
     public List<NodeName> withoutFenceDevice() {
-        if (occurred("stonith")
-                || occurred("fence_command")
-                || occurred(FenceAgentParser.DIRECTIVE)
+        if (occurred(Directive.STONITH)
+                || occurred(Directive.FENCE_COMMAND)
+                || occurred(Directive.FENCE_AGENT)
                 || stonithHosts.contains("*")) {
             return List.of();
         }

@@ -2,6 +2,7 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration.Client;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.AddressLease;
@@ -10,22 +11,23 @@ import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Validates combinations of directives, and derives the times that were not set. */
 public final class CrossChecks {
     private static final long INITDEAD_SHORT_MILLIS = 10_000;
 
-    private static final List<String> MEDIA =
+    private static final List<Directive> MEDIA =
             List.of(
-                    "bcast",
-                    "ucast",
-                    "mcast",
-                    "ucast6",
-                    "mcast6",
-                    "serial",
-                    "ping",
-                    "ping_group",
-                    "ping6");
+                    Directive.BCAST,
+                    Directive.UCAST,
+                    Directive.MCAST,
+                    Directive.UCAST6,
+                    Directive.MCAST6,
+                    Directive.SERIAL,
+                    Directive.PING,
+                    Directive.PING_GROUP,
+                    Directive.PING6);
 
     private final ConfigDraft draft;
 
@@ -48,20 +50,21 @@ public final class CrossChecks {
         checks.logging();
         checks.failback();
         HealthConfigValidator.run(draft);
-        draft.numbers.putIfAbsent("udpport", draft.udpport());
-        draft.parameters.putIfAbsent("udpport", "" + draft.numbers.get("udpport"));
+        int udpport = draft.udpport();
+        draft.scalars.setNumber(Directive.UDPPORT, udpport);
+        draft.scalars.setTextIfAbsent(Directive.UDPPORT, "" + udpport);
     }
 
     private void media() {
         boolean tried = MEDIA.stream().anyMatch(draft::occurred);
         boolean any = !draft.media.isEmpty();
         if (!any && !tried) {
-            draft.placeOf("")
+            draft.wholeFile()
                     .error(
                             "no heartbeat link is configured; add for example \"ucast eth0"
                                     + " ADDRESS-OF-PEER\"");
         } else if (any && draft.media.stream().allMatch(m -> m.link().isEmpty())) {
-            draft.placeOf("")
+            draft.wholeFile()
                     .warn(
                             "no configured medium carries heartbeats; add a ucast, bcast or"
                                     + " mcast line");
@@ -69,10 +72,10 @@ public final class CrossChecks {
     }
 
     private void nodes() {
-        Place place = draft.placeOf("node");
+        Place place = draft.placeOf(Directive.NODE);
         if (draft.nodes.isEmpty()) {
             // Invalid names are already reported as errors, but an ignored name is not.
-            if (!draft.occurred("node") || !draft.problems.failed(draft.file)) {
+            if (!draft.occurred(Directive.NODE) || !draft.problems.failed(draft.file)) {
                 place.error(
                         "no nodes are configured; add \"node %s OTHER\"",
                         ConfigText.visible(draft.self.text()));
@@ -87,7 +90,7 @@ public final class CrossChecks {
                     ConfigText.quoted(draft.self.text()),
                     related ? ", including whether it has a domain" : "");
         } else if (!draft.witnesses.isEmpty() && draft.nodes.size() - draft.witnesses.size() < 2) {
-            draft.placeOf("witness")
+            draft.placeOf(Directive.WITNESS)
                     .error("a witness requires at least two nodes that are not witnesses");
         } else if (draft.nodes.size() == 1) {
             place.note("the cluster has only one node, so there is no failover");
@@ -97,7 +100,7 @@ public final class CrossChecks {
     /** Warns about settings that have no effect with more than two nodes. */
     private void pairOnly() {
         if (draft.nodes.size() > 2 && draft.clients.stream().anyMatch(Client::ipfail)) {
-            draft.placeOf("respawn").warn("ipfail has no effect with more than two nodes");
+            draft.placeOf(Directive.RESPAWN).warn("ipfail has no effect with more than two nodes");
         }
     }
 
@@ -105,7 +108,7 @@ public final class CrossChecks {
         if (draft.tiebreakers.isEmpty()) {
             return;
         }
-        Place place = draft.placeOf("tiebreaker");
+        Place place = draft.placeOf(Directive.TIEBREAKER);
         if (draft.nodes.size() != 2) {
             place.warn("tiebreaker has no effect unless there are exactly two nodes");
         } else if (draft.tiebreakers.size() == 1) {
@@ -130,7 +133,7 @@ public final class CrossChecks {
     private void pingNodes() {
         for (NodeName node : draft.nodes) {
             if (draft.pingNodes.remove(node.text()) != null) {
-                draft.placeOf("ping")
+                draft.placeOf(Directive.PING)
                         .warn(
                                 "%s is a cluster node and not pinged; name a host that both nodes"
                                         + " need, such as a router",
@@ -141,31 +144,34 @@ public final class CrossChecks {
 
     /** Skips times that could not be parsed, which are already reported. */
     private void times() {
-        if (!draft.millis.containsKey("keepalive") || !draft.millis.containsKey("deadtime")) {
+        if (draft.scalars.millis(Directive.KEEPALIVE).isEmpty()
+                || draft.scalars.millis(Directive.DEADTIME).isEmpty()) {
             return;
         }
-        long keepalive = draft.millis.get("keepalive");
-        long deadtime = draft.millis.get("deadtime");
-        derive("warntime", Math.max(1, deadtime / 2), deadtime / 2);
+        long keepalive = draft.scalars.millis(Directive.KEEPALIVE).orElseThrow();
+        long deadtime = draft.scalars.millis(Directive.DEADTIME).orElseThrow();
+        derive(Directive.WARNTIME, Math.max(1, deadtime / 2), deadtime / 2);
         if (deadtime <= 2 * keepalive) {
-            draft.placeOf(draft.occurred("deadtime") ? "deadtime" : "keepalive")
+            Directive given =
+                    draft.occurred(Directive.DEADTIME) ? Directive.DEADTIME : Directive.KEEPALIVE;
+            draft.placeOf(given)
                     .error(
                             "deadtime %s must be more than twice keepalive %s",
                             ConfigText.duration(deadtime), ConfigText.duration(keepalive));
         }
         initdead(deadtime);
-        boolean pingTimeGiven = draft.occurred("deadping");
-        derive("deadping", deadtime, deadtime);
-        long deadping = draft.millis.getOrDefault("deadping", deadtime);
+        boolean pingTimeGiven = draft.occurred(Directive.DEADPING);
+        derive(Directive.DEADPING, deadtime, deadtime);
+        long deadping = draft.scalars.millis(Directive.DEADPING).orElse(deadtime);
         if (pingTimeGiven && deadping <= 2 * keepalive) {
-            draft.placeOf("deadping")
+            draft.placeOf(Directive.DEADPING)
                     .error(
                             "deadping %s must be more than twice keepalive %s",
                             ConfigText.duration(deadping), ConfigText.duration(keepalive));
         }
-        long warntime = draft.millis.getOrDefault("warntime", deadtime / 2);
-        if (draft.occurred("warntime") && (warntime >= deadtime || warntime <= keepalive)) {
-            draft.placeOf("warntime")
+        long warntime = draft.scalars.millis(Directive.WARNTIME).orElse(deadtime / 2);
+        if (draft.occurred(Directive.WARNTIME) && (warntime >= deadtime || warntime <= keepalive)) {
+            draft.placeOf(Directive.WARNTIME)
                     .warn(
                             "warntime %s should lie between keepalive %s and deadtime %s",
                             ConfigText.duration(warntime),
@@ -175,30 +181,30 @@ public final class CrossChecks {
     }
 
     private void lease() {
-        Long keepalive = draft.millis.get("keepalive");
-        if (keepalive != null && draft.lease instanceof AddressLease.Fixed(int seconds)) {
-            int least = AddressLease.minSeconds(Duration.ofMillis(keepalive));
+        Optional<Duration> keepalive = draft.scalars.duration(Directive.KEEPALIVE);
+        if (keepalive.isPresent() && draft.lease instanceof AddressLease.Fixed(int seconds)) {
+            int least = AddressLease.minSeconds(keepalive.get());
             if (seconds < least) {
-                draft.placeOf("address_lease")
+                draft.placeOf(Directive.ADDRESS_LEASE)
                         .error(
                                 "address_lease %d is too short for keepalive %s; write %d or auto",
-                                seconds, ConfigText.duration(keepalive), least);
+                                seconds, ConfigText.duration(keepalive.get().toMillis()), least);
             }
         }
     }
 
-    private void derive(String name, long millis, long recorded) {
-        if (!draft.occurred(name)) {
-            draft.millis.put(name, millis);
-            draft.parameters.put(name, recorded + "ms");
+    private void derive(Directive directive, long millis, long recorded) {
+        if (!draft.occurred(directive)) {
+            draft.scalars.setMillis(directive, millis);
+            draft.scalars.setText(directive, recorded + "ms");
         }
     }
 
     private void initdead(long deadtime) {
         long usual = deadtime > 10_000 ? deadtime : deadtime < 6_000 ? 12_000 : 2 * deadtime;
-        derive("initdead", usual, usual);
-        long initdead = draft.millis.getOrDefault("initdead", usual);
-        Place place = draft.placeOf("initdead");
+        derive(Directive.INITDEAD, usual, usual);
+        long initdead = draft.scalars.millis(Directive.INITDEAD).orElse(usual);
+        Place place = draft.placeOf(Directive.INITDEAD);
         if (initdead < deadtime) {
             place.error(
                     "initdead %s is less than deadtime %s",
@@ -211,24 +217,24 @@ public final class CrossChecks {
     }
 
     private void logging() {
-        String facility = draft.parameters.getOrDefault("logfacility", "none");
+        String facility = draft.scalars.text(Directive.LOGFACILITY).orElse("none");
         boolean none =
                 facility.equals("none")
-                        && !draft.occurred("logfile")
-                        && !draft.occurred("debugfile");
+                        && !draft.occurred(Directive.LOGFILE)
+                        && !draft.occurred(Directive.DEBUGFILE);
         if (!facility.equals("none")) {
             // Recorded for scripts that write to these files unconditionally.
-            draft.parameters.putIfAbsent("logfile", "/dev/null");
-            draft.parameters.putIfAbsent("debugfile", "/dev/null");
+            draft.scalars.setTextIfAbsent(Directive.LOGFILE, "/dev/null");
+            draft.scalars.setTextIfAbsent(Directive.DEBUGFILE, "/dev/null");
         }
         if (!none) {
             return;
         }
-        if (!draft.occurred("use_logd")) {
-            draft.parameters.put("use_logd", "yes");
-            draft.placeOf("").note("no log destination is set; add \"logfacility local0\"");
-        } else if (!draft.booleans.getOrDefault("use_logd", true)) {
-            draft.placeOf("use_logd")
+        if (!draft.occurred(Directive.USE_LOGD)) {
+            draft.scalars.setText(Directive.USE_LOGD, "yes");
+            draft.wholeFile().note("no log destination is set; add \"logfacility local0\"");
+        } else if (!draft.scalars.bool(Directive.USE_LOGD).orElse(true)) {
+            draft.placeOf(Directive.USE_LOGD)
                     .error(
                             "use_logd is off and no other log destination is set; add"
                                     + " \"logfacility local0\"");
@@ -239,7 +245,7 @@ public final class CrossChecks {
         if (draft.clients.stream().noneMatch(Client::ipfail)) {
             return;
         }
-        Place place = draft.placeOf("respawn");
+        Place place = draft.placeOf(Directive.RESPAWN);
         if (draft.failback == Failback.LEGACY) {
             place.warn("ipfail has no effect with auto_failback legacy; write on or off");
         } else if (draft.pingNodes.isEmpty()) {
@@ -251,15 +257,17 @@ public final class CrossChecks {
 
     private void failback() {
         boolean legacy =
-                ConfigText.lowerCase(draft.parameters.getOrDefault("auto_failback", ""))
+                ConfigText.lowerCase(draft.scalars.text(Directive.AUTO_FAILBACK).orElse(""))
                         .equals("legacy");
-        if (legacy && !draft.occurred("nice_failback")) {
-            draft.placeOf("auto_failback")
+        if (legacy && !draft.occurred(Directive.NICE_FAILBACK)) {
+            draft.placeOf(Directive.AUTO_FAILBACK)
                     .warn(
                             "auto_failback %s: groups fail back to a returning node, and"
                                     + " Heartbeat 3 disables hb_standby; write auto_failback on or"
                                     + " off",
-                            draft.occurred("auto_failback") ? "legacy" : "defaults to legacy");
+                            draft.occurred(Directive.AUTO_FAILBACK)
+                                    ? "legacy"
+                                    : "defaults to legacy");
         }
     }
 }

@@ -2,6 +2,7 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.FenceAgentApi;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.FenceMethod.AgentCall;
@@ -19,8 +20,6 @@ import java.util.Optional;
 
 /** Parses and checks the {@code fence_agent} lines of ha.cf; no message shows a password. */
 final class FenceAgentParser {
-    static final String DIRECTIVE = "fence_agent";
-
     private static final String VALIDATE = "validate-all";
     private static final int READABLE_BY_OTHERS = 0004;
 
@@ -92,7 +91,7 @@ final class FenceAgentParser {
             return Optional.empty();
         }
         return Optional.of(path)
-                .filter(it -> FenceDirectiveParser.isSafe(draft, place, DIRECTIVE, it));
+                .filter(it -> FenceDirectiveParser.isSafe(draft, place, Directive.FENCE_AGENT, it));
     }
 
     private void keep(Place place, NodeName node, AgentCall call) {
@@ -189,7 +188,7 @@ final class FenceAgentParser {
         List<NodeName> missing = new ArrayList<>(draft.nodes);
         missing.removeIf(node -> places.containsKey(node) || draft.witnesses.contains(node));
         for (NodeName node : missing) {
-            draft.placeOf(DIRECTIVE)
+            draft.placeOf(Directive.FENCE_AGENT)
                     .error("fence_agent: %s could not be fenced; add a line for it", node);
         }
     }

@@ -1,17 +1,24 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.FenceConfig;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.diagnostics.Problems.Place;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Validates the combination of fencing directives. */
 final class FenceConfigValidator {
-    private static final List<String> STONITH = List.of("stonith", "stonith_host");
-    private static final List<String> DEVICES =
-            List.of("stonith", "stonith_host", "fence_command", FenceAgentParser.DIRECTIVE);
+    private static final List<Directive> STONITH =
+            List.of(Directive.STONITH, Directive.STONITH_HOST);
+    private static final List<Directive> DEVICES =
+            List.of(
+                    Directive.STONITH,
+                    Directive.STONITH_HOST,
+                    Directive.FENCE_COMMAND,
+                    Directive.FENCE_AGENT);
 
     private final ConfigDraft draft;
 
@@ -30,9 +37,9 @@ final class FenceConfigValidator {
     }
 
     private void oneKind() {
-        List<String> used = DEVICES.stream().filter(draft::occurred).toList();
+        List<Directive> used = DEVICES.stream().filter(draft::occurred).toList();
         if (!used.isEmpty() && !STONITH.contains(used.getLast())) {
-            for (String other : used.subList(0, used.size() - 1)) {
+            for (Directive other : used.subList(0, used.size() - 1)) {
                 draft.placeOf(used.getLast())
                         .error("%s and %s are mutually exclusive; keep one", used.getLast(), other);
             }
@@ -44,15 +51,15 @@ final class FenceConfigValidator {
     }
 
     private void delay() {
-        Long millis = draft.millis.get("fence_delay");
-        if (millis == null) {
+        Optional<Long> millis = draft.scalars.millis(Directive.FENCE_DELAY);
+        if (millis.isEmpty()) {
             return;
         }
-        Place place = draft.placeOf("fence_delay");
-        if (millis > FenceConfig.DELAY_MAX.toMillis()) {
+        Place place = draft.placeOf(Directive.FENCE_DELAY);
+        if (millis.get() > FenceConfig.DELAY_MAX.toMillis()) {
             place.error(
                     "fence_delay %s is more than %s",
-                    ConfigText.duration(millis),
+                    ConfigText.duration(millis.get()),
                     ConfigText.duration(FenceConfig.DELAY_MAX.toMillis()));
         } else if (!anyDevice()) {
             place.warn("fence_delay has no effect without stonith, fence_agent or fence_command");
@@ -64,9 +71,8 @@ final class FenceConfigValidator {
     }
 
     private void stopFailure() {
-        String word = draft.parameters.getOrDefault("on_stop_failure", "");
-        if (word.equals("fence-me") && !anyDevice()) {
-            draft.placeOf("on_stop_failure")
+        if (draft.scalars.isSetTo(Directive.ON_STOP_FAILURE, "fence-me") && !anyDevice()) {
+            draft.placeOf(Directive.ON_STOP_FAILURE)
                     .warn(
                             "on_stop_failure fence-me: no fence device is configured; add"
                                     + " fence_command or stonith_host");
@@ -74,21 +80,21 @@ final class FenceConfigValidator {
     }
 
     private void moreThanTwo() {
-        boolean divided = "off".equals(draft.parameters.get("quorum"));
+        boolean divided = draft.scalars.isSetTo(Directive.QUORUM, "off");
         if (draft.nodes.size() > 2 && divided && anyDevice()) {
-            draft.placeOf("quorum")
+            draft.placeOf(Directive.QUORUM)
                     .warn("quorum off: the partitions of a split cluster will fence each other");
         }
     }
 
     private void selfFence() {
-        if (!"watchdog".equals(draft.parameters.get("self_fence"))) {
+        if (!draft.scalars.isSetTo(Directive.SELF_FENCE, "watchdog")) {
             return;
         }
-        Place place = draft.placeOf("self_fence");
+        Place place = draft.placeOf(Directive.SELF_FENCE);
         if (draft.nodes.size() <= 2) {
             place.error("self_fence watchdog needs quorum; add a third node or \"witness NAME\"");
-        } else if ("off".equals(draft.parameters.get("quorum"))) {
+        } else if (draft.scalars.isSetTo(Directive.QUORUM, "off")) {
             place.error("self_fence watchdog needs quorum; remove \"quorum off\"");
         }
         if (!draft.witnesses.contains(draft.self)) {
@@ -97,16 +103,16 @@ final class FenceConfigValidator {
     }
 
     private void selfFenceDevice(Place place) {
-        String device = draft.parameters.get("watchdog");
-        if (device == null) {
+        Optional<String> device = draft.scalars.text(Directive.WATCHDOG);
+        if (device.isEmpty()) {
             place.error("self_fence watchdog needs a device; add \"watchdog /dev/watchdog\"");
         } else if (draft.hostFacts.filesAreKnown()
-                && draft.hostFacts.file(device) == HostFacts.FileKind.MISSING) {
-            draft.placeOf("watchdog")
+                && draft.hostFacts.file(device.get()) == HostFacts.FileKind.MISSING) {
+            draft.placeOf(Directive.WATCHDOG)
                     .warn(
                             "watchdog %s does not exist, so this node cannot run any group; load"
                                     + " a driver, for example: modprobe softdog",
-                            ConfigText.quoted(device));
+                            ConfigText.quoted(device.get()));
         }
     }
 }

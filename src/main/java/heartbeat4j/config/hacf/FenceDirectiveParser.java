@@ -2,6 +2,7 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.host.SafeProgram;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.FenceMethod.Command;
 import heartbeat4j.config.model.FenceMethod.Stonith;
@@ -53,12 +54,12 @@ final class FenceDirectiveParser {
         this.draft = draft;
     }
 
-    void apply(Place place, String name, String rest) {
-        switch (name) {
-            case "stonith" -> stonith(place, ConfigText.words(rest));
-            case "stonith_host" -> stonithHost(place, rest);
-            case "fence_command", "fence_agent" -> timed(place, name, ConfigText.words(rest));
-            default -> throw new IllegalStateException("directive " + name + " has no rule");
+    void apply(Place place, Directive directive, String rest) {
+        switch (directive) {
+            case STONITH -> stonith(place, ConfigText.words(rest));
+            case STONITH_HOST -> stonithHost(place, rest);
+            case FENCE_COMMAND, FENCE_AGENT -> timed(place, directive, ConfigText.words(rest));
+            default -> throw new IllegalStateException("directive " + directive + " has no rule");
         }
     }
 
@@ -130,14 +131,14 @@ final class FenceDirectiveParser {
         draft.fence = Optional.of(method);
     }
 
-    private void timed(Place place, String directive, List<String> words) {
+    private void timed(Place place, Directive directive, List<String> words) {
         boolean timed = !words.isEmpty() && words.getFirst().startsWith(TIMEOUT);
         List<String> rest = timed ? words.subList(1, words.size()) : words;
         Optional<Duration> limit =
                 timed
                         ? limit(place, directive, words.getFirst())
                         : Optional.of(Command.LIMIT_DEFAULT);
-        if (directive.equals(FenceAgentParser.DIRECTIVE)) {
+        if (directive == Directive.FENCE_AGENT) {
             draft.fenceAgents.add(place, limit.orElse(Command.LIMIT_DEFAULT), rest);
         } else if (rest.size() != 1) {
             place.error("fence_command needs \"[timeout=60s] PATH\"; it is called with the node");
@@ -146,7 +147,7 @@ final class FenceDirectiveParser {
         }
     }
 
-    private static Optional<Duration> limit(Place place, String directive, String word) {
+    private static Optional<Duration> limit(Place place, Directive directive, String word) {
         Optional<Duration> limit =
                 ValueParser.duration(word.substring(TIMEOUT.length()))
                         .filter(Duration::isPositive)
@@ -159,7 +160,7 @@ final class FenceDirectiveParser {
     }
 
     /** Checks the program's permissions: anyone who can modify it can fence every node. */
-    static boolean isSafe(ConfigDraft draft, Place place, String directive, String path) {
+    static boolean isSafe(ConfigDraft draft, Place place, Directive directive, String path) {
         if (!path.startsWith("/")) {
             place.error("%s %s is not a full path", directive, ConfigText.quoted(path));
             return false;

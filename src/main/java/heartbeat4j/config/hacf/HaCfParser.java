@@ -4,14 +4,14 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.ConfigText.Piece;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Directive.Effect;
+import heartbeat4j.config.model.Directive.Syntax;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.Typography;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.diagnostics.Problems.Place;
 
-import java.util.HashSet;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -32,14 +32,12 @@ public final class HaCfParser {
                     "virtual_server",
                     "nopreempt");
 
-    private static final Map<String, String> ALIASES = Map.of("crm", "pacemaker", "udp", "bcast");
-
     private final ConfigDraft draft;
     private final ValueDirectives values;
     private final LineDirectives lines;
 
     /** The heartbeat4j extensions for which the compatibility note was already reported. */
-    private final Set<String> notedExtensions = new HashSet<>();
+    private final Set<Directive> notedExtensions = EnumSet.noneOf(Directive.class);
 
     private HaCfParser(ConfigDraft draft) {
         this.draft = draft;
@@ -106,17 +104,17 @@ public final class HaCfParser {
         String hint =
                 Directive.named(ConfigText.lowerCase(name)).isPresent()
                         ? "; directives are written in lower case"
-                        : ConfigText.didYouMean(word, Directive.names());
+                        : ConfigText.didYouMean(word, Directive.keywords());
         // The rest of a wrapped fence_agent line may begin with a password.
         String shown = name.replaceFirst("(?<=.)=.+", "=...");
         place.error("unknown directive %s%s", ConfigText.quoted(shown), hint);
     }
 
     private void apply(Place place, Directive directive, String rest) {
-        String name = ALIASES.getOrDefault(directive.name(), directive.name());
-        if (directive.wholeLine()) {
-            draft.places.put(name, place);
-            lines.apply(place, name, rest);
+        Directive canonical = directive.canonical();
+        if (directive.syntax() == Syntax.LINE) {
+            draft.recordOccurrence(canonical, place);
+            lines.apply(place, canonical, rest);
             if (directive.effect() == Effect.OWN) {
                 addNotes(place, directive, List.of());
             }
@@ -124,50 +122,48 @@ public final class HaCfParser {
         }
         List<String> all = ConfigText.values(rest);
         if (all.isEmpty()) {
-            place.warn("%s without a value is ignored", directive.name());
+            place.warn("%s without a value is ignored", directive);
             return;
         }
-        if (name.equals("auto_failback")) {
+        if (directive == Directive.AUTO_FAILBACK) {
             all = new FailbackDirectiveParser(draft).autoFailback(place, all);
         }
-        if (directive.name().equals("udp")) {
+        if (directive == Directive.UDP) {
             place.note("udp is the old name of bcast");
         }
         for (String value : all) {
-            values.apply(place, name, value);
-            draft.places.put(name, place);
-            if (directive.recorded()) {
+            values.apply(place, canonical, value);
+            draft.recordOccurrence(canonical, place);
+            if (directive.isScalar()) {
                 // Scripts and API clients parse a time by Heartbeat's rules.
-                boolean time = directive.grammar().startsWith("TIME");
-                draft.parameters.put(name, time ? ValueParser.inHeartbeatUnits(value) : value);
+                boolean time = directive.syntax() == Syntax.TIME;
+                draft.scalars.setText(
+                        canonical, time ? ValueParser.inHeartbeatUnits(value) : value);
             }
         }
         addNotes(place, directive, all);
     }
 
     private void addNotes(Place place, Directive directive, List<String> all) {
-        if (directive.recorded() && all.size() > 1) {
-            place.warn("%s has several values; the last one is used", directive.name());
+        if (directive.isScalar() && all.size() > 1) {
+            place.warn("%s has several values; the last one is used", directive);
         }
         if (directive.effect() == Effect.OWN) {
-            if (notedExtensions.add(directive.name())) {
-                Heartbeat3Notes.add(place, directive.name());
+            if (notedExtensions.add(directive)) {
+                Heartbeat3Notes.add(place, directive.keyword());
             }
         } else if (directive.effect() == Effect.NONE) {
-            place.note("%s is accepted and has no effect here", directive.name());
-        } else if (directive.effect() == Effect.LATER) {
-            place.warn(
-                    "%s is not implemented in this version; do not rely on it", directive.name());
+            place.note("%s is accepted and has no effect here", directive);
         }
     }
 
     /** Applies the defaults after the file is parsed, so that they do not affect media. */
     private void fillInDefaults() {
         for (Directive directive : Directive.all()) {
-            String name = directive.name();
-            if (directive.initial().isPresent() && !draft.occurred(name)) {
-                values.apply(draft.problems.at(draft.file, 0), name, directive.initial().get());
-                draft.parameters.put(name, directive.initial().get());
+            Optional<String> value = directive.defaultValue();
+            if (value.isPresent() && !draft.occurred(directive)) {
+                values.apply(draft.wholeFile(), directive, value.get());
+                draft.scalars.setText(directive, value.get());
             }
         }
     }

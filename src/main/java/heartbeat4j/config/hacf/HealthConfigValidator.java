@@ -3,6 +3,7 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.hacf.HealthDraft.Monitored;
 import heartbeat4j.config.hacf.HealthDraft.Tracked;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.FileKind;
 import heartbeat4j.config.model.Probe;
@@ -72,7 +73,7 @@ final class HealthConfigValidator {
     private void delay() {
         boolean waits = draft.health.preemptDelay.filter(Duration::isPositive).isPresent();
         if (waits && draft.failback == Failback.OFF) {
-            draft.placeOf("preempt_delay")
+            draft.placeOf(Directive.PREEMPT_DELAY)
                     .warn("preempt_delay has no effect with auto_failback off");
         }
     }

@@ -4,6 +4,7 @@ import heartbeat4j.config.hacf.HealthDraft.Monitored;
 import heartbeat4j.config.hacf.HealthDraft.NotifyLine;
 import heartbeat4j.config.hacf.HealthDraft.Tracked;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Probe;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.policy.Check;
@@ -43,19 +44,19 @@ final class HealthDirectiveParser {
         this.draft = draft;
     }
 
-    void apply(Place place, String name, String rest) {
-        switch (name) {
-            case "monitor" -> monitor(place, rest);
-            case "track_script" -> script(place, rest);
-            case "track_interface" -> interfaces(place, rest);
-            case "track_process" -> process(place, rest);
-            case "track_file" -> file(place, rest);
-            case "notify" -> notifyCommand(place, name, Optional.empty(), rest);
-            case "notify_master" -> notifyCommand(place, name, Optional.of(Role.MASTER), rest);
-            case "notify_backup" -> notifyCommand(place, name, Optional.of(Role.BACKUP), rest);
-            case "notify_fault" -> notifyCommand(place, name, Optional.of(Role.FAULT), rest);
-            case "notify_stop" -> notifyCommand(place, name, Optional.of(Role.STOP), rest);
-            default -> throw new IllegalStateException("directive " + name + " has no rule");
+    void apply(Place place, Directive directive, String rest) {
+        switch (directive) {
+            case MONITOR -> monitor(place, rest);
+            case TRACK_SCRIPT -> script(place, rest);
+            case TRACK_INTERFACE -> interfaces(place, rest);
+            case TRACK_PROCESS -> process(place, rest);
+            case TRACK_FILE -> file(place, rest);
+            case NOTIFY -> notifyCommand(place, directive, Optional.empty(), rest);
+            case NOTIFY_MASTER -> notifyCommand(place, directive, Optional.of(Role.MASTER), rest);
+            case NOTIFY_BACKUP -> notifyCommand(place, directive, Optional.of(Role.BACKUP), rest);
+            case NOTIFY_FAULT -> notifyCommand(place, directive, Optional.of(Role.FAULT), rest);
+            case NOTIFY_STOP -> notifyCommand(place, directive, Optional.of(Role.STOP), rest);
+            default -> throw new IllegalStateException("directive " + directive + " has no rule");
         }
     }
 
@@ -180,7 +181,7 @@ final class HealthDirectiveParser {
             return;
         }
         for (String name : names) {
-            if (InterfaceValidator.validateName(place, "track_interface", name)) {
+            if (InterfaceValidator.validateName(place, Directive.TRACK_INTERFACE, name)) {
                 track(place, settings, name, new Probe.Interface(name), 1);
             }
         }
@@ -225,9 +226,10 @@ final class HealthDirectiveParser {
         }
     }
 
-    private void notifyCommand(Place place, String name, Optional<Role> role, String rest) {
+    private void notifyCommand(Place place, Directive directive, Optional<Role> role, String rest) {
         DirectiveOptions settings =
-                DirectiveOptions.before(place, name, rest, List.of("groups", "user", "timeout"));
+                DirectiveOptions.before(
+                        place, directive.keyword(), rest, List.of("groups", "user", "timeout"));
         Duration timeout = settings.time("timeout", NOTIFY_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
         String user = settings.text("user", "root");
         Optional<String> command = CommandValidator.of(draft.hostFacts, settings, user);

@@ -1,6 +1,7 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts.NetworkInterface;
 import heartbeat4j.diagnostics.Problems.Place;
 
@@ -17,7 +18,7 @@ final class InterfaceValidator {
      * Reports an error and returns false if the medium can never work. A missing interface or
      * address is only a warning, because it may appear later in the boot or by hotplug.
      */
-    static boolean validate(ConfigDraft draft, Place place, String medium, String name) {
+    static boolean validate(ConfigDraft draft, Place place, Directive medium, String name) {
         if (!validateName(place, medium, name)) {
             return false;
         }
@@ -34,7 +35,7 @@ final class InterfaceValidator {
     }
 
     /** Reports an error and returns false if the name is not a valid interface name. */
-    static boolean validateName(Place place, String directive, String name) {
+    static boolean validateName(Place place, Directive directive, String name) {
         String shown = ConfigText.quoted(name);
         if (name.endsWith(",")) {
             place.error("%s: write the interface %s without the comma", directive, shown);
@@ -51,8 +52,9 @@ final class InterfaceValidator {
     }
 
     /** Only a warning: the link works as soon as the interface has an address. */
-    private static void warnOfMissingAddress(Place place, String medium, NetworkInterface there) {
-        boolean v6 = medium.endsWith("6");
+    private static void warnOfMissingAddress(
+            Place place, Directive medium, NetworkInterface there) {
+        boolean v6 = medium == Directive.UCAST6 || medium == Directive.MCAST6;
         if (v6 ? there.v6().isEmpty() : there.v4().isEmpty()) {
             place.warn(
                     "%s: interface %s has no %s address now; the link works as soon as it has one",

@@ -4,6 +4,7 @@ import heartbeat4j.config.host.SafeFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration.ApiPermission;
 import heartbeat4j.config.model.Configuration.Client;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts.FileKind;
 import heartbeat4j.diagnostics.Problems.Place;
 
@@ -33,42 +34,44 @@ final class LineDirectives {
         this.health = new HealthDirectiveParser(draft);
     }
 
-    void apply(Place place, String name, String rest) {
-        switch (name) {
-            case "respawn", "failfast" -> client(place, name, rest);
-            case "apiauth" -> apiauth(place, ConfigText.words(rest));
-            case "flap_damping" -> damping.flapDamping(place, ConfigText.words(rest));
-            case "tiebreaker" -> damping.tiebreaker(place, ConfigText.words(rest));
-            case "stonith", "stonith_host", "fence_command", "fence_agent" ->
-                    fence.apply(place, name, rest);
-            case "ucast", "mcast", "ucast6", "mcast6", "ping_group" ->
-                    media.apply(place, name, ConfigText.words(rest));
-            case "monitor", "track_script", "track_interface", "track_process", "track_file" ->
-                    health.apply(place, name, rest);
-            case "notify", "notify_master", "notify_backup", "notify_fault", "notify_stop" ->
-                    health.apply(place, name, rest);
-            case "resource_timeout" -> draft.timeouts.add(place, rest);
-            case "preempt_delay" ->
+    void apply(Place place, Directive directive, String rest) {
+        switch (directive) {
+            case RESPAWN, FAILFAST -> client(place, directive, rest);
+            case APIAUTH -> apiauth(place, ConfigText.words(rest));
+            case FLAP_DAMPING -> damping.flapDamping(place, ConfigText.words(rest));
+            case TIEBREAKER -> damping.tiebreaker(place, ConfigText.words(rest));
+            case STONITH, STONITH_HOST, FENCE_COMMAND, FENCE_AGENT ->
+                    fence.apply(place, directive, rest);
+            case UCAST, MCAST, UCAST6, MCAST6, PING_GROUP ->
+                    media.apply(place, directive, ConfigText.words(rest));
+            case MONITOR, TRACK_SCRIPT, TRACK_INTERFACE, TRACK_PROCESS, TRACK_FILE ->
+                    health.apply(place, directive, rest);
+            case NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
+                    health.apply(place, directive, rest);
+            case RESOURCE_TIMEOUT -> draft.timeouts.add(place, rest);
+            case PREEMPT_DELAY ->
                     new FailbackDirectiveParser(draft).preemptDelay(place, ConfigText.words(rest));
-            default -> throw new IllegalStateException("directive " + name + " has no rule");
+            default -> throw new IllegalStateException("directive " + directive + " has no rule");
         }
     }
 
-    private void client(Place place, String name, String rest) {
+    private void client(Place place, Directive directive, String rest) {
         String user = ConfigText.firstWord(rest);
         String command =
                 ConfigText.withoutLeadingWhite(rest.substring(user.length())).stripTrailing();
         String path = ConfigText.firstWord(command);
         if (user.isEmpty() || path.isEmpty()) {
-            place.error("%s needs a user and a command; write \"%s USER /full/path\"", name, name);
+            place.error(
+                    "%s needs a user and a command; write \"%s USER /full/path\"",
+                    directive, directive);
         } else if (!isUser(user)) {
-            place.error("%s: there is no user %s on this host", name, ConfigText.quoted(user));
+            place.error("%s: there is no user %s on this host", directive, ConfigText.quoted(user));
         } else if (!path.startsWith("/")) {
-            place.error("%s: command %s is not a full path", name, ConfigText.quoted(path));
+            place.error("%s: command %s is not a full path", directive, ConfigText.quoted(path));
         } else {
-            Client client = new Client(user, command, name.equals("failfast"));
+            Client client = new Client(user, command, directive == Directive.FAILFAST);
             // ipfail is built in, so its path need not exist.
-            if (client.ipfail() || isProgram(place, name, path)) {
+            if (client.ipfail() || isProgram(place, directive, path)) {
                 if (user.equals("root") && !client.ipfail()) {
                     SafeFiles.warn(draft.hostFacts, place, path, true);
                 }
@@ -84,13 +87,13 @@ final class LineDirectives {
                 && draft.hostFacts.userExists(user);
     }
 
-    private boolean isProgram(Place place, String name, String path) {
+    private boolean isProgram(Place place, Directive directive, String path) {
         FileKind kind = draft.hostFacts.file(path);
         if (kind == FileKind.EXECUTABLE || kind == FileKind.DIRECTORY) {
             return true;
         }
         String what = kind == FileKind.MISSING ? "does not exist" : "is not executable";
-        place.error("%s: command %s %s", name, ConfigText.quoted(path), what);
+        place.error("%s: command %s %s", directive, ConfigText.quoted(path), what);
         return false;
     }
 

@@ -25,27 +25,27 @@ final class LineMedia {
         this.draft = draft;
     }
 
-    void apply(Place place, String name, List<String> words) {
+    void apply(Place place, Directive directive, List<String> words) {
         if (words.isEmpty()) {
-            place.error("%s needs %s", name, Directive.named(name).orElseThrow().grammar());
+            place.error("%s needs %s", directive, directive.grammar());
             return;
         }
-        switch (name) {
-            case "ucast" -> ucast(place, words);
-            case "ucast6" -> ucast6(place, words);
-            case "mcast" -> mcast(place, words);
-            case "mcast6" -> mcast6(place, words);
-            case "ping_group" -> pingGroup(place, words);
-            default -> throw new IllegalStateException("medium " + name + " has no rule");
+        switch (directive) {
+            case UCAST -> ucast(place, words);
+            case UCAST6 -> ucast6(place, words);
+            case MCAST -> mcast(place, words);
+            case MCAST6 -> mcast6(place, words);
+            case PING_GROUP -> pingGroup(place, words);
+            default -> throw new IllegalStateException("medium " + directive + " has no rule");
         }
     }
 
-    private int portOf(String type) {
+    private int portOf(Directive type) {
         return draft.portOfType.computeIfAbsent(type, _ -> draft.udpport());
     }
 
     private void ucast(Place place, List<String> words) {
-        int port = portOf("ucast");
+        int port = portOf(Directive.UCAST);
         String device = words.getFirst();
         if (words.size() < 2) {
             place.error(
@@ -56,7 +56,7 @@ final class LineMedia {
             return;
         }
         Optional<Inet4Address> peer = IpParser.v4(words.get(1), draft.hostFacts);
-        if (peer.isEmpty() && !ListMedia.acceptUnresolved(place, "ucast", words.get(1))) {
+        if (peer.isEmpty() && !ListMedia.acceptUnresolved(place, Directive.UCAST, words.get(1))) {
             place.error(
                     "ucast %s: unknown host %s; write its address, or add it to /etc/hosts",
                     ConfigText.quoted(device), ConfigText.quoted(words.get(1)));
@@ -66,7 +66,7 @@ final class LineMedia {
         if (words.size() > 2) {
             place.warn("ucast: only one peer per line; further arguments are ignored");
         }
-        if (InterfaceValidator.validate(draft, place, "ucast", device)) {
+        if (InterfaceValidator.validate(draft, place, Directive.UCAST, device)) {
             draft.addMedium(place, new MediumConfig.Ucast(device, words.get(1), peer, port));
         }
     }
@@ -80,7 +80,7 @@ final class LineMedia {
     }
 
     private void ucast6(Place place, List<String> words) {
-        int port = portOf("ucast6");
+        int port = portOf(Directive.UCAST6);
         String device = words.getFirst();
         if (words.size() < 2) {
             place.error("ucast6 needs INTERFACE ADDRESS; add the address of the other node");
@@ -96,7 +96,7 @@ final class LineMedia {
             place.error(
                     "ucast6 %s is not the address of another host",
                     ConfigText.quoted(words.get(1)));
-        } else if (InterfaceValidator.validate(draft, place, "ucast6", device)) {
+        } else if (InterfaceValidator.validate(draft, place, Directive.UCAST6, device)) {
             draft.addMedium(place, new MediumConfig.Ucast6(device, address.get(), port));
         }
     }
@@ -116,7 +116,7 @@ final class LineMedia {
     }
 
     private void mcast(Place place, List<String> words) {
-        if (!complete(place, "mcast", words)) {
+        if (!complete(place, Directive.MCAST, words)) {
             return;
         }
         String device = words.getFirst();
@@ -131,7 +131,7 @@ final class LineMedia {
                     ConfigText.quoted(words.get(1)));
         }
         boolean good = group.isPresent() && port.isPresent() && ttl.isPresent() && loop.isPresent();
-        if (InterfaceValidator.validate(draft, place, "mcast", device) && good) {
+        if (InterfaceValidator.validate(draft, place, Directive.MCAST, device) && good) {
             draft.addMedium(
                     place,
                     new MediumConfig.Mcast(
@@ -139,15 +139,15 @@ final class LineMedia {
         }
     }
 
-    private static boolean complete(Place place, String name, List<String> words) {
-        String grammar = Directive.named(name).orElseThrow().grammar();
+    private static boolean complete(Place place, Directive directive, List<String> words) {
+        String grammar = directive.grammar();
         int wanted = ConfigText.words(grammar).size();
         if (words.size() < wanted) {
             place.error(
                     "%s needs %s; %s is missing",
-                    name, grammar, ConfigText.words(grammar).get(words.size()));
+                    directive, grammar, ConfigText.words(grammar).get(words.size()));
         } else if (words.size() > wanted) {
-            place.warn("%s: arguments after the first %d are ignored", name, wanted);
+            place.warn("%s: arguments after the first %d are ignored", directive, wanted);
         }
         return words.size() >= wanted;
     }
@@ -168,7 +168,7 @@ final class LineMedia {
     }
 
     private void mcast6(Place place, List<String> words) {
-        if (!complete(place, "mcast6", words)) {
+        if (!complete(place, Directive.MCAST6, words)) {
             return;
         }
         String device = words.getFirst();
@@ -184,7 +184,7 @@ final class LineMedia {
         }
         boolean good =
                 group.isPresent() && port.isPresent() && hops.isPresent() && loop.isPresent();
-        if (InterfaceValidator.validate(draft, place, "mcast6", device) && good) {
+        if (InterfaceValidator.validate(draft, place, Directive.MCAST6, device) && good) {
             draft.addMedium(
                     place,
                     new MediumConfig.Mcast6(

@@ -1,6 +1,7 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts.FileKind;
 import heartbeat4j.config.model.HostFacts.NetworkInterface;
 import heartbeat4j.config.model.MediumConfig;
@@ -20,19 +21,19 @@ final class ListMedia {
         this.draft = draft;
     }
 
-    void apply(Place place, String name, String value) {
-        switch (name) {
-            case "bcast" -> bcast(place, value);
-            case "serial" -> serial(place, value);
-            case "ping" -> ping(place, value);
-            case "ping6" -> ping6(place, value);
-            default -> throw new IllegalStateException("medium " + name + " has no rule");
+    void apply(Place place, Directive directive, String value) {
+        switch (directive) {
+            case BCAST -> bcast(place, value);
+            case SERIAL -> serial(place, value);
+            case PING -> ping(place, value);
+            case PING6 -> ping6(place, value);
+            default -> throw new IllegalStateException("medium " + directive + " has no rule");
         }
     }
 
     private void bcast(Place place, String name) {
-        int port = draft.portOfType.computeIfAbsent("bcast", _ -> draft.udpport());
-        if (InterfaceValidator.validate(draft, place, "bcast", name)) {
+        int port = draft.portOfType.computeIfAbsent(Directive.BCAST, _ -> draft.udpport());
+        if (InterfaceValidator.validate(draft, place, Directive.BCAST, name)) {
             draft.hostFacts.networkInterface(name).ifPresent(i -> checkBroadcast(place, i));
             draft.addMedium(place, new MediumConfig.Bcast(name, port));
         }
@@ -61,13 +62,15 @@ final class ListMedia {
             return;
         }
         // As in Heartbeat, the first serial line fixes the speed of all.
-        int baud = SerialChecks.baudInUse(draft).orElse(draft.numbers.getOrDefault("baud", 19200));
+        int baud =
+                SerialChecks.baudInUse(draft)
+                        .orElse(draft.scalars.number(Directive.BAUD).orElse(19200));
         draft.addMedium(place, new MediumConfig.Serial(device, baud));
     }
 
     private void ping(Place place, String host) {
         Optional<Inet4Address> address = IpParser.v4(host, draft.hostFacts);
-        if (address.isEmpty() && !acceptUnresolved(place, "ping", host)) {
+        if (address.isEmpty() && !acceptUnresolved(place, Directive.PING, host)) {
             place.error(
                     "ping %s: unknown host%s",
                     ConfigText.quoted(host),
@@ -78,7 +81,7 @@ final class ListMedia {
     }
 
     /** Warns of a name that may resolve later; returns false if the text is not a name. */
-    static boolean acceptUnresolved(Place place, String directive, String host) {
+    static boolean acceptUnresolved(Place place, Directive directive, String host) {
         if (!IpParser.isHostName(host)) {
             return false;
         }

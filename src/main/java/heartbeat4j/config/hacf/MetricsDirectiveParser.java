@@ -1,6 +1,7 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostAddress;
 import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.PublicNames;
@@ -57,7 +58,7 @@ public final class MetricsDirectiveParser {
     /** Reports who can reach the listener, and groups whose public name is not stable. */
     public static void validate(ConfigDraft draft, List<Group> groups) {
         if (draft.metrics.isPresent()) {
-            Place place = draft.placeOf("metrics");
+            Place place = draft.placeOf(Directive.METRICS);
             checkAddress(place, draft.metrics.get(), draft.hostFacts.addresses());
             checkNames(place, groups);
         }

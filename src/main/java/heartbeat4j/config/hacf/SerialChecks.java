@@ -1,6 +1,7 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.core.policy.GroupMoves;
 
@@ -34,15 +35,15 @@ public final class SerialChecks {
     }
 
     private static void check(ConfigDraft draft, Configuration configuration, int baud) {
-        if (draft.numbers.getOrDefault("baud", baud) != baud) {
-            draft.placeOf("baud")
+        if (draft.scalars.number(Directive.BAUD).orElse(baud) != baud) {
+            draft.placeOf(Directive.BAUD)
                     .warn(
                             "baud has no effect after a serial line, which uses %d; move it up"
                                     + " on both nodes",
                             baud);
         }
         if (configuration.nodes().size() > 2) {
-            draft.placeOf("serial")
+            draft.placeOf(Directive.SERIAL)
                     .warn(
                             "a serial link reaches one node, which does not forward; connect"
                                     + " all nodes by a network too");
@@ -50,7 +51,7 @@ public final class SerialChecks {
         long bytes = heartbeatBytes(configuration);
         long millisMin = Math.ceilDiv(bytes * BAUD_PER_BYTE * 1000, baud);
         if (configuration.timing().keepalive().toMillis() < millisMin) {
-            draft.placeOf("serial")
+            draft.placeOf(Directive.SERIAL)
                     .warn(
                             "serial: heartbeats of about %d bytes do not fit %d baud; raise baud,"
                                     + " or keepalive to at least %dms",

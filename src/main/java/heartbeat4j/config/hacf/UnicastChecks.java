@@ -1,6 +1,7 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.diagnostics.Problems.Place;
@@ -35,7 +36,7 @@ final class UnicastChecks {
     }
 
     static void run(ConfigDraft draft) {
-        boolean unicast = draft.occurred("ucast") || draft.occurred("ucast6");
+        boolean unicast = draft.occurred(Directive.UCAST) || draft.occurred(Directive.UCAST6);
         // A line with an error is missing from the media, and is already reported.
         if (unicast && draft.nodes.size() > 1 && !draft.problems.failed(draft.file)) {
             new UnicastChecks(draft).check();
@@ -103,7 +104,7 @@ final class UnicastChecks {
                         .filter(node -> !node.equals(draft.self))
                         .map(NodeName::text)
                         .toList();
-        String directive = draft.occurred("ucast") ? "ucast" : "ucast6";
+        Directive directive = draft.occurred(Directive.UCAST) ? Directive.UCAST : Directive.UCAST6;
         draft.placeOf(directive)
                 .warn(
                         "heartbeats reach only %d of the %d other members (%s); add a %s line with"

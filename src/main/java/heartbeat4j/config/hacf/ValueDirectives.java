@@ -2,6 +2,7 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.AddressRules;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.config.syntax.ValueParser.Int;
@@ -53,105 +54,105 @@ final class ValueDirectives {
         this.media = new ListMedia(draft);
     }
 
-    void apply(Place place, String name, String value) {
-        switch (name) {
-            case "deadtime", "deadping", "initdead", "fence_delay" -> time(place, name, value, 0);
-            case "keepalive", "warntime", "conn_logd_time", "script_timeout" ->
-                    time(place, name, value, 1);
-            case "address_probe" ->
-                    timeOrOff(place, name, value, 1, AddressRules.PROBE_MAX.toMillis());
-            case "announce_refresh" ->
+    void apply(Place place, Directive directive, String value) {
+        switch (directive) {
+            case DEADTIME, DEADPING, INITDEAD, FENCE_DELAY -> time(place, directive, value, 0);
+            case KEEPALIVE, WARNTIME, CONN_LOGD_TIME, SCRIPT_TIMEOUT ->
+                    time(place, directive, value, 1);
+            case ADDRESS_PROBE ->
+                    timeOrOff(place, directive, value, 1, AddressRules.PROBE_MAX.toMillis());
+            case ANNOUNCE_REFRESH ->
                     timeOrOff(
                             place,
-                            name,
+                            directive,
                             value,
                             AddressRules.REFRESH_MIN.toMillis(),
                             Long.MAX_VALUE);
-            case "on_stop_failure" ->
-                    oneOf(place, name, value, List.of("reboot", "fence-me", "block"));
-            case "self_fence" -> oneOf(place, name, value, List.of("watchdog", "off"));
-            case "dual_stack" -> oneOf(place, name, value, List.of("all", "any"));
-            case "groups_move" -> oneOf(place, name, value, List.of("together", "alone"));
-            case "address_conflict" -> oneOf(place, name, value, List.of("refuse", "take"));
-            case "hopfudge", "debug" -> number(place, name, value, 0, 255);
-            case "rtprio" -> number(place, name, value, 1, 99);
-            case "compression_threshold", "max_rexmit_delay", "memreserve" ->
-                    number(place, name, value, 1, Integer.MAX_VALUE);
-            case "realtime", "use_logd", "log_badpack", "syslogmsgfmt", "coredumps" ->
-                    bool(place, name, value);
-            case "use_apphbd", "traditional_compression" -> bool(place, name, value);
-            case "record_config_changes", "record_pengine_inputs", "enable_config_writes" ->
-                    bool(place, name, value);
-            case "crmd_spawns_pengine" -> spawnsPengine(place, name, value);
-            case "logfacility" -> oneOf(place, name, value, FACILITIES);
-            case "hbgenmethod" -> oneOf(place, name, value, List.of("file", "time"));
-            case "uuidfrom" -> oneOf(place, name, value, List.of("file", "nodename"));
-            case "msgfmt" -> oneOf(place, name, value, List.of("classic", "netstring"));
-            case "compression" -> oneOf(place, name, value, List.of("zlib", "bz2"));
-            case "cluster", "quorum_server", "crm_daemon_dir" -> {}
-            case "logfile", "debugfile" -> logFile(place, name, value);
-            case "coreroot" -> absolute(place, name, value);
-            case "autojoin" -> autojoin(place, value);
-            case "udpport" -> udpport(place, value);
-            case "address_lease" -> addressLease(place, value);
-            case "metrics" -> MetricsDirectiveParser.parse(draft, place, value);
-            case "baud" -> baud(place, value);
-            case "watchdog" -> watchdog(place);
-            case "auto_failback" -> autoFailback(place, value);
-            case "nice_failback" -> niceFailback(place, value);
-            case "pacemaker" -> resourceManager(place, value);
-            case "quorum" -> oneOf(place, name, value, List.of("on", "off"));
-            case "witness" -> witness(place, value);
-            case "node" -> node(place, value);
-            case "env" -> env(place, value);
-            case "bcast", "serial", "ping", "ping6" -> media.apply(place, name, value);
-            default -> throw new IllegalStateException("directive " + name + " has no rule");
+            case ON_STOP_FAILURE ->
+                    oneOf(place, directive, value, List.of("reboot", "fence-me", "block"));
+            case SELF_FENCE -> oneOf(place, directive, value, List.of("watchdog", "off"));
+            case DUAL_STACK -> oneOf(place, directive, value, List.of("all", "any"));
+            case GROUPS_MOVE -> oneOf(place, directive, value, List.of("together", "alone"));
+            case ADDRESS_CONFLICT -> oneOf(place, directive, value, List.of("refuse", "take"));
+            case HOPFUDGE, DEBUG -> number(place, directive, value, 0, 255);
+            case RTPRIO -> number(place, directive, value, 1, 99);
+            case COMPRESSION_THRESHOLD, MAX_REXMIT_DELAY, MEMRESERVE ->
+                    number(place, directive, value, 1, Integer.MAX_VALUE);
+            case REALTIME, USE_LOGD, LOG_BADPACK, SYSLOGMSGFMT, COREDUMPS ->
+                    bool(place, directive, value);
+            case USE_APPHBD, TRADITIONAL_COMPRESSION -> bool(place, directive, value);
+            case RECORD_CONFIG_CHANGES, RECORD_PENGINE_INPUTS, ENABLE_CONFIG_WRITES ->
+                    bool(place, directive, value);
+            case CRMD_SPAWNS_PENGINE -> spawnsPengine(place, directive, value);
+            case LOGFACILITY -> oneOf(place, directive, value, FACILITIES);
+            case HBGENMETHOD -> oneOf(place, directive, value, List.of("file", "time"));
+            case UUIDFROM -> oneOf(place, directive, value, List.of("file", "nodename"));
+            case MSGFMT -> oneOf(place, directive, value, List.of("classic", "netstring"));
+            case COMPRESSION -> oneOf(place, directive, value, List.of("zlib", "bz2"));
+            case CLUSTER, QUORUM_SERVER, CRM_DAEMON_DIR -> {}
+            case LOGFILE, DEBUGFILE -> logFile(place, directive, value);
+            case COREROOT -> absolute(place, directive, value);
+            case AUTOJOIN -> autojoin(place, value);
+            case UDPPORT -> udpport(place, value);
+            case ADDRESS_LEASE -> addressLease(place, value);
+            case METRICS -> MetricsDirectiveParser.parse(draft, place, value);
+            case BAUD -> baud(place, value);
+            case WATCHDOG -> watchdog(place);
+            case AUTO_FAILBACK -> autoFailback(place, value);
+            case NICE_FAILBACK -> niceFailback(place, value);
+            case PACEMAKER -> resourceManager(place, value);
+            case QUORUM -> oneOf(place, directive, value, List.of("on", "off"));
+            case WITNESS -> witness(place, value);
+            case NODE -> node(place, value);
+            case ENV -> env(place, value);
+            case BCAST, SERIAL, PING, PING6 -> media.apply(place, directive, value);
+            default -> throw new IllegalStateException("directive " + directive + " has no rule");
         }
     }
 
-    private void time(Place place, String name, String value, long least) {
+    private void time(Place place, Directive directive, String value, long least) {
         OptionalLong millis = ValueParser.millis(ValueParser.inHeartbeatUnits(value));
         if (millis.isEmpty()) {
             place.error(
                     "%s %s is not a time; write 500ms, 2, 10s or 5m, without spaces",
-                    name, ConfigText.quoted(value));
+                    directive, ConfigText.quoted(value));
         } else if (millis.getAsLong() < least) {
-            place.error("%s %s is less than a millisecond", name, ConfigText.quoted(value));
+            place.error("%s %s is less than a millisecond", directive, ConfigText.quoted(value));
         } else {
-            draft.millis.put(name, millis.getAsLong());
+            draft.scalars.setMillis(directive, millis.getAsLong());
             if (ValueParser.millis(value).isEmpty()) {
                 Heartbeat3Notes.add(place, "the unit of " + value);
             }
         }
     }
 
-    private void timeOrOff(Place place, String name, String value, long least, long most) {
+    private void timeOrOff(Place place, Directive directive, String value, long least, long most) {
         if (value.equals("off")) {
-            draft.millis.remove(name);
+            draft.scalars.clearDuration(directive);
             return;
         }
-        time(place, name, value, 1);
-        Long millis = draft.millis.get(name);
-        if (millis != null && (millis < least || millis > most)) {
-            String bound = millis < least ? "less than " + least : "more than " + most;
-            place.error("%s %s is %s ms; write another time, or off", name, value, bound);
-            draft.millis.remove(name);
+        time(place, directive, value, 1);
+        Optional<Long> millis = draft.scalars.millis(directive);
+        if (millis.isPresent() && (millis.get() < least || millis.get() > most)) {
+            String bound = millis.get() < least ? "less than " + least : "more than " + most;
+            place.error("%s %s is %s ms; write another time, or off", directive, value, bound);
+            draft.scalars.clearDuration(directive);
         }
     }
 
-    private void number(Place place, String name, String value, int least, int most) {
+    private void number(Place place, Directive directive, String value, int least, int most) {
         Int number = ValueParser.integer(value);
         if (number.value() < least || number.value() > most) {
             String range = most == Integer.MAX_VALUE ? "at least " + least : least + " to " + most;
-            place.error("%s %s is not a number (%s)", name, ConfigText.quoted(value), range);
+            place.error("%s %s is not a number (%s)", directive, ConfigText.quoted(value), range);
             return;
         }
         if (!number.clean()) {
             place.warn(
                     "%s %s is read as %d; write a plain number",
-                    name, ConfigText.quoted(value), number.value());
+                    directive, ConfigText.quoted(value), number.value());
         }
-        draft.numbers.put(name, number.value());
+        draft.scalars.setNumber(directive, number.value());
     }
 
     private void addressLease(Place place, String value) {
@@ -169,25 +170,25 @@ final class ValueDirectives {
         }
     }
 
-    private void bool(Place place, String name, String value) {
+    private void bool(Place place, Directive directive, String value) {
         Optional<Boolean> bool = ValueParser.bool(value);
         if (bool.isEmpty()) {
-            place.error("%s %s: write on or off", name, ConfigText.quoted(value));
+            place.error("%s %s: write on or off", directive, ConfigText.quoted(value));
         } else {
-            draft.booleans.put(name, bool.get());
+            draft.scalars.setBool(directive, bool.get());
         }
-        if (name.equals("traditional_compression") && bool.orElse(false)) {
+        if (directive == Directive.TRADITIONAL_COMPRESSION && bool.orElse(false)) {
             place.warn(
                     "traditional_compression slows down every message; remove it and use"
                             + " \"compression zlib\"");
         }
     }
 
-    private void oneOf(Place place, String name, String value, List<String> known) {
+    private void oneOf(Place place, Directive directive, String value, List<String> known) {
         if (!known.contains(value)) {
             place.error(
                     "%s %s is not known%s",
-                    name,
+                    directive,
                     ConfigText.quoted(value),
                     ConfigText.nearest(value, known)
                             .map(near -> ", did you mean \"" + near + "\"?")
@@ -195,15 +196,15 @@ final class ValueDirectives {
         }
     }
 
-    private static void logFile(Place place, String name, String value) {
+    private static void logFile(Place place, Directive directive, String value) {
         if (!value.startsWith("/")) {
-            place.warn("%s %s is not a full path", name, ConfigText.quoted(value));
+            place.warn("%s %s is not a full path", directive, ConfigText.quoted(value));
         }
     }
 
-    private static void absolute(Place place, String name, String value) {
+    private static void absolute(Place place, Directive directive, String value) {
         if (!value.startsWith("/")) {
-            place.error("%s %s is not a full path", name, ConfigText.quoted(value));
+            place.error("%s %s is not a full path", directive, ConfigText.quoted(value));
         }
     }
 
@@ -233,29 +234,30 @@ final class ValueDirectives {
                                 place.warn(
                                         "udpport %d is assigned to the service %s",
                                         port.value(), s));
-        List<String> before = draft.portOfType.keySet().stream().sorted().toList();
+        List<String> before =
+                draft.portOfType.keySet().stream().map(Directive::keyword).sorted().toList();
         if (!before.isEmpty() && port.value() != draft.udpport()) {
             place.warn(
                     "udpport must precede the media; %s keep the port of their first line",
                     String.join(", ", before));
         }
-        draft.numbers.put("udpport", port.value());
+        draft.scalars.setNumber(Directive.UDPPORT, port.value());
     }
 
     private void baud(Place place, String value) {
         Int number = ValueParser.integer(value);
-        if (draft.occurred("baud")) {
+        if (draft.occurred(Directive.BAUD)) {
             place.error("baud occurs twice; keep one of the lines");
         }
         if (!BAUDS.contains("" + number.value())) {
             place.error(
                     "baud %s is not one of %s", ConfigText.quoted(value), String.join(", ", BAUDS));
         }
-        draft.numbers.put("baud", number.value());
+        draft.scalars.setNumber(Directive.BAUD, number.value());
     }
 
     private void watchdog(Place place) {
-        if (draft.occurred("watchdog")) {
+        if (draft.occurred(Directive.WATCHDOG)) {
             place.error("watchdog occurs twice; keep one of the lines");
         }
     }
@@ -291,7 +293,7 @@ final class ValueDirectives {
     }
 
     private void resourceManager(Place place, String value) {
-        if (draft.occurred("pacemaker")) {
+        if (draft.occurred(Directive.PACEMAKER)) {
             place.error("crm or pacemaker occurs twice; keep \"crm off\" once");
             return;
         }
@@ -307,10 +309,11 @@ final class ValueDirectives {
         }
     }
 
-    private void spawnsPengine(Place place, String name, String value) {
-        bool(place, name, value);
-        if (draft.occurred("pacemaker")) {
-            place.error("%s must precede crm or pacemaker; it has no effect, so remove it", name);
+    private void spawnsPengine(Place place, Directive directive, String value) {
+        bool(place, directive, value);
+        if (draft.occurred(Directive.PACEMAKER)) {
+            place.error(
+                    "%s must precede crm or pacemaker; it has no effect, so remove it", directive);
         }
     }
 

@@ -2,6 +2,7 @@ package heartbeat4j.config.haresources;
 
 import heartbeat4j.config.hacf.ConfigDraft;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
@@ -64,7 +65,7 @@ final class ExclusionChecks {
                                     + " list; list the same nodes in both lines",
                             shown, first.place().line());
         }
-        if ("alone".equals(draft.parameters.get("groups_move"))) {
+        if (draft.scalars.isSetTo(Directive.GROUPS_MOVE, "alone")) {
             line.place()
                     .warn(
                             "%s is shared with line %d, so both groups move together despite"

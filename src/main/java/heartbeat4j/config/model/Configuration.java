@@ -41,7 +41,8 @@ import java.util.TreeSet;
  * @param flaps how often a group may move before optional moves are deferred
  * @param tiebreaker decides between two nodes that have lost contact
  * @param health this node's health checks and notify commands
- * @param parameters every recorded directive with its value as written, defaults included
+ * @param parameters the value of every scalar directive as written, defaults included; by keyword,
+ *     as scripts and API clients receive them
  * @param given the directives that are set in ha.cf
  */
 public record Configuration(
@@ -72,7 +73,7 @@ public record Configuration(
         Tiebreaker tiebreaker,
         HealthConfig health,
         Map<String, String> parameters,
-        Set<String> given) {
+        Set<Directive> given) {
     public Configuration {
         nodes = List.copyOf(nodes);
         media = List.copyOf(media);
@@ -172,6 +173,11 @@ public record Configuration(
     /** All members but this one. */
     public List<NodeName> others() {
         return nodes.stream().filter(node -> !node.equals(self)).toList();
+    }
+
+    /** The value of a scalar directive, or of its alias, as written. */
+    public Optional<String> parameter(Directive directive) {
+        return Optional.ofNullable(parameters.get(directive.canonical().keyword()));
     }
 
     public Ipfail ipfail() {

@@ -1,9 +1,15 @@
 package heartbeat4j.config.model;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.config.model.Directive.Effect.NONE;
+import static heartbeat4j.config.model.Directive.Effect.OWN;
+import static heartbeat4j.config.model.Directive.Effect.WORKS;
+import static heartbeat4j.config.model.Directive.Syntax.BOOLEAN;
+import static heartbeat4j.config.model.Directive.Syntax.LINE;
+import static heartbeat4j.config.model.Directive.Syntax.LIST;
+import static heartbeat4j.config.model.Directive.Syntax.NUMBER;
+import static heartbeat4j.config.model.Directive.Syntax.TEXT;
+import static heartbeat4j.config.model.Directive.Syntax.TIME;
 
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,160 +19,207 @@ import java.util.Optional;
 /**
  * A directive of ha.cf, with its syntax and default.
  *
- * @param wholeLine its arguments are the words of the line, separated by white space alone;
- *     otherwise it has a list of values, separated by white space and commas
- * @param grammar what follows it; capitals are placeholders
- * @param initial the value recorded when it does not occur
- * @param recorded its last value is shown by {@code cl_status hbparameter} and to scripts
- * @param effect what it does in heartbeat4j
- * @param help a one-line description
+ * <p>A constant's name in lower case is its keyword in the file. The constants are in the order in
+ * which Heartbeat prints them; extensions precede the media.
  */
-public record Directive(
-        String name,
-        boolean wholeLine,
-        String grammar,
-        Optional<String> initial,
-        boolean recorded,
-        Effect effect,
-        String help) {
-    /** Whether a directive does anything. */
+public enum Directive {
+    CLUSTER(TEXT, WORKS, "NAME", "descriptive cluster name", "linux-ha"),
+    HOPFUDGE(NUMBER, WORKS, "0..255", "hop limit minus the node count", "1"),
+    KEEPALIVE(TIME, WORKS, "TIME", "heartbeat interval", "1000ms"),
+    DEADTIME(TIME, WORKS, "TIME", "silence after which a node is dead", "30000ms"),
+    DEADPING(TIME, WORKS, "TIME", "deadtime for ping nodes"),
+    INITDEAD(TIME, WORKS, "TIME", "deadtime during startup"),
+    WARNTIME(TIME, WORKS, "TIME", "silence after which a warning is logged"),
+    WATCHDOG(TEXT, WORKS, "DEVICE", "resets the host if the daemon hangs"),
+    BAUD(NUMBER, WORKS, "SPEED", "speed of serial links", "19200"),
+    UDPPORT(NUMBER, WORKS, "PORT", "port of later bcast, ucast, ucast6"),
+    LOGFACILITY(TEXT, WORKS, "FACILITY", "syslog facility, or none"),
+    LOGFILE(TEXT, WORKS, "FILE", "log without debug messages"),
+    DEBUGFILE(TEXT, WORKS, "FILE", "log with debug messages"),
+    NICE_FAILBACK(LIST, WORKS, "on, off", "obsolete: use auto_failback"),
+    AUTO_FAILBACK(TEXT, WORKS, "on, off, legacy, after 60s", "failback", "legacy"),
+    RTPRIO(NUMBER, WORKS, "1..99", "realtime priority"),
+    HBGENMETHOD(TEXT, WORKS, "file, time", "source of the generation number", "file"),
+    REALTIME(BOOLEAN, WORKS, "BOOLEAN", "run with realtime priority", "true"),
+    DEBUG(NUMBER, WORKS, "0..255", "debug level", "0"),
+    MSGFMT(TEXT, WORKS, "classic, netstring", "packet format", "classic"),
+    USE_LOGD(BOOLEAN, NONE, "BOOLEAN", "log through a logging daemon"),
+    CONN_LOGD_TIME(TIME, NONE, "TIME", "logd reconnection interval", "60"),
+    LOG_BADPACK(BOOLEAN, WORKS, "BOOLEAN", "log invalid packets", "true"),
+    SYSLOGMSGFMT(BOOLEAN, NONE, "BOOLEAN", "syslog format in log files", "true"),
+    COREDUMPS(BOOLEAN, NONE, "BOOLEAN", "write a core dump on a crash", "true"),
+    COREROOT(TEXT, NONE, "DIRECTORY", "directory for core dumps"),
+    USE_APPHBD(BOOLEAN, NONE, "BOOLEAN", "report to the application watchdog"),
+    CRM(TEXT, NONE, "off", "Pacemaker mode; must be off"),
+    PACEMAKER(TEXT, NONE, "off", "Pacemaker mode; must be off", "false"),
+    CRM_DAEMON_DIR(TEXT, NONE, "DIRECTORY", "Pacemaker's program directory"),
+    CRMD_SPAWNS_PENGINE(BOOLEAN, NONE, "BOOLEAN", "Pacemaker setting"),
+    AUTOJOIN(TEXT, WORKS, "none", "automatic joining is not supported", "none"),
+    UUIDFROM(TEXT, WORKS, "file, nodename", "source of the node's UUID", "file"),
+    COMPRESSION(TEXT, WORKS, "zlib, bz2", "compression of large messages", "zlib"),
+    COMPRESSION_THRESHOLD(NUMBER, WORKS, "KILOBYTES", "smallest message to compress", "2"),
+    TRADITIONAL_COMPRESSION(BOOLEAN, NONE, "BOOLEAN", "compress whole messages", "no"),
+    MAX_REXMIT_DELAY(NUMBER, WORKS, "MILLISECONDS", "retransmit request delay", "250"),
+    RECORD_CONFIG_CHANGES(BOOLEAN, NONE, "BOOLEAN", "Pacemaker setting", "on"),
+    RECORD_PENGINE_INPUTS(BOOLEAN, NONE, "BOOLEAN", "Pacemaker setting", "on"),
+    ENABLE_CONFIG_WRITES(BOOLEAN, NONE, "BOOLEAN", "Pacemaker setting", "on"),
+    MEMRESERVE(NUMBER, NONE, "KILOBYTES", "memory to reserve", "6500"),
+    QUORUM_SERVER(TEXT, NONE, "HOST", "quorum server for CCM"),
+    SCRIPT_TIMEOUT(TIME, OWN, "TIME", "timeout of resource start and stop"),
+    RESOURCE_TIMEOUT(LINE, OWN, "NAME [start=TIME] [stop=TIME]", "timeout override"),
+    ADDRESS_LEASE(TEXT, OWN, "auto, off, SECONDS", "virtual IP lifetime"),
+    ADDRESS_PROBE(TIME, OWN, "TIME, off", "duration of the conflict probe"),
+    ADDRESS_CONFLICT(TEXT, OWN, "refuse, take", "response to an IP conflict"),
+    ANNOUNCE_REFRESH(TIME, OWN, "TIME, off", "gratuitous ARP interval"),
+    DUAL_STACK(TEXT, OWN, "all, any", "IP families that a group requires"),
+    GROUPS_MOVE(TEXT, OWN, "together, alone", "failover per node or group"),
+    FLAP_DAMPING(LINE, OWN, "off, MOVES TIME", "defers moves of flapping groups"),
+    TIEBREAKER(LINE, OWN, "ping ADDRESS ...", "arbitrates between two nodes"),
+    MONITOR(LINE, OWN, "GROUP [interval=5s] ...", "resource health check"),
+    TRACK_SCRIPT(LINE, OWN, "NAME [interval=2s] ... COMMAND", "script check"),
+    TRACK_INTERFACE(LINE, OWN, "INTERFACE ..., off", "interface health check"),
+    TRACK_PROCESS(LINE, OWN, "PROGRAM [quorum=1] ...", "process health check"),
+    TRACK_FILE(LINE, OWN, "FILE ...", "file health check"),
+    NOTIFY(LINE, OWN, "[group=NAME] ... COMMAND", "runs on role changes"),
+    NOTIFY_MASTER(LINE, OWN, "same as notify", "runs on entering MASTER"),
+    NOTIFY_BACKUP(LINE, OWN, "same as notify", "runs on entering BACKUP"),
+    NOTIFY_FAULT(LINE, OWN, "same as notify", "runs on entering FAULT"),
+    NOTIFY_STOP(LINE, OWN, "same as notify", "runs on entering STOP"),
+    PREEMPT_DELAY(LINE, OWN, "TIME", "delay before failback"),
+    METRICS(TEXT, OWN, "ADDRESS:PORT, off", "HTTP listener for monitoring"),
+    QUORUM(TEXT, OWN, "on, off", "require a majority of 3 or more nodes"),
+    WITNESS(LIST, OWN, "NAME ...", "members that only vote"),
+    NODE(LIST, WORKS, "NAME ...", "cluster members"),
+    ENV(LIST, WORKS, "NAME=VALUE ...", "sets HA_NAME for all scripts"),
+    RESPAWN(LINE, WORKS, "USER COMMAND", "keep a program running"),
+    FAILFAST(LINE, WORKS, "USER COMMAND", "respawn, but reboot on failure"),
+    APIAUTH(LINE, WORKS, "CLIENT [uid=A,B] [gid=C,D]", "client API access"),
+    FENCE_DELAY(TIME, OWN, "TIME", "head start in a pair's fence race"),
+    SELF_FENCE(TEXT, OWN, "watchdog, off", "watchdog reset on quorum loss"),
+    ON_STOP_FAILURE(TEXT, OWN, "reboot, fence-me, block", "stop failure policy"),
+    STONITH(LINE, WORKS, "TYPE FILE", "cluster-glue fencing device"),
+    STONITH_HOST(LINE, WORKS, "HOST TYPE PARAMETERS", "inline stonith device"),
+    FENCE_COMMAND(LINE, OWN, "[timeout=60s] PATH", "custom fencing script"),
+    FENCE_AGENT(LINE, OWN, "[timeout=60s] NODE AGENT OPTION ...", "fence agent"),
+    BCAST(LIST, WORKS, "INTERFACE ...", "UDP broadcast link"),
+    UDP(LIST, WORKS, "INTERFACE ...", "obsolete alias of bcast"),
+    UCAST(LINE, WORKS, "INTERFACE PEER", "UDP unicast link"),
+    MCAST(LINE, WORKS, "INTERFACE GROUP PORT TTL LOOP", "multicast link"),
+    UCAST6(LINE, WORKS, "INTERFACE ADDRESS", "IPv6 unicast link"),
+    MCAST6(LINE, WORKS, "INTERFACE GROUP PORT HOPS LOOP", "IPv6 multicast"),
+    SERIAL(LIST, WORKS, "DEVICE ...", "heartbeats over a serial cable"),
+    PING(LIST, WORKS, "HOST ...", "ping nodes that test connectivity"),
+    PING_GROUP(LINE, WORKS, "NAME HOST ...", "ping node of several hosts"),
+    PING6(LIST, WORKS, "ADDRESS ...", "IPv6 ping nodes");
+
+    /**
+     * How the arguments are read. The first four are scalars: they are split like a {@link #LIST},
+     * and the last value wins.
+     */
+    public enum Syntax {
+        TEXT,
+        TIME,
+        NUMBER,
+        BOOLEAN,
+        /** Values separated by white space and commas; each is applied on its own. */
+        LIST,
+        /** The rest of the line, whose arguments are separated by white space alone. */
+        LINE
+    }
+
+    /** What a directive does in heartbeat4j. */
     public enum Effect {
         WORKS,
         /** Read, checked and recorded, so that old files keep working. */
         NONE,
-        /** Parsed and recorded, but not implemented in this version; a warning says so. */
-        LATER,
         /** A heartbeat4j extension; Heartbeat rejects a file that contains it. */
         OWN
     }
 
-    /** Name, kind (list or line; a star: recorded), effect, default, grammar, help. */
-    private static final String TABLE =
-            """
-            cluster                 list* works linux-ha | NAME | descriptive cluster name
-            hopfudge                list* works 1 | 0..255 | hop limit minus the node count
-            keepalive               list* works 1000ms | TIME | heartbeat interval
-            deadtime                list* works 30000ms | TIME | silence after which a node is dead
-            deadping                list* works - | TIME | deadtime for ping nodes
-            initdead                list* works - | TIME | deadtime during startup
-            warntime                list* works - | TIME | silence after which a warning is logged
-            watchdog                list* works - | DEVICE | resets the host if the daemon hangs
-            baud                    list* works 19200 | SPEED | speed of serial links
-            udpport                 list* works - | PORT | port of later bcast, ucast, ucast6
-            logfacility             list* works - | FACILITY | syslog facility, or none
-            logfile                 list* works - | FILE | log without debug messages
-            debugfile               list* works - | FILE | log with debug messages
-            nice_failback           list  works - | on, off | obsolete: use auto_failback
-            auto_failback           list* works legacy | on, off, legacy, after 60s | failback
-            rtprio                  list* works - | 1..99 | realtime priority
-            hbgenmethod             list* works file | file, time | source of the generation number
-            realtime                list* works true | BOOLEAN | run with realtime priority
-            debug                   list* works 0 | 0..255 | debug level
-            msgfmt                  list* works classic | classic, netstring | packet format
-            use_logd                list* none - | BOOLEAN | log through a logging daemon
-            conn_logd_time          list* none 60 | TIME | logd reconnection interval
-            log_badpack             list* works true | BOOLEAN | log invalid packets
-            syslogmsgfmt            list* none true | BOOLEAN | syslog format in log files
-            coredumps               list* none true | BOOLEAN | write a core dump on a crash
-            coreroot                list* none - | DIRECTORY | directory for core dumps
-            use_apphbd              list* none - | BOOLEAN | report to the application watchdog
-            crm                     list* none - | off | Pacemaker mode; must be off
-            pacemaker               list* none false | off | Pacemaker mode; must be off
-            crm_daemon_dir          list* none - | DIRECTORY | Pacemaker's program directory
-            crmd_spawns_pengine     list* none - | BOOLEAN | Pacemaker setting
-            autojoin                list* works none | none | automatic joining is not supported
-            uuidfrom                list* works file | file, nodename | source of the node's UUID
-            compression             list* works zlib | zlib, bz2 | compression of large messages
-            compression_threshold   list* works 2 | KILOBYTES | smallest message to compress
-            traditional_compression list* none no | BOOLEAN | compress whole messages
-            max_rexmit_delay        list* works 250 | MILLISECONDS | retransmit request delay
-            record_config_changes   list* none on | BOOLEAN | Pacemaker setting
-            record_pengine_inputs   list* none on | BOOLEAN | Pacemaker setting
-            enable_config_writes    list* none on | BOOLEAN | Pacemaker setting
-            memreserve              list* none 6500 | KILOBYTES | memory to reserve
-            quorum_server           list* none - | HOST | quorum server for CCM
-            script_timeout          list* own - | TIME | timeout of resource start and stop
-            resource_timeout        line  own - | NAME [start=TIME] [stop=TIME] | timeout override
-            address_lease           list* own - | auto, off, SECONDS | virtual IP lifetime
-            address_probe           list* own - | TIME, off | duration of the conflict probe
-            address_conflict        list* own - | refuse, take | response to an IP conflict
-            announce_refresh        list* own - | TIME, off | gratuitous ARP interval
-            dual_stack              list* own - | all, any | IP families that a group requires
-            groups_move             list* own -    | together, alone | failover per node or group
-            flap_damping            line  own - | off, MOVES TIME | defers moves of flapping groups
-            tiebreaker              line  own - | ping ADDRESS ... | arbitrates between two nodes
-            monitor                 line  own - | GROUP [interval=5s] ... | resource health check
-            track_script            line  own - | NAME [interval=2s] ... COMMAND | script check
-            track_interface         line  own - | INTERFACE ..., off | interface health check
-            track_process           line  own - | PROGRAM [quorum=1] ... | process health check
-            track_file              line  own - | FILE ... | file health check
-            notify                  line  own - | [group=NAME] ... COMMAND | runs on role changes
-            notify_master           line  own - | same as notify | runs on entering MASTER
-            notify_backup           line  own - | same as notify | runs on entering BACKUP
-            notify_fault            line  own - | same as notify | runs on entering FAULT
-            notify_stop             line  own - | same as notify | runs on entering STOP
-            preempt_delay           line  own - | TIME | delay before failback
-            metrics                 list* own - | ADDRESS:PORT, off | HTTP listener for monitoring
-            quorum                  list* own - | on, off | require a majority of 3 or more nodes
-            witness                 list  own - | NAME ... | members that only vote
-            node                    list  works - | NAME ... | cluster members
-            env                     list  works - | NAME=VALUE ... | sets HA_NAME for all scripts
-            respawn                 line  works - | USER COMMAND | keep a program running
-            failfast                line  works - | USER COMMAND | respawn, but reboot on failure
-            apiauth                 line  works - | CLIENT [uid=A,B] [gid=C,D] | client API access
-            fence_delay             list* own - | TIME | head start in a pair's fence race
-            self_fence              list* own - | watchdog, off | watchdog reset on quorum loss
-            on_stop_failure         list* own - | reboot, fence-me, block | stop failure policy
-            stonith                 line  works - | TYPE FILE | cluster-glue fencing device
-            stonith_host            line  works - | HOST TYPE PARAMETERS | inline stonith device
-            fence_command           line  own - | [timeout=60s] PATH | custom fencing script
-            fence_agent             line  own - | [timeout=60s] NODE AGENT OPTION ... | fence agent
-            bcast                   list  works - | INTERFACE ... | UDP broadcast link
-            udp                     list  works - | INTERFACE ... | obsolete alias of bcast
-            ucast                   line  works - | INTERFACE PEER | UDP unicast link
-            mcast                   line  works - | INTERFACE GROUP PORT TTL LOOP | multicast link
-            ucast6                  line  works - | INTERFACE ADDRESS | IPv6 unicast link
-            mcast6                  line  works - | INTERFACE GROUP PORT HOPS LOOP | IPv6 multicast
-            serial                  list  works - | DEVICE ... | heartbeats over a serial cable
-            ping                    list  works - | HOST ... | ping nodes that test connectivity
-            ping_group              line  works - | NAME HOST ... | ping node of several hosts
-            ping6                   list  works - | ADDRESS ... | IPv6 ping nodes
-            """;
-
-    private static final Map<String, Directive> ALL = new LinkedHashMap<>();
+    private static final Map<String, Directive> BY_KEYWORD = new LinkedHashMap<>();
 
     static {
-        TABLE.lines().map(Directive::row).forEach(d -> ALL.put(d.name(), d));
+        for (Directive directive : values()) {
+            BY_KEYWORD.put(directive.keyword, directive);
+        }
     }
 
-    public Directive {
-        check(!name.isEmpty() && !grammar.isEmpty() && !help.isEmpty(), "directive %s", name);
+    private final String keyword;
+    private final Syntax syntax;
+    private final Effect effect;
+    private final String grammar;
+    private final String help;
+    private final String defaultValue;
+
+    Directive(Syntax syntax, Effect effect, String grammar, String help) {
+        this(syntax, effect, grammar, help, "");
     }
 
-    /** In the order in which Heartbeat prints them; extensions precede the media. */
+    Directive(Syntax syntax, Effect effect, String grammar, String help, String defaultValue) {
+        this.keyword = name().toLowerCase(Locale.ROOT);
+        this.syntax = syntax;
+        this.effect = effect;
+        this.grammar = grammar;
+        this.help = help;
+        this.defaultValue = defaultValue;
+    }
+
     public static List<Directive> all() {
-        return List.copyOf(ALL.values());
+        return List.of(values());
     }
 
-    public static Optional<Directive> named(String name) {
-        return Optional.ofNullable(ALL.get(name));
+    public static Optional<Directive> named(String keyword) {
+        return Optional.ofNullable(BY_KEYWORD.get(keyword));
     }
 
-    public static Collection<String> names() {
-        return ALL.keySet();
+    public static List<String> keywords() {
+        return List.copyOf(BY_KEYWORD.keySet());
     }
 
-    private static Directive row(String row) {
-        List<String> cells = Arrays.stream(row.split("\\|")).map(String::strip).toList();
-        List<String> head = ConfigText.words(cells.getFirst());
-        check(cells.size() == 3 && head.size() == 4, "row \"%s\"", row);
-        return new Directive(
-                head.get(0),
-                head.get(1).startsWith("line"),
-                cells.get(1),
-                Optional.of(head.get(3)).filter(value -> !value.equals("-")),
-                head.get(1).endsWith("*"),
-                Effect.valueOf(head.get(2).toUpperCase(Locale.ROOT)),
-                cells.get(2));
+    /** The name as written in ha.cf. */
+    public String keyword() {
+        return keyword;
+    }
+
+    public Syntax syntax() {
+        return syntax;
+    }
+
+    public Effect effect() {
+        return effect;
+    }
+
+    /** The arguments that follow the keyword; capitals are placeholders. */
+    public String grammar() {
+        return grammar;
+    }
+
+    /** A one-line description. */
+    public String help() {
+        return help;
+    }
+
+    /** The value that is recorded when the directive does not occur. */
+    public Optional<String> defaultValue() {
+        return defaultValue.isEmpty() ? Optional.empty() : Optional.of(defaultValue);
+    }
+
+    /** Whether it has a single value, which {@code cl_status hbparameter} and scripts can read. */
+    public boolean isScalar() {
+        return syntax != LIST && syntax != LINE;
+    }
+
+    /** The directive for which this one is an alias, or else this one. */
+    public Directive canonical() {
+        if (this == CRM) {
+            return PACEMAKER;
+        }
+        return this == UDP ? BCAST : this;
+    }
+
+    /** Returns the keyword, so that a directive can be formatted into a message. */
+    @Override
+    public String toString() {
+        return keyword;
     }
 }

@@ -2,6 +2,7 @@ package heartbeat4j.daemon.resource;
 
 import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.address.AddressAction;
 import heartbeat4j.core.policy.Monitor;
@@ -220,7 +221,8 @@ public final class ResourceExecutor implements AutoCloseable {
     private Map<String, String> environment(Action.RunScript job) {
         Map<String, String> environment =
                 new HashMap<>(
-                        context.parameter("script_timeout").isPresent() || hasOwnTimeout(job)
+                        context.configuration().parameter(Directive.SCRIPT_TIMEOUT).isPresent()
+                                        || hasOwnTimeout(job)
                                 ? context.environment().forResource(job.limit())
                                 : context.environment().forResources());
         if (job.purpose() == Action.RunScript.Purpose.MONITOR) {
