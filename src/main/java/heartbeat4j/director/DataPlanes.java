@@ -93,14 +93,12 @@ final class DataPlanes implements DataPlane {
                     if (file.dataPlane()
                             != (before == null ? DataPlaneKind.NFTABLES : before.dataPlane())) {
                         boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
-                        context.log().log(false, name + " uses " + (ipvs ? "IPVS" : "nftables"));
+                        context.log().info(name + " uses " + (ipvs ? "IPVS" : "nftables"));
                     }
                     DataPlaneChoice.fallback(file)
                             .ifPresent(why -> fallbacks.add(name + ": " + why));
                 });
-        fallbacks.stream()
-                .filter(it -> !notes.contains(it))
-                .forEach(it -> context.log().log(false, it));
+        fallbacks.stream().filter(it -> !notes.contains(it)).forEach(context.log()::info);
         notes = fallbacks;
     }
 
@@ -122,7 +120,7 @@ final class DataPlanes implements DataPlane {
                 Files.deleteIfExists(nftablesMarker);
             }
         } catch (IOException e) {
-            context.log().log(true, "cannot update " + nftablesMarker + ": " + e);
+            context.log().warn("cannot update " + nftablesMarker + ": " + e);
         }
     }
 

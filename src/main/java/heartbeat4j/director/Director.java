@@ -246,9 +246,10 @@ public final class Director implements AutoCloseable {
         List<Endpoint> servers = tracker.servers(overdue);
         Optional<String> before = stale;
         stale = servers.isEmpty() ? Optional.empty() : Optional.of(staleText(servers));
-        if (stale.isPresent() != before.isPresent()) {
-            context.log().log(
-                    stale.isPresent(), stale.orElse("health check results are current again"));
+        if (stale.isPresent() && before.isEmpty()) {
+            context.log().warn(stale.get());
+        } else if (stale.isEmpty() && before.isPresent()) {
+            context.log().info("health check results are current again");
         }
     }
 
@@ -264,7 +265,7 @@ public final class Director implements AutoCloseable {
         try {
             overrides.read(now());
         } catch (IOException e) {
-            context.log().log(true, "cannot restore the saved weight overrides: " + e);
+            context.log().warn("cannot restore the saved weight overrides: " + e);
         }
         applyOverrides();
     }
@@ -332,9 +333,9 @@ public final class Director implements AutoCloseable {
         boolean all = good.size() <= NAMED_MAX;
         changes.stream()
                 .filter(one -> all || !one.isServiceUp())
-                .forEach(one -> context.log().log(one.warning(), one.text()));
+                .forEach(one -> context.log().log(one.level(), one.text()));
         if (!all) {
-            context.log().log(false, good.size() + " virtual services are up");
+            context.log().info(good.size() + " virtual services are up");
         }
         changes.stream()
                 .filter(one -> one.kind() == ServiceEvent.Kind.SERVICE)
@@ -362,7 +363,7 @@ public final class Director implements AutoCloseable {
         changed.forEach(
                 (name, its) -> {
                     if (!its.equals(before.get(name))) {
-                        context.log().log(false, "reloaded " + name);
+                        context.log().info("reloaded " + name);
                         its.callback().ifPresent(c -> commands.run(c, List.of(name)));
                     }
                 });
@@ -488,7 +489,7 @@ public final class Director implements AutoCloseable {
     private void onOverridesChanged(List<String> servers, String where) {
         for (String server : servers) {
             String what = overrides.describe(now(), server);
-            context.log().log(false, what + " by operator command" + where);
+            context.log().info(what + " by operator command" + where);
         }
         applyOverrides();
         disk.save(overrides, overrides.stateLines(now()));
@@ -630,7 +631,7 @@ public final class Director implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (java.util.concurrent.ExecutionException
                 | java.util.concurrent.TimeoutException e) {
-            context.log().log(true, "the load balancer did not shut down cleanly: " + e);
+            context.log().warn("the load balancer did not shut down cleanly: " + e);
         }
         commands.close();
         emailAlerts.close();

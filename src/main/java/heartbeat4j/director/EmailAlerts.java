@@ -123,8 +123,7 @@ final class EmailAlerts implements AutoCloseable {
     private void send(AlertSettings alerts, List<String> lines) {
         senders.removeIf(thread -> !thread.isAlive());
         if (senders.size() >= SENDERS_MAX) {
-            log.log(
-                    true,
+            log.warn(
                     "email alert of "
                             + lines.size()
                             + " lines dropped: too many deliveries in progress");
@@ -142,8 +141,7 @@ final class EmailAlerts implements AutoCloseable {
                                     try {
                                         mailer.send(alerts, subject, text);
                                     } catch (IOException e) {
-                                        log.log(
-                                                true,
+                                        log.warn(
                                                 "cannot send email alert: "
                                                         + CheckResult.shown(
                                                                 ProbeRunner.describe(e)));

@@ -95,8 +95,7 @@ final class FileWorker implements AutoCloseable {
                     try {
                         overrides.write(lines);
                     } catch (IOException e) {
-                        context.log().log(
-                                true, "cannot save weight overrides for the next start: " + e);
+                        context.log().warn("cannot save weight overrides for the next start: " + e);
                     }
                 });
     }

@@ -102,7 +102,7 @@ final class ServiceCommands implements AutoCloseable {
             }
             ProgramRunner.ProgramResult ended = programs.run(command, arguments, COMMAND_MAX);
             if (!ended.succeeded()) {
-                log.log(true, "command " + command + " failed: " + ended.description());
+                log.warn("command " + command + " failed: " + ended.description());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -206,7 +206,7 @@ public final class DirectorManager implements AutoCloseable {
         Optional<String> obstacle = obstacle(file, read);
         recordValidation(file, modified, obstacle);
         if (obstacle.isPresent()) {
-            log(true, file + " is not used: " + obstacle.get());
+            log(Notice.Level.WARN, file + " is not used: " + obstacle.get());
         } else if (read instanceof DirectorFile.Read.Accepted(DirectorFile good, _)) {
             files.put(file, good);
         }
@@ -340,7 +340,7 @@ public final class DirectorManager implements AutoCloseable {
                         state.resolve("director.orders"),
                         this::sendOverrides,
                         this::reread,
-                        new HostNetfilter(line -> log(true, line))));
+                        new HostNetfilter(line -> log(Notice.Level.WARN, line))));
     }
 
     private ProgramRunner programs(OperatorCommands runner) {
@@ -393,8 +393,8 @@ public final class DirectorManager implements AutoCloseable {
                 .ifPresent(it -> engine.builtInCheck(context.now(), it));
     }
 
-    private void log(boolean warning, String line) {
-        context.log(warning ? Notice.Level.WARN : Notice.Level.INFO, "director: " + line);
+    private void log(Notice.Level level, String line) {
+        context.log(level, "director: " + line);
     }
 
     // --- as a resource -------------------------------------------------------------------------

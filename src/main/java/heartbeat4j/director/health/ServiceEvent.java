@@ -1,5 +1,6 @@
 package heartbeat4j.director.health;
 
+import heartbeat4j.core.Notice;
 import heartbeat4j.director.model.VirtualService;
 
 /**
@@ -11,6 +12,10 @@ public record ServiceEvent(VirtualService service, Kind kind, boolean warning, S
     /** Whether a service has come up. */
     public boolean isServiceUp() {
         return kind == Kind.SERVICE && !warning;
+    }
+
+    public Notice.Level level() {
+        return warning ? Notice.Level.WARN : Notice.Level.INFO;
     }
 
     /** What has changed. */

@@ -1,6 +1,7 @@
 package heartbeat4j.director.ipvs;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
 import heartbeat4j.director.dataplane.ConnectionLimits;
 import heartbeat4j.director.dataplane.DataPlane;
 import heartbeat4j.director.dataplane.ForwardingSysctls;
@@ -84,8 +85,7 @@ public final class IpvsDataPlane implements DataPlane {
         this.context = context;
         this.kernel = kernel;
         this.owned = new OwnedNames(state);
-        this.setup =
-                new IpvsHostSetup(kernel, state, sysctls, line -> context.log().log(false, line));
+        this.setup = new IpvsHostSetup(kernel, state, sysctls, context.log()::info);
     }
 
     @Override
@@ -199,7 +199,7 @@ public final class IpvsDataPlane implements DataPlane {
         IpvsListing listing = list();
         for (String key : keys) {
             if (!owned.all().contains(key) && listing.service(key).isPresent()) {
-                context.log().log(true, "taking over the existing IPVS service " + key);
+                context.log().warn("taking over the existing IPVS service " + key);
             }
         }
         owned.add(keys);
@@ -259,7 +259,7 @@ public final class IpvsDataPlane implements DataPlane {
             }
             if (repair && batch == 0) {
                 String line = "IPVS services were changed by another program; restoring them,";
-                context.log().log(true, line + " first with: ipvsadm " + commands.getFirst());
+                context.log().warn(line + " first with: ipvsadm " + commands.getFirst());
             }
             try {
                 kernel.ipvsadm(commands, _ -> {});
@@ -287,8 +287,12 @@ public final class IpvsDataPlane implements DataPlane {
         news.addAll(setup.notes());
         news.stream()
                 .filter(line -> !logged.contains(line))
-                .forEach(line -> context.log().log(setup.warnings().contains(line), line));
+                .forEach(line -> context.log().log(levelOf(line), line));
         logged = news;
+    }
+
+    private Notice.Level levelOf(String line) {
+        return setup.warnings().contains(line) ? Notice.Level.WARN : Notice.Level.INFO;
     }
 
     private void count(List<TrafficDistribution> wanted, IpvsListing listing) {
@@ -304,7 +308,7 @@ public final class IpvsDataPlane implements DataPlane {
 
     private void succeeded() {
         if (failingSince.isPresent()) {
-            context.log().log(false, "IPVS services are up to date again");
+            context.log().info("IPVS services are up to date again");
         }
         failingSince = Optional.empty();
         error = Optional.empty();
@@ -315,7 +319,7 @@ public final class IpvsDataPlane implements DataPlane {
         String message = "IPVS services cannot be updated: " + cause;
         if (failingSince.isEmpty()) {
             failingSince = Optional.of(now);
-            context.log().log(true, message);
+            context.log().warn(message);
         }
         if (activating
                 || error.isPresent()

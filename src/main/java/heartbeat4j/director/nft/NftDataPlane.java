@@ -127,7 +127,7 @@ public final class NftDataPlane implements DataPlane {
         } catch (NoSuchFileException _) {
             return ServerMarks.NONE;
         } catch (IOException e) {
-            context.log().log(true, "ignoring " + marksFile + ": " + e.getMessage());
+            context.log().warn("ignoring " + marksFile + ": " + e.getMessage());
             return ServerMarks.NONE;
         }
     }
@@ -202,8 +202,7 @@ public final class NftDataPlane implements DataPlane {
                             .process()
                             .map(it -> "was changed or deleted by " + it)
                             .orElse("may have been changed by another program");
-            context.log().log(
-                    true, "nftables table " + NftTable.NAME + " " + what + "; " + outcome);
+            context.log().warn("nftables table " + NftTable.NAME + " " + what + "; " + outcome);
         }
     }
 
@@ -272,15 +271,15 @@ public final class NftDataPlane implements DataPlane {
             return failure;
         }
         String line = "replaced the nftables tables and lost their flows and persistent clients: ";
-        context.log().log(true, line + failure.get());
+        context.log().warn(line + failure.get());
         return Optional.empty();
     }
 
     private void report(Optional<String> failure) {
         if (failure.isPresent() && error.isEmpty()) {
-            context.log().log(true, "cannot update the nftables rules: " + failure.get());
+            context.log().warn("cannot update the nftables rules: " + failure.get());
         } else if (failure.isEmpty() && error.isPresent()) {
-            context.log().log(false, "the nftables rules are up to date again");
+            context.log().info("the nftables rules are up to date again");
         }
         error = failure;
     }
@@ -290,9 +289,7 @@ public final class NftDataPlane implements DataPlane {
         List<String> before = List.copyOf(settingsLog);
         settingsLog.clear();
         settings.set(ForwardingSysctls.wanted(file));
-        settingsLog.stream()
-                .filter(line -> !before.contains(line))
-                .forEach(line -> context.log().log(false, line));
+        settingsLog.stream().filter(line -> !before.contains(line)).forEach(context.log()::info);
     }
 
     // --- connections ---------------------------------------------------------------------------
@@ -322,8 +319,8 @@ public final class NftDataPlane implements DataPlane {
         try {
             committedMarks.write(marksFile);
         } catch (IOException e) {
-            context.log().log(
-                    true, "cannot write " + marksFile + ", so a restart may move clients: " + e);
+            context.log()
+                    .warn("cannot write " + marksFile + ", so a restart may move clients: " + e);
         }
     }
 
@@ -435,11 +432,11 @@ public final class NftDataPlane implements DataPlane {
         shares = Optional.empty();
         settingsLog.clear();
         settings.restore();
-        settingsLog.forEach(line -> context.log().log(false, line));
+        settingsLog.forEach(context.log()::info);
         try {
             Files.deleteIfExists(marksFile);
         } catch (IOException e) {
-            context.log().log(true, "cannot delete " + marksFile + ": " + e);
+            context.log().warn("cannot delete " + marksFile + ": " + e);
         }
     }
 

@@ -251,9 +251,7 @@ public final class CheckSupervisor implements AutoCloseable {
                             .formatted(name, reason);
             problem = Optional.of(text);
             if (failures <= LOGGED_FAILURES || failures % LOGGED_FAILURES == 0) {
-                log.log(
-                        true,
-                        failures == 1 ? text : text + " (" + failures + " failures in a row)");
+                log.warn(failures == 1 ? text : text + " (" + failures + " failures in a row)");
             }
         }
     }
