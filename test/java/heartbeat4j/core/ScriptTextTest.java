@@ -14,7 +14,7 @@ class ScriptTextTest {
                         + Character.toString(0x202E)
                         + "\0\nnext";
 
-        assertEquals("red text  \nnext", ScriptText.printable(output));
+        assertEquals("red text  \nnext", ScriptText.stripTerminalControls(output));
     }
 
     @Test

@@ -232,7 +232,7 @@ public sealed interface ControlRequest {
             default ->
                     new Parsed.Invalid(
                             "unknown command \""
-                                    + printable(command)
+                                    + visibleAsciiOnly(command)
                                     + "\"; known: status standby takeover stop restart reload fence"
                                     + " fence-confirm move clear balancer weigh parameter debug"
                                     + " set history snapshot restart-check version ping");
@@ -427,7 +427,7 @@ public sealed interface ControlRequest {
         return NodeName.isValid(text);
     }
 
-    private static String printable(String text) {
+    private static String visibleAsciiOnly(String text) {
         return text.replaceAll("[^\\x21-\\x7e]", "?");
     }
 }

@@ -11,9 +11,13 @@ public final class Formats {
 
     /** {@code 1.25 s}; truncated to milliseconds. */
     public static String seconds(Duration duration) {
-        long millis = duration.toMillis();
+        return secondsWithoutUnit(duration.toMillis()) + " s";
+    }
+
+    /** {@code 1.25} for 1250 ms, without trailing zeros. */
+    public static String secondsWithoutUnit(long millis) {
         if (millis % 1000 == 0) {
-            return millis / 1000 + " s";
+            return Long.toString(millis / 1000);
         }
         // Called often, so it avoids a Formatter.
         String text = Long.toString(millis % 1000 + 1000);
@@ -21,7 +25,12 @@ public final class Formats {
         while (text.charAt(end - 1) == '0') {
             end--;
         }
-        return millis / 1000 + "." + text.substring(1, end) + " s";
+        return millis / 1000 + "." + text.substring(1, end);
+    }
+
+    /** {@code 1.250 s}, always with three decimals. */
+    public static String thousandths(long millis) {
+        return String.format(Locale.ROOT, "%.3f s", millis / 1000.0);
     }
 
     /** {@code 1.3 s}, in tenths of a second; {@code 15 ms} below one tenth. */

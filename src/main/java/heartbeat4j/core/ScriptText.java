@@ -30,14 +30,14 @@ public final class ScriptText {
     private ScriptText() {}
 
     /** Removes escape sequences, and replaces control characters except newlines by spaces. */
-    public static String printable(String output) {
+    public static String stripTerminalControls(String output) {
         String plain = ESCAPE_SEQUENCE.matcher(reveal(output)).replaceAll("");
         return UNPRINTABLE.matcher(plain).replaceAll(" ");
     }
 
     /** Makes a line of output printable and marks it; a blank line becomes empty. */
     public static String mark(String line) {
-        String shown = printable(line).strip();
+        String shown = stripTerminalControls(line).strip();
         return shown.isEmpty() ? "" : OPEN + shown + CLOSE;
     }
 

@@ -72,7 +72,7 @@ final class Mailer {
      * The subject quotes server output, where a MIME encoded-word could hide control characters.
      */
     private static String header(String subject) {
-        String line = CheckResult.printable(subject).replace("=?", "= ?");
+        String line = CheckResult.invisiblesToSpaces(subject).replace("=?", "= ?");
         int room = SUBJECT_CHARS_MAX / 2;
         return line.length() <= SUBJECT_CHARS_MAX
                 ? line

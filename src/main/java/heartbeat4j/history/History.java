@@ -115,7 +115,7 @@ public final class History implements AutoCloseable {
                 List<StackTraceElement> frames = Stream.of(e.getStackTrace()).limit(5).toList();
                 warnings.accept(
                         "The history is incomplete after an internal error; please report it: "
-                                + HistoryEvent.printable(e + " at " + frames));
+                                + HistoryEvent.boundedLine(e + " at " + frames));
             }
         }
     }

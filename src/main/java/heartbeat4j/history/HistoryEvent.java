@@ -1,5 +1,6 @@
 package heartbeat4j.history;
 
+import heartbeat4j.core.ControlCharacters;
 import heartbeat4j.core.ScriptText;
 
 import java.util.function.UnaryOperator;
@@ -102,23 +103,21 @@ public record HistoryEvent(
     HistoryEvent sanitized() {
         return new HistoryEvent(
                 kind,
-                printable(peer),
-                printable(group),
-                printable(resource),
-                printable(subject),
-                printable(outcome),
-                printable(reason),
-                printable(user),
+                boundedLine(peer),
+                boundedLine(group),
+                boundedLine(resource),
+                boundedLine(subject),
+                boundedLine(outcome),
+                boundedLine(reason),
+                boundedLine(user),
                 millis,
-                printable(ScriptText.reveal(detail)));
+                boundedLine(ScriptText.reveal(detail)));
     }
 
-    static String printable(String text) {
-        StringBuilder result = new StringBuilder();
-        for (int i = 0; i < Math.min(text.length(), FIELD_CHARS_MAX); i++) {
-            result.append(Character.isISOControl(text.charAt(i)) ? ' ' : text.charAt(i));
-        }
-        return result.toString();
+    /** Truncates a text to the length of a field, and replaces control characters by spaces. */
+    static String boundedLine(String text) {
+        return ControlCharacters.toSpaces(
+                text.substring(0, Math.min(text.length(), FIELD_CHARS_MAX)));
     }
 
     /** One line for operators, from the viewpoint of the node that recorded the event. */

@@ -69,7 +69,7 @@ final class HistoryFiles {
             if (version.isPresent() && !version.get().equals(RecordFormat.VERSION)) {
                 throw new IOException(
                         "%s has format version %s; upgrade heartbeat or move the file away"
-                                .formatted(file, HistoryEvent.printable(version.get())));
+                                .formatted(file, HistoryEvent.boundedLine(version.get())));
             }
             hasHeader |= version.isPresent();
             if (version.isEmpty() && !fields.isEmpty()) {

@@ -80,7 +80,7 @@ record HistoryPage(
                             Long.parseLong(header.get(4)),
                             Long.parseLong(header.get(5)),
                             Boolean.parseBoolean(header.get(6)),
-                            HistoryEvent.printable(header.get(7)),
+                            HistoryEvent.boundedLine(header.get(7)),
                             events(lines)));
         } catch (IOException | IllegalArgumentException _) {
             return Optional.empty();

@@ -103,7 +103,7 @@ final class RecordFormat {
                         Long.parseLong(fields.get(2)),
                         Long.parseLong(fields.get(0)));
         return new StoredEvent(
-                HistoryEvent.printable(fields.get(3)),
+                HistoryEvent.boundedLine(fields.get(3)),
                 at,
                 messageId(fields.get(4)),
                 received,

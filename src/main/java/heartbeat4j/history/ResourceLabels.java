@@ -74,7 +74,7 @@ public final class ResourceLabels {
     private static SortedSet<String> texts(List<Group> groups) {
         return groups.stream()
                 .flatMap(group -> group.resources().stream())
-                .map(resource -> HistoryEvent.printable(resource.text()))
+                .map(resource -> HistoryEvent.boundedLine(resource.text()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

@@ -36,10 +36,10 @@ record LogLine(Instant when, Level level, String text, String kind) {
                 text.length() > TEXT_CHARS_MAX
                         ? text.substring(0, TEXT_CHARS_MAX) + " [cut off]"
                         : text;
-        return printable(ScriptText.reveal(bounded));
+        return escapeControls(ScriptText.reveal(bounded));
     }
 
-    private static String printable(String text) {
+    private static String escapeControls(String text) {
         if (text.chars().noneMatch(LogLine::isControl)) {
             return text;
         }

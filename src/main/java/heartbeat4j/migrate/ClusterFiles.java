@@ -2,6 +2,7 @@ package heartbeat4j.migrate;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.core.Formats;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
@@ -75,7 +76,7 @@ final class ClusterFiles {
         text.add("");
         text.add(
                 "# Detects a failed node as fast as keepalived did with advert_int "
-                        + TimeFormat.seconds(timings.advertMillis())
+                        + Formats.secondsWithoutUnit(timings.advertMillis())
                         + ".");
         text.add("keepalive " + TimeFormat.plain(timings.keepaliveMillis()));
         text.add("deadtime " + TimeFormat.plain(timings.deadMillis()));
@@ -140,12 +141,13 @@ final class ClusterFiles {
         }
         instances().stream()
                 .filter(instance -> !instance.preemptDelayMillis.equals(Optional.of(delay)))
-                .forEach(i -> delay(i, "all groups use the longest delay, " + shown(delay)));
+                .forEach(
+                        i ->
+                                delay(
+                                        i,
+                                        "all groups use the longest delay, "
+                                                + Formats.secondsWithoutUnit(delay)));
         return lines;
-    }
-
-    private static String shown(long millis) {
-        return TimeFormat.seconds(millis);
     }
 
     private void delay(VrrpInstance instance, String reason) {

@@ -1,9 +1,9 @@
 package heartbeat4j.migrate;
 
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Timing;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.TimeFormat;
 import heartbeat4j.migrate.keepalived.VrrpInstance;
 import heartbeat4j.migrate.syntax.Remarks;
 
@@ -36,8 +36,8 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
                         instance.advertPlace.get(),
                         "advert_int %s: keepalive is global, so the fastest instance's interval"
                                 + " is used, %s",
-                        TimeFormat.seconds(instance.advertMillis),
-                        TimeFormat.seconds(fastest.advertMillis()));
+                        Formats.secondsWithoutUnit(instance.advertMillis),
+                        Formats.secondsWithoutUnit(fastest.advertMillis()));
             }
         }
         return fastest;

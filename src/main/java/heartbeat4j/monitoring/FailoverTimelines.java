@@ -2,6 +2,7 @@ package heartbeat4j.monitoring;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.step.OwnershipReason;
 import heartbeat4j.history.EventKind;
@@ -89,14 +90,14 @@ final class FailoverTimelines {
                 failover.reason().replace('_', ' '),
                 failover.result() == Failover.Result.INCOMPLETE
                         ? "unknown"
-                        : PageTimes.seconds(failover.durationMillis()));
+                        : Formats.thousandths(failover.durationMillis()));
         failover.stages()
                 .forEach(
                         (stage, millis) ->
                                 html.add(
                                         " &middot; <span class=time>{} {}</span>",
                                         stage.code(),
-                                        PageTimes.seconds(millis)));
+                                        Formats.thousandths(millis)));
         html.add("</p>");
     }
 
@@ -138,7 +139,7 @@ final class FailoverTimelines {
                 <li><span class=time>+{}</span> <span>{}</span><svg aria-hidden=true>\
                 <rect x='{}%' width='{}%' y='3' height='8'/><circle cx='{}%' cy='7' r='4'/></svg>
                 """,
-                PageTimes.seconds(offset),
+                Formats.thousandths(offset),
                 describe(step, group),
                 begin / 10.0,
                 Math.max(0, end - begin) / 10.0,

@@ -1,7 +1,6 @@
 package heartbeat4j.monitoring;
 
 import java.time.Instant;
-import java.util.Locale;
 
 /** Formats the times on the status page. */
 final class PageTimes {
@@ -12,9 +11,5 @@ final class PageTimes {
                 .toString()
                 .replace("T", " ")
                 .replace("Z", " UTC");
-    }
-
-    static String seconds(long millis) {
-        return String.format(Locale.ROOT, "%.3f s", millis / 1000.0);
     }
 }

@@ -90,8 +90,7 @@ final class FieldMap {
     }
 
     private void failValue(String name, String value, String expected) {
-        String shown = value.length() > 60 ? value.substring(0, 60) + "..." : value;
-        fail(name + "=" + shown.replaceAll("\\p{Cntrl}", "?") + " is not " + expected);
+        fail(name + "=" + FieldValidator.excerpt(value) + " is not " + expected);
     }
 
     Optional<String> text(String name) {

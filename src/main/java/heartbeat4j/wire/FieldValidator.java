@@ -1,5 +1,7 @@
 package heartbeat4j.wire;
 
+import heartbeat4j.core.ControlCharacters;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -40,7 +42,7 @@ final class FieldValidator {
     private String problem(Field field, int depth) {
         String name = field.name();
         if (!FieldReader.isName(name) || !fits(name, depth) || holdsTextNewline(name)) {
-            return "malformed field name \"" + printable(name) + "\"";
+            return "malformed field name \"" + excerpt(name) + "\"";
         }
         if (++count > Limits.FIELDS_MAX) {
             return "more than " + Limits.FIELDS_MAX + " fields";
@@ -55,7 +57,7 @@ final class FieldValidator {
     }
 
     private static String invalidValue(String name, String text) {
-        return "field " + name + " has a value that cannot be sent: \"" + printable(text) + "\"";
+        return "field " + name + " has a value that cannot be sent: \"" + excerpt(text) + "\"";
     }
 
     private String listProblem(String name, List<String> texts, int depth) {
@@ -90,8 +92,9 @@ final class FieldValidator {
 
     private static final int SHOWN_MAX = 60;
 
-    private static String printable(String text) {
+    /** The start of a name or value, on one line, for an error message. */
+    static String excerpt(String text) {
         String start = text.length() > SHOWN_MAX ? text.substring(0, SHOWN_MAX) + "..." : text;
-        return start.replaceAll("\\p{Cntrl}", "?");
+        return ControlCharacters.asciiToQuestionMarks(start);
     }
 }

@@ -32,7 +32,7 @@ final class AddressTable {
                     List.of(
                             address.address(),
                             address.group(),
-                            lease.map(AddressTable::seconds).orElse("none"),
+                            lease.map(AddressTable::lifetime).orElse("none"),
                             lease.flatMap(Lease::refreshedMillis).map(StatusView::ago).orElse("-"),
                             lease.map(l -> l.lost() + "x").orElse("-"),
                             address.on(),
@@ -42,7 +42,7 @@ final class AddressTable {
         return rows;
     }
 
-    private static String seconds(Lease lease) {
+    private static String lifetime(Lease lease) {
         return lease.seconds().isPresent() ? lease.seconds().getAsInt() + " s" : "none";
     }
 

@@ -92,6 +92,7 @@ record NagiosResult(ExitCode code, String line) {
 
     /** A vertical bar would start the performance data. */
     private static String clean(String text) {
-        return TextLayout.shorten(TextLayout.printable(text).replace('|', '/'), TEXT_CHARS_MAX);
+        return TextLayout.shorten(
+                TextLayout.controlsToSpaces(text).replace('|', '/'), TEXT_CHARS_MAX);
     }
 }

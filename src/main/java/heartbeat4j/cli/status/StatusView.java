@@ -236,9 +236,12 @@ public record StatusView(StatusDocument document, boolean coloured) {
     /** The decision is a log line, so its reason cannot continue the sentence. */
     static void decision(String indent, StatusDocument.Decision decision, StringJoiner lines) {
         lines.add(
-                indent + ago(decision.agoMillis()) + ": " + TextLayout.printable(decision.what()));
+                indent
+                        + ago(decision.agoMillis())
+                        + ": "
+                        + TextLayout.controlsToSpaces(decision.what()));
         if (!decision.because().isEmpty()) {
-            lines.add(indent + "  why: " + TextLayout.printable(decision.because()));
+            lines.add(indent + "  why: " + TextLayout.controlsToSpaces(decision.because()));
         }
     }
 

@@ -27,7 +27,7 @@ final class TextLayout {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder(firstIndent);
         boolean empty = true;
-        for (StringTokenizer words = new StringTokenizer(printable(text));
+        for (StringTokenizer words = new StringTokenizer(controlsToSpaces(text));
                 words.hasMoreTokens(); ) {
             String word = words.nextToken();
             if (!empty && line.length() + 1 + word.length() > WIDTH) {
@@ -43,7 +43,7 @@ final class TextLayout {
     }
 
     /** Replaces control characters, which script output may contain, by spaces. */
-    static String printable(String text) {
+    static String controlsToSpaces(String text) {
         char[] characters = text.toCharArray();
         for (int i = 0; i < characters.length; i++) {
             if (Character.isISOControl(characters[i])) {

@@ -1,10 +1,11 @@
 package heartbeat4j.config.model;
 
+import heartbeat4j.core.Formats;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -202,8 +203,6 @@ public final class ConfigText {
     public static String duration(long millis) {
         return millis % 1000 == 0
                 ? millis / 1000 + " s"
-                : millis < 1000
-                        ? millis + " ms"
-                        : String.format(Locale.ROOT, "%.3f s", millis / 1e3);
+                : millis < 1000 ? millis + " ms" : Formats.thousandths(millis);
     }
 }

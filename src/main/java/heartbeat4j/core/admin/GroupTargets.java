@@ -2,6 +2,7 @@ package heartbeat4j.core.admin;
 
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.AdminSetting.Kind;
+import heartbeat4j.core.ControlCharacters;
 import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
@@ -49,7 +50,7 @@ final class GroupTargets {
             groups.forEach(it -> uses.merge(first(it), 1, Integer::sum));
             for (Group it : groups) {
                 String target = uses.get(first(it)) == 1 ? first(it) : "=" + it.name();
-                targets.put(it.name(), printable(target));
+                targets.put(it.name(), ControlCharacters.asciiToQuestionMarks(target));
             }
         }
         return targets.getOrDefault(group, "=" + group);
@@ -57,11 +58,7 @@ final class GroupTargets {
 
     /** The target of a line that would begin with this resource. */
     static String target(Resource resource) {
-        return printable(resource.key().what());
-    }
-
-    private static String printable(String target) {
-        return target.replaceAll("\\p{Cntrl}", "?");
+        return ControlCharacters.asciiToQuestionMarks(resource.key().what());
     }
 
     private static String first(Group group) {

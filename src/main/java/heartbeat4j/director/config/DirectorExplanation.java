@@ -1,5 +1,6 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.core.Formats;
 import heartbeat4j.director.model.DataPlaneKind;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.Endpoint;
@@ -12,7 +13,6 @@ import heartbeat4j.director.model.VirtualService;
 import heartbeat4j.director.nft.PassiveHealthCheck;
 import heartbeat4j.director.nft.SharedServers;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -172,7 +172,7 @@ public final class DirectorExplanation {
                             ? "not checked and always " + (good ? "up" : "down")
                             : "checked every %s: %s; %s"
                                     .formatted(
-                                            seconds(server.interval()),
+                                            Formats.seconds(server.interval()),
                                             describe(server.healthCheck()),
                                             fall);
             words += server.agent().map(agent -> "; " + describe(agent)).orElse("");
@@ -196,20 +196,20 @@ public final class DirectorExplanation {
                                     ? "a ping reply"
                                     : "a reply to one of %d pings, each".formatted(p.attempts()))
                             + " within "
-                            + seconds(p.timeout());
+                            + Formats.seconds(p.timeout());
             case ServerCheck.Connect c ->
                     "port %d accepts a connection within %s"
-                            .formatted(c.server().port(), seconds(c.timeout()));
+                            .formatted(c.server().port(), Formats.seconds(c.timeout()));
             case ServerCheck.Program p ->
                     "\"%s\" exits with status 0 within %s"
-                            .formatted(p.command(), seconds(p.timeout()));
+                            .formatted(p.command(), Formats.seconds(p.timeout()));
             case ServerCheck.Http p -> page(p);
             case ServerCheck.Exchange t ->
                     "%s on port %d responds within %s%s"
                             .formatted(
                                     t.kind().word(),
                                     t.server().port(),
-                                    seconds(t.timeout()),
+                                    Formats.seconds(t.timeout()),
                                     matching(t.receive()));
             case ServerCheck.Agent a ->
                     "its agent on port %d is polled".formatted(a.server().port());
@@ -227,7 +227,7 @@ public final class DirectorExplanation {
                         page.scheme().name().toLowerCase(Locale.ROOT),
                         page.server().port(),
                         page.good(),
-                        seconds(page.timeout()),
+                        Formats.seconds(page.timeout()),
                         matching(page.receive()));
     }
 
@@ -252,9 +252,5 @@ public final class DirectorExplanation {
                         ? "connections are refused"
                         : "the remaining servers stay in service";
         return service.fallback().map(f -> "connections go to " + f).orElse(refused) + hook;
-    }
-
-    private static String seconds(Duration time) {
-        return time.toSeconds() + " s";
     }
 }

@@ -25,13 +25,13 @@ public record CheckResult(boolean good, String text, Duration took) {
      */
     public static String shown(String text) {
         if (text.length() <= TEXT_CHARS_MAX) {
-            return printable(text);
+            return invisiblesToSpaces(text);
         }
-        return printable(text.substring(0, TEXT_CHARS_MAX - 3)) + "...";
+        return invisiblesToSpaces(text.substring(0, TEXT_CHARS_MAX - 3)) + "...";
     }
 
     /** Replaces control characters, C1 and bidirectional ones included, with spaces. */
-    public static String printable(String text) {
+    public static String invisiblesToSpaces(String text) {
         return text.chars().allMatch(c -> c >= ' ' && c <= '~')
                 ? text
                 : UNPRINTABLE.matcher(text).replaceAll(" ");

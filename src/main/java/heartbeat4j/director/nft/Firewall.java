@@ -1,5 +1,6 @@
 package heartbeat4j.director.nft;
 
+import heartbeat4j.core.ControlCharacters;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.ForwardingMethod;
 import heartbeat4j.director.model.VirtualService;
@@ -113,7 +114,7 @@ public final class Firewall {
         if (!outcomes.mayDrop) {
             return;
         }
-        String subject = ("firewall chain " + table.name() + " " + name).replaceAll("\\p{Cc}", " ");
+        String subject = ControlCharacters.toSpaces("firewall chain " + table.name() + " " + name);
         if (chain.hook.equals("input")) {
             notes.add(
                     subject

@@ -160,7 +160,7 @@ final class SimpleTcpProbe {
             }
             sockets.budget().delivered();
             total += line.length;
-            String text = CheckResult.printable(new String(line, UTF_8).strip());
+            String text = CheckResult.invisiblesToSpaces(new String(line, UTF_8).strip());
             String wanted = check.receive().orElse("");
             if (ReceiveSearch.find(wanted, line, sockets)
                     || ReceiveSearch.find(wanted, text.getBytes(UTF_8), sockets)) {

@@ -1,5 +1,6 @@
 package heartbeat4j.host.netlink;
 
+import heartbeat4j.core.ControlCharacters;
 import heartbeat4j.host.NativeCallException;
 
 import java.io.IOException;
@@ -88,7 +89,7 @@ public final class NftablesMonitor implements AutoCloseable {
             return;
         }
         if (changed && attributes.containsKey(PROCESS_ID)) {
-            String name = text(attributes, PROCESS_NAME).replaceAll("\\p{Cc}", " ");
+            String name = ControlCharacters.toSpaces(text(attributes, PROCESS_NAME));
             process = Optional.of(name + " (pid " + number(attributes, PROCESS_ID) + ")");
         }
         advance(number(attributes, GENERATION_ID));

@@ -121,7 +121,7 @@ final class OutputFile {
                         Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rw-r-----")))) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(printable(news));
+            ByteBuffer bytes = StandardCharsets.UTF_8.encode(decodePlainText(news));
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
@@ -138,7 +138,7 @@ final class OutputFile {
     /** The last line, {@linkplain ScriptText#mark marked} for use in messages. */
     String lastLine() {
         return ScriptText.mark(
-                ScriptText.truncate(ScriptText.lastLine(printable(tail)), LINE_CHARS_MAX));
+                ScriptText.truncate(ScriptText.lastLine(decodePlainText(tail)), LINE_CHARS_MAX));
     }
 
     /** The first and the last lines that are not blank. */
@@ -167,15 +167,15 @@ final class OutputFile {
     }
 
     private static List<String> lines(byte[] bytes) {
-        return printable(bytes)
+        return decodePlainText(bytes)
                 .lines()
                 .filter(line -> !line.isBlank())
                 .map(line -> ScriptText.truncate(line.stripTrailing(), LINE_CHARS_MAX))
                 .toList();
     }
 
-    private static String printable(byte[] bytes) {
-        return ScriptText.printable(new String(bytes, StandardCharsets.UTF_8));
+    private static String decodePlainText(byte[] bytes) {
+        return ScriptText.stripTerminalControls(new String(bytes, StandardCharsets.UTF_8));
     }
 
     /** Copies and then truncates the file, for a service that still writes to it. */

@@ -220,7 +220,10 @@ final class ScriptRun {
                 continue;
             }
             return switch (wake) {
-                case null -> killed(true, "killed: timed out after " + seconds(job.limit()));
+                case null ->
+                        killed(
+                                true,
+                                "killed: timed out after " + wholeSecondsOrMillis(job.limit()));
                 case Wake.KillWanted _ -> killed(false, "killed on request");
                 case Wake.Exited exited -> finished(exited.code());
                 case Wake.NotStarted not -> neverStarted(not.reason());
@@ -228,7 +231,7 @@ final class ScriptRun {
         }
     }
 
-    private static String seconds(Duration duration) {
+    private static String wholeSecondsOrMillis(Duration duration) {
         return duration.toMillis() % 1000 == 0
                 ? duration.toSeconds() + " s"
                 : duration.toMillis() + " ms";

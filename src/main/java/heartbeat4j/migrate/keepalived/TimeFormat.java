@@ -12,9 +12,4 @@ public final class TimeFormat {
     public static String plain(long millis) {
         return millis % 1000 == 0 ? "" + millis / 1000 : millis + "ms";
     }
-
-    /** Formats decimal seconds, as in keepalived.conf. */
-    public static String seconds(long millis) {
-        return "%d.%03d".formatted(millis / 1000, millis % 1000).replaceFirst("\\.?0+$", "");
-    }
 }
