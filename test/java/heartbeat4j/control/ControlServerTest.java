@@ -226,6 +226,19 @@ class ControlServerTest {
     }
 
     @Test
+    void unknownCommandOfAnEarlierReleaseHasItsOwnResult() {
+        String reason = "unknown command \"snapshot\"; known: status standby takeover";
+        start(
+                ControlLimits.DEFAULT,
+                EVERYBODY,
+                (_, reply) -> reply.accept(new ControlAnswer.Failed(reason)));
+
+        assertEquals(
+                new ControlResult.UnknownCommand(reason),
+                ControlClient.ask(socket(), new ControlRequest.Snapshot(), GENEROUS));
+    }
+
+    @Test
     void aLaterAnswerFromAnotherThreadArrives() {
         List<Consumer<ControlAnswer>> waiting = new CopyOnWriteArrayList<>();
         start(

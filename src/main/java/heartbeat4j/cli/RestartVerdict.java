@@ -31,7 +31,7 @@ record RestartVerdict(Optional<String> obstacle, boolean lastOwner) {
                             lines.contains(ControlRequest.RestartCheck.LAST_OWNER));
             case ControlResult.Refused(String reason) ->
                     new RestartVerdict(Optional.of(reason), false);
-            case ControlResult.Failed _ -> ofEarlierRelease(paths);
+            case ControlResult.UnknownCommand _, ControlResult.Failed _ -> ofEarlierRelease(paths);
             case ControlResult.Unanswered _ -> NO_OBJECTION;
         };
     }

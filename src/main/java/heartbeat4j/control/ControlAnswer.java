@@ -47,10 +47,11 @@ public sealed interface ControlAnswer {
     /** The wire format of the response. */
     default String text() {
         return switch (this) {
-            case Ok(List<String> lines) when lines.isEmpty() -> "ok\n\n";
-            case Ok(List<String> lines) -> "ok\n" + String.join("\n", lines) + "\n\n";
-            case Refused(String reason) -> "refused: " + reason + "\n\n";
-            case Failed(String reason) -> "error: " + reason + "\n\n";
+            case Ok(List<String> lines) when lines.isEmpty() -> ReplyCode.OK.prefix() + "\n\n";
+            case Ok(List<String> lines) ->
+                    ReplyCode.OK.prefix() + "\n" + String.join("\n", lines) + "\n\n";
+            case Refused(String reason) -> ReplyCode.REFUSED.prefix() + reason + "\n\n";
+            case Failed(String reason) -> ReplyCode.ERROR.prefix() + reason + "\n\n";
         };
     }
 

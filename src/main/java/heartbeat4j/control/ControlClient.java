@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -148,15 +149,16 @@ public final class ControlClient {
     }
 
     private static ControlResult toResult(String first, List<String> lines) {
-        if (first.equals("ok")) {
-            return new ControlResult.Answered(lines);
+        Optional<ReplyCode> code = ReplyCode.parse(first);
+        if (code.isEmpty()) {
+            return new ControlResult.Failed("invalid response from the daemon: " + first);
         }
-        if (first.startsWith("refused: ")) {
-            return new ControlResult.Refused(first.substring("refused: ".length()));
-        }
-        if (first.startsWith("error: ")) {
-            return new ControlResult.Failed(first.substring("error: ".length()));
-        }
-        return new ControlResult.Failed("invalid response from the daemon: " + first);
+        String reason = first.substring(code.get().prefix().length());
+        return switch (code.get()) {
+            case OK -> new ControlResult.Answered(lines);
+            case REFUSED -> new ControlResult.Refused(reason);
+            case UNKNOWN_COMMAND -> new ControlResult.UnknownCommand(reason);
+            case ERROR -> new ControlResult.Failed(reason);
+        };
     }
 }

@@ -231,7 +231,8 @@ public sealed interface ControlRequest {
             case "history" -> history(words);
             default ->
                     new Parsed.Invalid(
-                            "unknown command \""
+                            ReplyCode.UNKNOWN_COMMAND_MARKER
+                                    + " \""
                                     + visibleAsciiOnly(command)
                                     + "\"; known: status standby takeover stop restart reload fence"
                                     + " fence-confirm move clear balancer weigh parameter debug"

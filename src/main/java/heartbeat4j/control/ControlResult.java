@@ -23,7 +23,10 @@ public sealed interface ControlResult {
     /** The daemon refused a valid request. */
     record Refused(String reason) implements Unanswered {}
 
-    /** The daemon reported an error, or the connection failed. */
+    /** The daemon does not know the command, usually because it is an earlier release. */
+    record UnknownCommand(String reason) implements Unanswered {}
+
+    /** The daemon reported another error, or the connection failed. */
     record Failed(String reason) implements Unanswered {}
 
     /** The daemon is running but did not respond in time. */

@@ -114,7 +114,8 @@ class HistoryViewTest {
         assertEquals(
                 List.of(),
                 LastMove.lines(
-                        _ -> new ControlResult.Failed("unknown command \"history\""), "web"));
+                        _ -> new ControlResult.UnknownCommand("unknown command \"history\""),
+                        "web"));
         assertEquals(List.of(), LastMove.lines(_ -> new ControlResult.Refused("observer"), "web"));
     }
 

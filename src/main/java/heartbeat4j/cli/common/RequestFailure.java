@@ -16,6 +16,7 @@ public record RequestFailure(ExitCode code, String reason) {
                     failure("heartbeat is not running on this machine; start it first");
             case ControlResult.Denied(String reason) -> failure(reason + "; run it as root (sudo)");
             case ControlResult.Refused(String reason) -> failure("refused: " + reason);
+            case ControlResult.UnknownCommand(String reason) -> failure(reason);
             case ControlResult.Failed(String reason) -> failure(reason);
             case ControlResult.Hung(Duration waited) ->
                     new RequestFailure(

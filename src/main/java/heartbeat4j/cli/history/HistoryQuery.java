@@ -57,7 +57,7 @@ public final class HistoryQuery {
         return switch (daemon.ask(request)) {
             case ControlResult.Answered(List<String> lines) -> lines;
             case ControlResult.Refused(String reason) -> throw new IOException(reason);
-            case ControlResult.Failed(String reason) when reason.startsWith("unknown command") ->
+            case ControlResult.UnknownCommand _ ->
                     throw new IOException("the running daemon keeps no history; run ha restart");
             case ControlResult.Unanswered other ->
                     throw new IOException(RequestFailure.of(other).reason());

@@ -111,8 +111,7 @@ public final class PlanCommand implements Callable<Integer> {
                     PlanInput.read(String.join("", lines))
                             .map(this::plan)
                             .orElseGet(this::otherVersion);
-            case ControlResult.Failed(String reason) when reason.startsWith("unknown command") ->
-                    otherVersion();
+            case ControlResult.UnknownCommand _ -> otherVersion();
             case ControlResult.Unanswered unanswered -> unanswered(unanswered);
         };
     }
