@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.control.status.VipStatus;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.host.address.AddressResource;
@@ -73,10 +74,10 @@ class AnnouncementStateTest {
         assertTrue(address.duplicate("another host on eth0 uses it"));
         assertFalse(address.duplicate("another host on eth0 uses it"));
 
-        assertEquals("conflict", address.view().state());
+        assertEquals(VipStatus.CONFLICT, address.view().state());
         assertTrue(address.view().attention());
         address.announced(NOW, "eth0");
-        assertEquals("announced", address.view().state());
+        assertEquals(VipStatus.ANNOUNCED, address.view().state());
         assertTrue(address.duplicate("another host on eth0 uses it"), "it is news again");
     }
 
@@ -98,7 +99,7 @@ class AnnouncementStateTest {
         address.checked(
                 asked, after(100), gateway(new NeighbourCheck.Answer.Confirmed(Duration.ZERO)));
 
-        assertEquals("announced", address.view().state());
+        assertEquals(VipStatus.ANNOUNCED, address.view().state());
         assertEquals(Optional.of(after(200)), address.beginCheck());
     }
 
@@ -124,6 +125,6 @@ class AnnouncementStateTest {
         assertFalse(address.conflict("02:00:5e:00:53:01"));
         assertEquals("02:00:5e:00:53:01 also answers for it", says());
         assertFalse(address.conflict(""));
-        assertEquals("announced", address.view().state());
+        assertEquals(VipStatus.ANNOUNCED, address.view().state());
     }
 }

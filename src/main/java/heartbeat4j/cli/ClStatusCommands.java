@@ -5,12 +5,16 @@ import heartbeat4j.cli.common.Getopt;
 import heartbeat4j.cli.common.HaLog;
 import heartbeat4j.control.clientapi.ClientConnection;
 import heartbeat4j.control.clientapi.ClientMessage;
+import heartbeat4j.control.status.LinkStatus;
+import heartbeat4j.control.status.NodeStatus;
+import heartbeat4j.control.status.OpenEnum;
 
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -37,7 +41,8 @@ final class ClStatusCommands {
     private static final String NO_ENOUGH = "No enough parameter.";
     private static final String NO_SUCH_NODE = "Error. May be due to incorrect node name";
     private static final String NORMAL = "normal";
-    private static final List<String> ALIVE = List.of("active", "up", "ping");
+    private static final Set<NodeStatus> ALIVE =
+            Set.of(NodeStatus.ACTIVE, NodeStatus.UP, NodeStatus.PING);
     private static final List<String> FALSE = List.of("false", "off", "no", "n", "0");
     private static final int CLIENT_STATUS_MILLIS = 500;
 
@@ -197,7 +202,9 @@ final class ClStatusCommands {
         } else {
             out.println(value.get());
         }
-        boolean well = !name.equals("nodestatus") || ALIVE.stream().anyMatch(value.get()::equals);
+        boolean well =
+                !name.equals("nodestatus")
+                        || OpenEnum.parse(NodeStatus.values(), value.get()).isAnyOf(ALIVE);
         return well ? ExitCode.OK : ExitCode.FAILURE;
     }
 
@@ -242,7 +249,9 @@ final class ClStatusCommands {
         } else {
             out.println(state.get());
         }
-        return state.get().equals("up") ? ExitCode.OK : ExitCode.FAILURE;
+        return OpenEnum.parse(LinkStatus.values(), state.get()).is(LinkStatus.UP)
+                ? ExitCode.OK
+                : ExitCode.FAILURE;
     }
 
     private ExitCode clientstatus(Getopt options) {

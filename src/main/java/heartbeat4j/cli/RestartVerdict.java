@@ -4,6 +4,7 @@ import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.control.status.NodeStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusJson;
 import heartbeat4j.daemon.StartRequirements;
@@ -56,7 +57,7 @@ record RestartVerdict(Optional<String> obstacle, boolean lastOwner) {
 
     private static Optional<String> forgottenPeer(StatusDocument status) {
         return status.nodes().stream()
-                .filter(node -> !node.ping() && node.state().equals("dead"))
+                .filter(node -> !node.ping() && node.state().is(NodeStatus.DEAD))
                 .findFirst()
                 .map(
                         node ->

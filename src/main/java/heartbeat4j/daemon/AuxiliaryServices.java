@@ -1,6 +1,7 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.control.status.HelperStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice.Level;
 import heartbeat4j.core.status.Status;
@@ -159,15 +160,15 @@ final class AuxiliaryServices {
             case RespawnedPrograms.State.Running(long pid, int restarts) ->
                     new StatusDocument.Helper(
                             name,
-                            "runs",
+                            HelperStatus.RUNS,
                             "pid " + pid + (restarts == 0 ? "" : ", restarted " + restarts + "x"),
                             false);
             case RespawnedPrograms.State.Waiting(String reason) ->
-                    new StatusDocument.Helper(name, "starting", reason, false);
+                    new StatusDocument.Helper(name, HelperStatus.STARTING, reason, false);
             case RespawnedPrograms.State.Over(String reason) ->
-                    new StatusDocument.Helper(name, "ended", reason, false);
+                    new StatusDocument.Helper(name, HelperStatus.ENDED, reason, false);
             case RespawnedPrograms.State.GivenUp(String reason) ->
-                    new StatusDocument.Helper(name, "given up", reason, true);
+                    new StatusDocument.Helper(name, HelperStatus.GIVEN_UP, reason, true);
         };
     }
 

@@ -4,6 +4,7 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.control.status.HelperStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice;
 import heartbeat4j.daemon.config.WriteProbe;
@@ -166,10 +167,13 @@ final class DiskCheck implements AutoCloseable {
                 .map(
                         why ->
                                 new StatusDocument.Helper(
-                                        "configuration on disk", "unusable", why, true))
+                                        "configuration on disk", HelperStatus.UNUSABLE, why, true))
                 .ifPresent(rows::add);
         stateFinding
-                .map(why -> new StatusDocument.Helper("state directory", "not writable", why, true))
+                .map(
+                        why ->
+                                new StatusDocument.Helper(
+                                        "state directory", HelperStatus.NOT_WRITABLE, why, true))
                 .ifPresent(rows::add);
         return rows;
     }

@@ -1,6 +1,7 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.ListenAddress;
+import heartbeat4j.control.status.HelperStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice;
 import heartbeat4j.monitoring.MonitoringServer;
@@ -98,7 +99,10 @@ final class MetricsService implements AutoCloseable {
             server = Optional.of(opened);
             context.loop().observeTimerDelay(opened::timerRan);
             context.raiseOtherThreads();
-            view = Optional.of(new StatusDocument.Helper("metrics " + at, "listening", "", false));
+            view =
+                    Optional.of(
+                            new StatusDocument.Helper(
+                                    "metrics " + at, HelperStatus.LISTENING, "", false));
             context.log(Notice.Level.INFO, "metrics: listening on " + at);
         } catch (IOException e) {
             failed(at, e.getMessage() + "; free the port, or change metrics in ha.cf and reload");
@@ -108,7 +112,9 @@ final class MetricsService implements AutoCloseable {
     }
 
     private void failed(ListenAddress at, String reason) {
-        var failure = new StatusDocument.Helper("metrics " + at, "not listening", reason, true);
+        var failure =
+                new StatusDocument.Helper(
+                        "metrics " + at, HelperStatus.NOT_LISTENING, reason, true);
         if (!view.equals(Optional.of(failure))) {
             view = Optional.of(failure);
             context.log(Notice.Level.ERROR, "metrics: cannot listen on " + at + ": " + reason);

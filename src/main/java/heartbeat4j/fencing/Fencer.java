@@ -6,6 +6,7 @@ import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.status.HelperStatus;
 import heartbeat4j.control.status.PendingFence;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Generation;
@@ -315,17 +316,16 @@ public final class Fencer implements AutoCloseable {
         if (!pending.isEmpty()) {
             String nodes = pending.stream().map(it -> it.node().text()).collect(joining(", "));
             String how = pending.stream().map(Fencer::explanation).collect(joining("; "));
-            return new StatusDocument.Helper(name, "resetting " + nodes, how, true);
+            return new StatusDocument.Helper(name, HelperStatus.resetting(nodes), how, true);
         }
         Optional<String> distrust = refusal(method).or(() -> wrongMachine(peers));
         if (distrust.isPresent()) {
-            return new StatusDocument.Helper(
-                    name, StatusDocument.Helper.UNSAFE, distrust.get(), true);
+            return new StatusDocument.Helper(name, HelperStatus.UNSAFE, distrust.get(), true);
         }
         String wrong = lastError.get();
         return wrong.isEmpty()
-                ? new StatusDocument.Helper(name, "ready", "", false)
-                : new StatusDocument.Helper(name, "not operational", wrong, true);
+                ? new StatusDocument.Helper(name, HelperStatus.READY, "", false)
+                : new StatusDocument.Helper(name, HelperStatus.NOT_OPERATIONAL, wrong, true);
     }
 
     private Optional<String> refusal(FenceMethod method) {

@@ -1,6 +1,7 @@
 package heartbeat4j.fencing;
 
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.control.status.HelperStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
@@ -224,20 +225,29 @@ public final class WatchdogManager {
         }
         Optional<String> defect = watchdog.flatMap(Watchdog::defect);
         if (defect.isPresent()) {
-            return line("not armed", defect.get(), true);
+            return line(HelperStatus.NOT_ARMED, defect.get(), true);
         }
         if (feeder.isEmpty()) {
-            return line(watchdog.isPresent() ? "armed" : "not used", reason, watchdog.isEmpty());
+            return line(
+                    watchdog.isPresent() ? HelperStatus.ARMED : HelperStatus.NOT_USED,
+                    reason,
+                    watchdog.isEmpty());
         }
         if (unarmed.isPresent()) {
-            return line("not armed", unarmed.get(), true);
+            return line(HelperStatus.NOT_ARMED, unarmed.get(), true);
         }
         return context.now().reached(feedOverdueAt)
-                ? line("not fed", "groups run here without the votes of a majority", true)
-                : line("armed", "self_fence, timeout %d s".formatted(timeoutSeconds), false);
+                ? line(
+                        HelperStatus.NOT_FED,
+                        "groups run here without the votes of a majority",
+                        true)
+                : line(
+                        HelperStatus.ARMED,
+                        "self_fence, timeout %d s".formatted(timeoutSeconds),
+                        false);
     }
 
-    private Optional<StatusDocument.Helper> line(String state, String detail, boolean bad) {
+    private Optional<StatusDocument.Helper> line(HelperStatus state, String detail, boolean bad) {
         return Optional.of(new StatusDocument.Helper("watchdog " + device, state, detail, bad));
     }
 }

@@ -24,7 +24,7 @@ final class FailoverTimelines {
     private static final int NAMES_MAX = 30;
 
     private static final Comparator<Failover> WORST_FIRST =
-            Comparator.comparing((Failover it) -> Tone.of(it.result().code()))
+            Comparator.comparing((Failover it) -> Tone.ofResult(it.result()))
                     .thenComparingLong(it -> -it.durationMillis());
 
     private final Html html;
@@ -83,7 +83,7 @@ final class FailoverTimelines {
                 "<h3>{}{} ",
                 subject,
                 failover.from().isEmpty() ? "" : " from " + ConfigText.visible(failover.from()));
-        html.state(failover.result().code());
+        html.state(Tone.ofResult(failover.result()), failover.result().code());
         html.add(
                 "</h3><p class=note>{} &middot; {} &middot; <span class=time>total {}</span>",
                 PageTimes.date(failover.startMillis()),
@@ -108,7 +108,7 @@ final class FailoverTimelines {
             html.add("{} {}", i == 0 ? "" : ",", name(other));
             if (other.result() != Failover.Result.OK) {
                 html.add(" ");
-                html.state(other.result().code());
+                html.state(Tone.ofResult(other.result()), other.result().code());
             }
         }
         html.add("</p>");

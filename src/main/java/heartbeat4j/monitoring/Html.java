@@ -34,8 +34,8 @@ final class Html {
     }
 
     /** Appends a state; the style sheet adds a symbol and a colour. */
-    void state(String state) {
-        add("<span class='state {}'>{}</span>", Tone.of(state).styleClass(), state);
+    void state(Tone tone, String text) {
+        add("<span class='state {}'>{}</span>", tone.styleClass(), text);
     }
 
     /** Says how many items were left out, if any, and which command lists them. */

@@ -1,6 +1,10 @@
 package heartbeat4j.monitoring;
 
 import heartbeat4j.control.Version;
+import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.control.status.LinkStatus;
+import heartbeat4j.control.status.NodeStatus;
+import heartbeat4j.control.status.OpenEnum;
 import heartbeat4j.control.status.StatusProblem;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.log.Counter;
@@ -15,7 +19,6 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
@@ -23,12 +26,11 @@ import java.util.stream.Stream;
 
 /** Defines the metrics. Alert rules and dashboards depend on them: add, but never rename. */
 final class Metrics {
-    private static final List<String> MEMBER_STATES = List.of("init", "up", "active", "dead");
-    private static final List<String> PING_STATES = List.of("ping", "dead");
-    private static final List<String> GROUP_STATES =
-            Stream.of(Status.GroupState.values())
-                    .map(state -> state.name().toLowerCase(Locale.ROOT))
-                    .toList();
+    private static final List<NodeStatus> MEMBER_STATES =
+            List.of(NodeStatus.INIT, NodeStatus.UP, NodeStatus.ACTIVE, NodeStatus.DEAD);
+    private static final List<NodeStatus> PING_STATES = List.of(NodeStatus.PING, NodeStatus.DEAD);
+    private static final List<GroupStatus> GROUP_STATES =
+            Stream.of(Status.GroupState.values()).map(GroupStatus::of).toList();
 
     private final MetricWriter out;
 
@@ -130,8 +132,10 @@ final class Metrics {
         return states("node", node.name(), node.ping() ? PING_STATES : MEMBER_STATES, node.state());
     }
 
-    private static Stream<Sample> states(String label, String name, List<String> all, String now) {
-        return all.stream().map(state -> Sample.of(state.equals(now), label, name, "state", state));
+    private static <E extends Enum<E>> Stream<Sample> states(
+            String label, String name, List<E> all, OpenEnum<E> current) {
+        return all.stream()
+                .map(it -> Sample.of(current.is(it), label, name, "state", OpenEnum.textOf(it)));
     }
 
     private static Stream<Sample> lastSeen(Node node) {
@@ -144,7 +148,7 @@ final class Metrics {
                 .map(
                         it ->
                                 Sample.of(
-                                        it.state().equals("up"),
+                                        it.state().is(LinkStatus.UP),
                                         "link",
                                         it.name(),
                                         "node",

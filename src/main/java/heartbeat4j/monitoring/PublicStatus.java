@@ -3,8 +3,12 @@ package heartbeat4j.monitoring;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
 import heartbeat4j.control.status.AdminView;
+import heartbeat4j.control.status.GroupStatus;
 import heartbeat4j.control.status.GroupSummary;
 import heartbeat4j.control.status.HealthCheckStatus;
+import heartbeat4j.control.status.NodeStatus;
+import heartbeat4j.control.status.OpenEnum;
+import heartbeat4j.control.status.SettingKind;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusProblem;
@@ -58,7 +62,7 @@ record PublicStatus(
             String name,
             boolean ping,
             boolean witness,
-            String state,
+            OpenEnum<NodeStatus> state,
             boolean standby,
             OptionalLong silentMillis,
             List<StatusDocument.Link> links) {}
@@ -66,7 +70,7 @@ record PublicStatus(
     /** A resource group, with its state on this node and the nodes known to run it. */
     record ResourceGroup(
             String name,
-            String state,
+            OpenEnum<GroupStatus> state,
             List<String> resources,
             List<String> owners,
             boolean disabled,
@@ -75,7 +79,10 @@ record PublicStatus(
 
     /** A group's state in the cluster and the time since it changed; see {@link GroupSummary}. */
     record ClusterState(
-            String state, List<String> nodes, boolean started, OptionalLong ageMillis) {}
+            OpenEnum<GroupStatus> state,
+            List<String> nodes,
+            boolean started,
+            OptionalLong ageMillis) {}
 
     /**
      * A health check that has a result.
@@ -90,10 +97,10 @@ record PublicStatus(
             // A file may list a server twice.
             Map<String, RealServer> servers = new LinkedHashMap<>();
             for (DirectorView.Server it : service.servers()) {
-                String reason = it.state().equals("out") ? OutReason.of(it.check()) : "";
+                OpenEnum<ServerStatus> state = OpenEnum.parse(ServerStatus.values(), it.state());
+                String reason = state.is(ServerStatus.OUT) ? OutReason.of(it.check()) : "";
                 servers.putIfAbsent(
-                        it.address(),
-                        new RealServer(it.address(), it.state(), it.weight(), reason));
+                        it.address(), new RealServer(it.address(), state, it.weight(), reason));
             }
             return new VirtualService(
                     service.address(), service.up(), List.copyOf(servers.values()));
@@ -101,10 +108,10 @@ record PublicStatus(
     }
 
     /** A real server; see {@link DirectorView.Server}. */
-    record RealServer(String address, String state, int weight, String outReason) {
+    record RealServer(String address, OpenEnum<ServerStatus> state, int weight, String outReason) {
         /** Whether its health check passes; it may still be drained. */
         boolean up() {
-            return !state.equals("out") && !state.equals("unknown");
+            return !state.is(ServerStatus.OUT) && !state.is(ServerStatus.UNKNOWN);
         }
     }
 
@@ -120,7 +127,7 @@ record PublicStatus(
         return new PublicStatus(
                 ConfigText.visible(state.clusterName()),
                 ConfigText.visible(document.self()),
-                document.state().equals("active") && !state.silent(),
+                document.state().is(NodeStatus.ACTIVE) && !state.silent(),
                 document.nodes().stream().map(node -> node(state, node)).toList(),
                 groups,
                 document.quorum().map(StatusDocument.Quorum::present),
@@ -178,20 +185,22 @@ record PublicStatus(
      * reported to the peers as stopped, except in maintenance. A partly started one is not running
      * either.
      */
-    private static String localState(StatusDocument document, GroupView group) {
-        var lost = new AdminView.Transition(group.name(), document.self(), "stopped");
+    private static OpenEnum<GroupStatus> localState(StatusDocument document, GroupView group) {
+        var lost =
+                new AdminView.Transition(
+                        group.name(), document.self(), OpenEnum.of(GroupStatus.STOPPED));
         boolean incomplete =
-                group.state().equals("running")
+                group.state().is(GroupStatus.RUNNING)
                         && document.admin().transitions().contains(lost)
                         && !document.admin().unmanaged().contains(group.name());
-        boolean partial = group.state().equals("running") && document.isPartial(group);
-        return incomplete || partial ? "stopped" : group.state();
+        boolean partial = group.state().is(GroupStatus.RUNNING) && document.isPartial(group);
+        return incomplete || partial ? OpenEnum.of(GroupStatus.STOPPED) : group.state();
     }
 
     private static Node node(StatusSource.NodeState state, StatusDocument.Node node) {
         boolean standby =
                 state.document().admin().settings().stream()
-                        .filter(setting -> setting.kind().equals("standby"))
+                        .filter(setting -> setting.kind().is(SettingKind.STANDBY))
                         .anyMatch(setting -> setting.target().equals(Optional.of(node.name())));
         return new Node(
                 ConfigText.visible(node.name()),
@@ -234,7 +243,7 @@ record PublicStatus(
     boolean serves(ResourceGroup group) {
         return operational
                 && quorate.orElse(true)
-                && group.state().equals("running")
+                && group.state().is(GroupStatus.RUNNING)
                 && group.owners().equals(List.of(self));
     }
 }

@@ -2,6 +2,8 @@ package heartbeat4j.monitoring;
 
 import heartbeat4j.control.Version;
 import heartbeat4j.control.status.AgeFormat;
+import heartbeat4j.control.status.LinkStatus;
+import heartbeat4j.control.status.NodeStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusProblem;
 import heartbeat4j.history.Failover;
@@ -104,7 +106,7 @@ final class StatusPage {
                 """,
                 status.problems().verdict().id(),
                 status.problems().verdict().name(),
-                members.stream().filter(it -> it.state().equals("active")).count(),
+                members.stream().filter(it -> it.state().is(NodeStatus.ACTIVE)).count(),
                 members.size(),
                 status.groups().values().stream().filter(it -> it.cluster().started()).count(),
                 status.groups().size(),
@@ -119,7 +121,7 @@ final class StatusPage {
         html.add("<section id=problems><h2>Needs attention</h2><ul>");
         for (StatusProblem problem : problems.stream().limit(PROBLEMS_MAX).toList()) {
             html.add("<li>");
-            html.state(problem.severity().id());
+            html.state(Tone.ofSeverity(problem.severity()), problem.severity().id());
             html.add(" {}<p class=note>Next: {}</p>", problem.summary(), problem.nextStep());
         }
         html.add("</ul>");
@@ -133,7 +135,9 @@ final class StatusPage {
         html.table("Node", "State", "Last seen", "Links");
         for (Node node : shown(status.nodes(), status.nodes().size(), StatusPage::nodeTone)) {
             html.add("<tr><th scope=row class=node>{}<td>", node.name());
-            html.state(node.state().equals("ping") ? "up" : node.state());
+            html.state(
+                    Tone.ofNode(node.state()),
+                    node.state().is(NodeStatus.PING) ? "up" : node.state().text());
             if (node.ping() || node.standby()) {
                 html.add(" <span class=time>{}</span>", node.ping() ? "ping node" : "standby");
             }
@@ -148,7 +152,7 @@ final class StatusPage {
             html.add("<td class=time>{}<td>", self ? "this node" : seen);
             for (StatusDocument.Link link : node.links()) {
                 html.add("<div>{} ", link.name());
-                html.state(link.state());
+                html.state(Tone.ofLink(link.state()), link.state().text());
                 html.add("</div>");
             }
         }
@@ -161,17 +165,18 @@ final class StatusPage {
             return;
         }
         html.add("<p>Quorum ");
-        html.state(status.quorate().get() ? "present" : "lost");
+        boolean quorate = status.quorate().get();
+        html.state(quorate ? Tone.OK : Tone.CRITICAL, quorate ? "present" : "lost");
         html.add(" <span class=note>{}</span></p>", status.votes());
     }
 
     private static Tone nodeTone(Node node) {
-        boolean linksUp = node.links().stream().allMatch(it -> it.state().equals("up"));
-        return tone(node.state(), node.standby() || !linksUp);
+        boolean linksUp = node.links().stream().allMatch(it -> it.state().is(LinkStatus.UP));
+        return tone(Tone.ofNode(node.state()), node.standby() || !linksUp);
     }
 
-    private static Tone tone(String state, boolean hasProblem) {
-        return Tone.of(state) == Tone.OK && hasProblem ? Tone.WARNING : Tone.of(state);
+    private static Tone tone(Tone ofState, boolean hasProblem) {
+        return ofState == Tone.OK && hasProblem ? Tone.WARNING : ofState;
     }
 
     private void groups(PublicStatus status) {
@@ -184,7 +189,10 @@ final class StatusPage {
                 shown(
                         status.groups().values(),
                         GROUPS_MAX,
-                        it -> tone(it.cluster().state(), withProblem.contains(it.name())));
+                        it ->
+                                tone(
+                                        Tone.ofGroup(it.cluster().state()),
+                                        withProblem.contains(it.name())));
         html.add("<section id=groups><h2>Groups</h2>");
         if (groups.size() <= ONE_TABLE_GROUPS_MAX) {
             groupTable(groups);
@@ -204,7 +212,7 @@ final class StatusPage {
         for (ResourceGroup group : groups) {
             PublicStatus.ClusterState cluster = group.cluster();
             html.add("<tr><th scope=row>{}<td>", group.name());
-            html.state(cluster.state());
+            html.state(Tone.ofGroup(cluster.state()), cluster.state().text());
             html.add(
                     "<td class=node>{}<td class=time>{}",
                     cluster.nodes().isEmpty() ? "-" : String.join(", ", cluster.nodes()),
@@ -223,7 +231,7 @@ final class StatusPage {
         }
         html.add("<section id=balancer><h2>Load balancer</h2>");
         if (answer.isEmpty()) {
-            html.state("unknown");
+            html.state(Tone.UNKNOWN, "unknown");
             html.add(" The load balancer does not answer.");
         }
         shown(services, SERVICES_MAX, StatusPage::serviceTone).forEach(this::pool);
@@ -232,22 +240,21 @@ final class StatusPage {
     }
 
     private static Tone serviceTone(VirtualService service) {
-        return tone(
-                service.up() ? "up" : "down", !service.servers().stream().allMatch(RealServer::up));
+        return tone(Tone.ofService(service), !service.servers().stream().allMatch(RealServer::up));
     }
 
     private void pool(VirtualService service) {
         List<RealServer> servers = service.servers();
         html.add("<h3>{} ", service.address());
-        html.state(service.up() ? "up" : "down");
+        html.state(Tone.ofService(service), service.up() ? "up" : "down");
         html.add(
                 " <span class=note>{} of {} real servers healthy</span></h3>",
                 servers.stream().filter(RealServer::up).count(),
                 servers.size());
         html.table("Real server", "State", "Weight", "Reason");
-        for (RealServer server : shown(servers, SERVERS_MAX, it -> Tone.of(it.state()))) {
+        for (RealServer server : shown(servers, SERVERS_MAX, it -> Tone.ofServer(it.state()))) {
             html.add("<tr><td>{}<td>", server.address());
-            html.state(server.state());
+            html.state(Tone.ofServer(server.state()), server.state().text());
             html.add("<td>{}<td>{}", server.weight(), server.outReason());
         }
         html.add("</table>");

@@ -1,8 +1,18 @@
 package heartbeat4j.monitoring;
 
+import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.control.status.LinkStatus;
+import heartbeat4j.control.status.NodeStatus;
+import heartbeat4j.control.status.OpenEnum;
+import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.history.Failover;
+
 import java.util.Locale;
 
-/** How the status page marks a state; its lists are sorted in this order. */
+/**
+ * How the status page marks a state; its lists are sorted in this order. A state that this release
+ * does not know is a warning.
+ */
 enum Tone {
     CRITICAL,
     UNKNOWN,
@@ -10,22 +20,68 @@ enum Tone {
     DISABLED,
     OK;
 
-    static Tone of(String state) {
-        return switch (state) {
-            case "active", "running", "up", "in", "ok", "ping", "present" -> OK;
-            case "dead",
-                    "failed",
-                    "blocked",
-                    "stopped",
-                    "partial",
-                    "down",
-                    "out",
-                    "lost",
-                    "critical" ->
-                    CRITICAL;
-            case "unknown" -> UNKNOWN;
-            case "disabled" -> DISABLED;
-            default -> WARNING;
+    static Tone ofNode(OpenEnum<NodeStatus> state) {
+        if (state.constant().isEmpty()) {
+            return WARNING;
+        }
+        return switch (state.constant().get()) {
+            case ACTIVE, UP, PING -> OK;
+            case INIT, OBSERVING -> WARNING;
+            case DEAD -> CRITICAL;
+        };
+    }
+
+    static Tone ofLink(OpenEnum<LinkStatus> state) {
+        if (state.constant().isEmpty()) {
+            return WARNING;
+        }
+        return switch (state.constant().get()) {
+            case UP -> OK;
+            case DEAD -> CRITICAL;
+        };
+    }
+
+    static Tone ofGroup(OpenEnum<GroupStatus> state) {
+        if (state.constant().isEmpty()) {
+            return WARNING;
+        }
+        return switch (state.constant().get()) {
+            case RUNNING -> OK;
+            case DISABLED -> DISABLED;
+            case STARTING, STOPPING, MAINTENANCE, OBSERVED -> WARNING;
+            case UNKNOWN -> UNKNOWN;
+            case STOPPED, PARTIAL, FAILED, BLOCKED -> CRITICAL;
+        };
+    }
+
+    static Tone ofServer(OpenEnum<ServerStatus> state) {
+        if (state.constant().isEmpty()) {
+            return WARNING;
+        }
+        return switch (state.constant().get()) {
+            case IN -> OK;
+            case DRAINED, MAINTENANCE, FULL -> WARNING;
+            case UNKNOWN -> UNKNOWN;
+            case OUT -> CRITICAL;
+        };
+    }
+
+    static Tone ofService(PublicStatus.VirtualService service) {
+        return service.up() ? OK : CRITICAL;
+    }
+
+    static Tone ofResult(Failover.Result result) {
+        return switch (result) {
+            case OK -> OK;
+            case INCOMPLETE -> WARNING;
+            case FAILED -> CRITICAL;
+        };
+    }
+
+    static Tone ofSeverity(StatusProblem.Severity severity) {
+        return switch (severity) {
+            case WARNING -> WARNING;
+            case CRITICAL -> CRITICAL;
         };
     }
 

@@ -1,6 +1,8 @@
 package heartbeat4j.vip;
 
+import heartbeat4j.control.status.OpenEnum;
 import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.VipStatus;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.host.address.AddressResource;
@@ -31,7 +33,8 @@ final class AnnouncementState {
                     Duration.ofSeconds(4));
 
     /** The status before the first announcement. */
-    static final View STARTING = new View("", "starting", "the address is being added", false);
+    static final View STARTING =
+            new View("", VipStatus.STARTING, "the address is being added", false);
 
     /**
      * The status of the address in {@code ha status}.
@@ -39,16 +42,22 @@ final class AnnouncementState {
      * @param on the interface; empty while it is on none
      * @param attention the status is a problem
      */
-    record View(String on, String state, String reason, boolean attention) {
+    record View(String on, VipStatus state, String reason, boolean attention) {
         /** The status when lease renewal fails, which overrides any other. */
         View notRenewed(String why) {
-            return new View(on, "not kept", "cannot renew the lease: " + why, true);
+            return new View(on, VipStatus.NOT_KEPT, "cannot renew the lease: " + why, true);
         }
 
         StatusDocument.Address row(
                 AddressResource address, GroupName group, Optional<StatusDocument.Lease> lease) {
             return new StatusDocument.Address(
-                    address.toString(), group.text(), on, state, reason, attention, lease);
+                    address.toString(),
+                    group.text(),
+                    on,
+                    OpenEnum.of(state),
+                    reason,
+                    attention,
+                    lease);
         }
     }
 
@@ -157,22 +166,22 @@ final class AnnouncementState {
 
     View view() {
         if (!error.isEmpty()) {
-            return of(duplicate ? "conflict" : "not announced", error, true);
+            return of(duplicate ? VipStatus.CONFLICT : VipStatus.NOT_ANNOUNCED, error, true);
         }
         if (!conflict.isEmpty()) {
-            return of("conflict", "%s also answers for it".formatted(conflict), true);
+            return of(VipStatus.CONFLICT, "%s also answers for it".formatted(conflict), true);
         }
         String times = "announced %dx".formatted(count);
         Optional<String> elsewhere = names(NeighbourCheck.Answer.Misdirected.class);
         if (elsewhere.isPresent()) {
             String what = "%s, not confirmed: %s sends to another host";
-            return of("not confirmed", what.formatted(times, elsewhere.get()), true);
+            return of(VipStatus.NOT_CONFIRMED, what.formatted(times, elsewhere.get()), true);
         }
         Optional<String> confirmed = names(NeighbourCheck.Answer.Confirmed.class);
         if (confirmed.isPresent() && confirmedAfter.isPresent()) {
             String what = "%s, confirmed by %s after %d ms";
             long after = confirmedAfter.get().toMillis();
-            return of("confirmed", what.formatted(times, confirmed.get(), after), false);
+            return of(VipStatus.CONFIRMED, what.formatted(times, confirmed.get(), after), false);
         }
         return unconfirmed(times);
     }
@@ -181,23 +190,23 @@ final class AnnouncementState {
         Optional<String> silent = names(NeighbourCheck.Answer.Silent.class);
         if (silent.isPresent()) {
             String what = "%s, not confirmed: %s does not answer";
-            return of("not confirmed", what.formatted(times, silent.get()), true);
+            return of(VipStatus.NOT_CONFIRMED, what.formatted(times, silent.get()), true);
         }
         Optional<String> unproven = names(NeighbourCheck.Answer.Unproven.class);
         if (unproven.isPresent()) {
             String what = "%s, not confirmed: %s does not answer pings";
-            return of("not confirmed", what.formatted(times, unproven.get()), false);
+            return of(VipStatus.NOT_CONFIRMED, what.formatted(times, unproven.get()), false);
         }
         for (NeighbourCheck.Answer answer : answers.values()) {
             if (answer instanceof NeighbourCheck.Answer.Failed(String reason)) {
-                return of("not confirmed", times + ", not confirmed: " + reason, true);
+                return of(VipStatus.NOT_CONFIRMED, times + ", not confirmed: " + reason, true);
             }
         }
         String why =
                 checking
                         ? ", checking the neighbours"
                         : ", not confirmed: no gateway, ping node or live peer in its subnet";
-        return of("announced", times + why, false);
+        return of(VipStatus.ANNOUNCED, times + why, false);
     }
 
     private Optional<String> names(Class<? extends NeighbourCheck.Answer> kind) {
@@ -209,7 +218,7 @@ final class AnnouncementState {
         return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names));
     }
 
-    private View of(String state, String reason, boolean attention) {
+    private View of(VipStatus state, String reason, boolean attention) {
         return new View(on, state, reason, attention);
     }
 }

@@ -3,6 +3,7 @@ package heartbeat4j.vip;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.VipStatus;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.address.AddressAction;
@@ -50,7 +51,7 @@ import java.util.function.Consumer;
 public final class VipManager implements AutoCloseable {
     /** The status when the daemon may not open raw sockets and leaves announcing to the script. */
     private static final AnnouncementState.View BY_SCRIPT =
-            new AnnouncementState.View("", "here", "announced by its script", false);
+            new AnnouncementState.View("", VipStatus.HERE, "announced by its script", false);
 
     /** The interval for checking whether the address scripts are still unmodified. */
     private static final Duration SCRIPT_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -385,7 +386,8 @@ public final class VipManager implements AutoCloseable {
     }
 
     private static AnnouncementState.View skipped(String why) {
-        return new AnnouncementState.View("", "missing", "its group runs without it: " + why, true);
+        return new AnnouncementState.View(
+                "", VipStatus.MISSING, "its group runs without it: " + why, true);
     }
 
     private StatusDocument.Lease lease(AddressStatus status) {

@@ -23,7 +23,8 @@ class DuplicateAddressRiskTest {
 
     private static StatusDocument.Address address(
             String text, Optional<StatusDocument.Lease> lease) {
-        return new StatusDocument.Address(text, text, "eth0", "announced", "", false, lease);
+        return new StatusDocument.Address(
+                text, text, "eth0", OpenEnum.of(VipStatus.ANNOUNCED), "", false, lease);
     }
 
     private static List<StatusDocument.Overlap> told(StatusDocument.Address... addresses) {

@@ -29,6 +29,31 @@ class FindingProblemsTest {
         StatusSchema.assertValid(StatusJson.write(document));
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void findingOfAnUnknownKindHasTheDaemonsSeverity(StatusProblem.Severity severity) {
+        status.finding("future", "web")
+                .set("problems", "[{severity:%s,text:'the finding'}]".formatted(severity.id()));
+
+        assertEquals(
+                List.of(new StatusProblem(Code.PEER_PROBLEM, severity, "primary", "the finding")),
+                StatusProblems.of(status.document()).list());
+    }
+
+    @Test
+    void findingOfAnUnknownKindIsNoProblemUnlessTheDaemonListsIt() {
+        status.finding("future", "web");
+
+        assertEquals(Verdict.OK, StatusProblems.of(status.document()).verdict());
+    }
+
+    @Test
+    void memberObstacleOfAnUnknownKindIsAProblem() {
+        status.set("condition.member_obstacles", "[{kind:future,node:secondary,text:t}]");
+
+        assertEquals(List.of(Code.PEER_HOLDS_STARTS), codes(StatusProblems.of(status.document())));
+    }
+
     @Test
     void deadStandbyIsOneProblemForTheClusterAndOneForTheGroup() {
         StatusDocument document = status.peerDead().finding("no_standby", "web").document();
@@ -54,7 +79,7 @@ class FindingProblemsTest {
         GroupSummary group =
                 GroupSummary.of(status.finding("partial", "web").document()).getFirst();
 
-        assertEquals("partial", group.state());
+        assertEquals("partial", group.state().text());
         assertFalse(group.started());
     }
 

@@ -230,14 +230,17 @@ public final class StatusFixture {
                                 "eth0", new TreeMap<>(Map.of("sent", 12L, "received", 11L)))),
                 List.of(
                         new StatusDocument.Helper(
-                                "respawn hacluster /usr/lib/monitor", "runs", "pid 812", false)),
+                                "respawn hacluster /usr/lib/monitor",
+                                HelperStatus.RUNS,
+                                "pid 812",
+                                false)),
                 Optional.empty(),
                 List.of(
                         new StatusDocument.Address(
                                 "192.0.2.10",
                                 "192.0.2.10",
                                 "eth0",
-                                "confirmed",
+                                OpenEnum.of(VipStatus.CONFIRMED),
                                 "announced 3x, confirmed by 192.0.2.254 after 4 ms",
                                 false,
                                 Optional.of(

@@ -98,6 +98,14 @@ class StatusSchemaTest {
         assertRewritten(FULL, FULL);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"state", "type", "holdings", "failback", "kind"})
+    void valueOfAnotherReleaseIsKept(String key) {
+        String text = FULL.replace(key + "\":\"", key + "\":\"Future_");
+
+        assertRewritten(text, text);
+    }
+
     @Test
     void sectionsThatAnOlderDaemonOmitsGetDefaults() {
         assertRewritten(

@@ -6,6 +6,8 @@ import heartbeat4j.cli.common.RequestSender;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.DaemonEndpoint;
 import heartbeat4j.control.status.AdminView;
+import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.control.status.OpenEnum;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusJson;
@@ -193,11 +195,11 @@ public final class ProgressReporter {
     }
 
     private static boolean busy(AdminView admin, AdminView.Transition transition) {
-        return switch (transition.state()) {
-            case "failed", "blocked" -> false;
-            case "stopped" -> !admin.unmanaged().contains(transition.group());
-            default -> true;
-        };
+        OpenEnum<GroupStatus> state = transition.state();
+        if (state.is(GroupStatus.STOPPED)) {
+            return !admin.unmanaged().contains(transition.group());
+        }
+        return !state.is(GroupStatus.FAILED) && !state.is(GroupStatus.BLOCKED);
     }
 
     private static boolean awaitsOwner(StatusDocument status, GroupView group) {

@@ -4,6 +4,8 @@ import heartbeat4j.cli.admin.WaitGoals.Goal;
 import heartbeat4j.cli.common.CompletionPlaceholders;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.common.OperatorRequest;
+import heartbeat4j.control.status.NodeStatus;
+import heartbeat4j.control.status.SettingKind;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 
@@ -71,7 +73,7 @@ public final class SettingCommands {
             }
             StatusDocument status = answer.get();
             for (StatusDocument.Node node : status.nodes()) {
-                if (!node.ping() && node.state().equals("dead")) {
+                if (!node.ping() && node.state().is(NodeStatus.DEAD)) {
                     err.println("ha: node " + node.name() + " is down; it gets the setting later");
                 }
             }
@@ -142,7 +144,7 @@ public final class SettingCommands {
         List<String> warnings(StatusDocument status) {
             if (off) {
                 return status.admin().settings().stream()
-                        .filter(it -> it.kind().equals("maintenance"))
+                        .filter(it -> it.kind().is(SettingKind.MAINTENANCE))
                         .map(it -> it.target().map("group "::concat).orElse("the whole cluster"))
                         .map(it -> it + " is still in maintenance")
                         .toList();

@@ -1,5 +1,6 @@
 package heartbeat4j.cli.admin;
 
+import heartbeat4j.control.status.NodeStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 
@@ -37,7 +38,7 @@ public final class WaitGoals {
     }
 
     private static boolean dead(StatusDocument status, String node) {
-        return status.node(node).filter(it -> it.state().equals("dead")).isPresent();
+        return status.node(node).filter(it -> it.state().is(NodeStatus.DEAD)).isPresent();
     }
 
     /** Each of these groups is disabled, or runs on one node that satisfies the rule. */

@@ -4,6 +4,7 @@ import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.DaemonEndpoint;
 import heartbeat4j.control.status.AdminView;
+import heartbeat4j.control.status.GroupStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusJson;
@@ -48,7 +49,10 @@ public final class WaitReasons {
     private static Optional<String> transition(StatusDocument status, GroupView group) {
         return status.admin().transitions().stream()
                 .filter(it -> it.group().equals(group.name()))
-                .filter(it -> it.state().equals("starting") || it.state().equals("stopping"))
+                .filter(
+                        it ->
+                                it.state().is(GroupStatus.STARTING)
+                                        || it.state().is(GroupStatus.STOPPING))
                 .findFirst()
                 .map(
                         it ->
@@ -65,7 +69,10 @@ public final class WaitReasons {
 
     private static boolean startsElsewhere(StatusDocument status, GroupView group, String node) {
         return status.admin().transitions().stream()
-                .filter(it -> it.group().equals(group.name()) && it.state().equals("starting"))
+                .filter(
+                        it ->
+                                it.group().equals(group.name())
+                                        && it.state().is(GroupStatus.STARTING))
                 .anyMatch(it -> !it.node().equalsIgnoreCase(node));
     }
 

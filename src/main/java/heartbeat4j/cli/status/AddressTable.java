@@ -36,7 +36,7 @@ final class AddressTable {
                             lease.flatMap(Lease::refreshedMillis).map(StatusView::ago).orElse("-"),
                             lease.map(l -> l.lost() + "x").orElse("-"),
                             address.on(),
-                            address.state(),
+                            address.state().text(),
                             address.reason()));
         }
         return rows;

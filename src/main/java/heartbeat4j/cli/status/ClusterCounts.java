@@ -1,6 +1,7 @@
 package heartbeat4j.cli.status;
 
 import heartbeat4j.control.status.GroupSummary;
+import heartbeat4j.control.status.NodeStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.Node;
 
@@ -15,7 +16,7 @@ record ClusterCounts(long online, long nodes, long started, long here, long grou
     static ClusterCounts of(StatusDocument document, List<GroupSummary> groups) {
         List<Node> members = document.nodes().stream().filter(node -> !node.ping()).toList();
         return new ClusterCounts(
-                members.stream().filter(node -> node.state().equals("active")).count(),
+                members.stream().filter(node -> node.state().is(NodeStatus.ACTIVE)).count(),
                 members.size(),
                 groups.stream().filter(GroupSummary::started).count(),
                 startedOn(document.self(), groups),

@@ -1,6 +1,8 @@
 package heartbeat4j.cli.status;
 
+import heartbeat4j.control.status.OpenEnum;
 import heartbeat4j.control.status.PendingFence;
+import heartbeat4j.control.status.SettingKind;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.Decision;
 import heartbeat4j.control.status.StatusDocument.GroupView;
@@ -131,10 +133,10 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         document.admin().settings().stream()
                 .filter(
                         it ->
-                                it.kind().equals("standby")
+                                it.kind().is(SettingKind.STANDBY)
                                         && it.target().equals(Optional.of(node.name())))
                 .forEach(it -> lines.add("  standby       " + SettingsView.origin(it)));
-        lines.add("  holds         " + node.holdings().orElse("unknown"));
+        lines.add("  holds         " + node.holdings().map(OpenEnum::text).orElse("unknown"));
         if (node.self() && document.condition().health() > 0) {
             lines.add("  condition     " + document.condition().words());
         }

@@ -24,7 +24,7 @@ final class GroupTable {
                     new ArrayList<>(
                             List.of(
                                     it.group().name(),
-                                    it.state(),
+                                    it.state().text(),
                                     nodes,
                                     age(it.group().ageMillis()),
                                     "")));

@@ -2,6 +2,7 @@ package heartbeat4j.cli.status;
 
 import heartbeat4j.control.status.HealthCheckStatus;
 import heartbeat4j.control.status.NotifyStatus;
+import heartbeat4j.control.status.OpenEnum;
 import heartbeat4j.control.status.StatusDocument;
 
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ final class HealthView {
             rows.add(
                     List.of(
                             check.name(),
-                            check.state(),
+                            OpenEnum.textOf(check.state()),
                             ago(check.sinceMillis(), "-"),
                             next(check.nextMillis()),
                             onFailure(check),
@@ -81,7 +82,11 @@ final class HealthView {
                                                 .formatted(check.weight().getAsInt());
                 lines.add(
                         "  check         %s is %s: %s%s"
-                                .formatted(check.name(), check.state(), check.answer(), follows));
+                                .formatted(
+                                        check.name(),
+                                        OpenEnum.textOf(check.state()),
+                                        check.answer(),
+                                        follows));
             }
         }
         for (NotifyStatus status : document.notified()) {

@@ -1,5 +1,6 @@
 package heartbeat4j.cli.status;
 
+import heartbeat4j.control.status.NodeStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 
@@ -62,7 +63,9 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
         boolean unknown =
                 document.nodes().stream()
                         .anyMatch(
-                                node -> node.holdings().isEmpty() && node.state().equals("active"));
+                                node ->
+                                        node.holdings().isEmpty()
+                                                && node.state().is(NodeStatus.ACTIVE));
         return unknown ? "unknown" : "nobody";
     }
 }

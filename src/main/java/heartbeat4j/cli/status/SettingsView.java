@@ -1,6 +1,7 @@
 package heartbeat4j.cli.status;
 
 import heartbeat4j.control.status.AdminView;
+import heartbeat4j.control.status.SettingKind;
 import heartbeat4j.control.status.StatusDocument;
 
 import java.time.Instant;
@@ -24,12 +25,12 @@ final class SettingsView {
             return "The cluster is in maintenance";
         }
         String target = setting.target().get();
-        if (setting.kind().equals("standby")) {
+        if (setting.kind().is(SettingKind.STANDBY)) {
             return "Node %s is in standby".formatted(target);
         }
         boolean known = document.groups().stream().anyMatch(it -> it.name().equals(target));
         if (known
-                && setting.kind().equals("disabled")
+                && setting.kind().is(SettingKind.DISABLED)
                 && !document.admin().disabled().contains(target)) {
             return "Group %s is partly disabled".formatted(target);
         }
@@ -37,7 +38,7 @@ final class SettingsView {
                 .formatted(
                         target,
                         known ? "" : " (not in haresources)",
-                        setting.kind().equals("disabled") ? "disabled" : "in maintenance");
+                        setting.kind().is(SettingKind.DISABLED) ? "disabled" : "in maintenance");
     }
 
     /** Who set it and when, and when it ends. */

@@ -1,7 +1,11 @@
 package heartbeat4j.cli.status;
 
 import heartbeat4j.control.status.AdminView;
+import heartbeat4j.control.status.GroupStatus;
 import heartbeat4j.control.status.GroupSummary;
+import heartbeat4j.control.status.NodeStatus;
+import heartbeat4j.control.status.OpenEnum;
+import heartbeat4j.control.status.SettingKind;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusDocument.Node;
@@ -80,19 +84,24 @@ final class ShortView {
 
     private static String describe(GroupSummary it) {
         String state =
-                switch (it.state()) {
-                    case "maintenance" -> "is in maintenance";
-                    case "unknown" -> "is in an unknown state";
-                    case "partial" -> "is only partly running";
-                    case "failed" -> "has failed";
-                    default -> "is " + it.state();
-                };
+                it.state().constant().map(ShortView::describeState).orElse("is " + it.state());
         String nodes = it.nodes().isEmpty() ? "" : " on " + String.join(" and ", it.nodes());
         String age =
                 it.group().ageMillis().isEmpty()
                         ? ""
                         : ", age " + GroupTable.age(it.group().ageMillis());
         return "group " + it.group().name() + " " + state + nodes + age;
+    }
+
+    private static String describeState(GroupStatus state) {
+        return switch (state) {
+            case MAINTENANCE -> "is in maintenance";
+            case UNKNOWN -> "is in an unknown state";
+            case PARTIAL -> "is only partly running";
+            case FAILED -> "has failed";
+            case STOPPED, STARTING, RUNNING, STOPPING, BLOCKED, OBSERVED, DISABLED ->
+                    "is " + OpenEnum.textOf(state);
+        };
     }
 
     private String verdict(String summary) {
@@ -178,13 +187,13 @@ final class ShortView {
     private String state(Node node) {
         for (AdminView.Setting setting : document.admin().settings()) {
             boolean standby =
-                    setting.kind().equals("standby")
+                    setting.kind().is(SettingKind.STANDBY)
                             && setting.target().equals(Optional.of(node.name()));
-            if (standby && node.state().equals("active")) {
-                return "standby";
+            if (standby && node.state().is(NodeStatus.ACTIVE)) {
+                return OpenEnum.textOf(SettingKind.STANDBY);
             }
         }
-        return node.state();
+        return node.state().text();
     }
 
     private void groups(StringJoiner lines) {

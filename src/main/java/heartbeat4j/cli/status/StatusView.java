@@ -1,5 +1,6 @@
 package heartbeat4j.cli.status;
 
+import heartbeat4j.control.status.OpenEnum;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusDocument.Node;
@@ -79,11 +80,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
                 + " is "
                 + document.state()
                 + ", holds "
-                + switch (document.holdings()) {
-                    case "none" -> "no groups";
-                    case "all" -> "all groups";
-                    default -> "the " + document.holdings() + " groups";
-                }
+                + document.describeHoldings()
                 + ", "
                 + (document.settled()
                         ? paint(GREEN, "settled")
@@ -108,7 +105,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
             rows.add(
                     List.of(
                                     node.name(),
-                                    node.state(),
+                                    node.state().text(),
                                     holds(node),
                                     lastSeen(node),
                                     linksOf(node),
@@ -119,14 +116,18 @@ public record StatusView(StatusDocument document, boolean coloured) {
     }
 
     private String holds(Node node) {
-        return node.self() ? document.holdings() : node.holdings().orElse("-");
+        return node.self()
+                ? document.holdings().text()
+                : node.holdings().map(OpenEnum::text).orElse("-");
     }
 
     static String lastSeen(Node node) {
         if (node.self()) {
             return "this node";
         }
-        return node.silentMillis().isPresent() ? ago(node.silentMillis().getAsLong()) : "never";
+        return node.silentMillis().isPresent()
+                ? ago(node.silentMillis().getAsLong())
+                : CellColours.NEVER;
     }
 
     static String linksOf(Node node) {
@@ -148,8 +149,8 @@ public record StatusView(StatusDocument document, boolean coloured) {
             rows.add(
                     List.of(
                             group.name(),
-                            group.state(),
-                            owners.isEmpty() ? "nobody" : String.join(", ", owners),
+                            group.state().text(),
+                            owners.isEmpty() ? CellColours.NOBODY : String.join(", ", owners),
                             group.preferred(),
                             group.claimed() ? "yes" : "no",
                             group.reason()));
@@ -171,7 +172,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         }
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("HELPER", "STATE", "REASON"));
-        document.helpers().forEach(h -> rows.add(List.of(h.name(), h.state(), h.reason())));
+        document.helpers().forEach(h -> rows.add(List.of(h.name(), h.state().text(), h.reason())));
         lines.add("");
         table(rows, lines);
     }
@@ -212,13 +213,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
     }
 
     private String painted(String cell) {
-        return switch (cell) {
-            case "active", "ping", "running", "passing" -> paint(GREEN, cell);
-            case "init", "up", "starting", "stopping", "unknown", "standby", "maintenance" ->
-                    paint(YELLOW, cell);
-            case "dead", "failed", "blocked", "nobody", "never", "failing" -> paint(RED, cell);
-            default -> cell.endsWith(" dead") ? paint(RED, cell) : cell;
-        };
+        return CellColours.of(cell).map(colour -> paint(colour, cell)).orElse(cell);
     }
 
     void decisions(StringJoiner lines) {

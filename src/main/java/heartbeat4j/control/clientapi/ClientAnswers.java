@@ -31,8 +31,9 @@ final class ClientAnswers {
         return Optional.ofNullable(
                 switch (kind) {
                     case "nodelist" -> nodeList();
-                    case "nodestatus" -> ofNode(kind, request, "st", StatusDocument.Node::state);
-                    case "nodetype" -> ofNode(kind, request, "nodetype", StatusDocument.Node::type);
+                    case "nodestatus" -> ofNode(kind, request, "st", node -> node.state().text());
+                    case "nodetype" ->
+                            ofNode(kind, request, "nodetype", node -> node.type().text());
                     case "nodeweight" -> ofNode(kind, request, "weight", this::weight);
                     case "nodesite" -> ofNode(kind, request, "site", this::site);
                     case "numnodes" -> numberOfNodes();
@@ -72,9 +73,9 @@ final class ClientAnswers {
                             "node",
                             node.name(),
                             "nodetype",
-                            node.type(),
+                            node.type().text(),
                             "st",
-                            node.state()));
+                            node.state().text()));
         }
         return numbered(replies);
     }
@@ -123,7 +124,7 @@ final class ClientAnswers {
     }
 
     private static ClientMessage linkReply(StatusDocument.Link link) {
-        return reply("iflist", "ifname", link.name(), "st", link.state());
+        return reply("iflist", "ifname", link.name(), "st", link.state().text());
     }
 
     private List<ClientMessage> linkStatus(ClientMessage request) {
@@ -133,7 +134,7 @@ final class ClientAnswers {
                         .flatMap(node -> node.links().stream())
                         .filter(link -> link.name().equals(wanted))
                         .findFirst()
-                        .map(link -> ok("ifstatus", "st", link.state()))
+                        .map(link -> ok("ifstatus", "st", link.state().text()))
                         .orElseGet(() -> bad("ifstatus", INVALID)));
     }
 
@@ -157,7 +158,10 @@ final class ClientAnswers {
         }
         StatusDocument status = daemon.status();
         return List.of(
-                ok("getrsc", "rsc_hold", status.settled() ? status.holdings() : "transition"));
+                ok(
+                        "getrsc",
+                        "rsc_hold",
+                        status.settled() ? status.holdings().text() : "transition"));
     }
 
     private List<ClientMessage> uuid(ClientMessage request) {

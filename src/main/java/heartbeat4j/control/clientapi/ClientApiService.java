@@ -1,5 +1,6 @@
 package heartbeat4j.control.clientapi;
 
+import heartbeat4j.control.status.NodeStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
@@ -244,7 +245,7 @@ public final class ClientApiService {
                 request.text("node").flatMap(name -> daemon.status().node(name));
         if (wanted.isEmpty() || node.isEmpty()) {
             deliver(client, ClientAnswers.bad("clientstatus", ClientAnswers.INVALID));
-        } else if (node.get().self() || !node.get().state().equals("active")) {
+        } else if (node.get().self() || !node.get().state().is(NodeStatus.ACTIVE)) {
             boolean online = node.get().self() && isOnline(wanted.get());
             deliver(
                     client,

@@ -16,7 +16,7 @@ final class AddressJson {
         json.addProperty("address", address.address());
         json.addProperty("group", address.group());
         json.addProperty("on", address.on());
-        json.addProperty("state", address.state());
+        json.addProperty("state", address.state().text());
         json.addProperty("reason", address.reason());
         json.addProperty("attention", address.attention());
         address.lease().ifPresent(lease -> add(lease, json));
@@ -29,7 +29,7 @@ final class AddressJson {
                 // An older daemon omits the key.
                 json.has("group") ? json.get("group").getAsString() : "",
                 json.get("on").getAsString(),
-                json.get("state").getAsString(),
+                OpenEnum.parse(VipStatus.values(), json.get("state").getAsString()),
                 json.get("reason").getAsString(),
                 json.get("attention").getAsBoolean(),
                 json.has("lost") ? Optional.of(lease(json)) : Optional.empty());

@@ -26,7 +26,7 @@ final class AdminJson {
 
     private static JsonObject setting(AdminView.Setting setting) {
         JsonObject json = new JsonObject();
-        json.addProperty("kind", setting.kind());
+        json.addProperty("kind", setting.kind().text());
         setting.target().ifPresent(it -> json.addProperty("target", it));
         json.addProperty("user", setting.user());
         json.addProperty("node", setting.node());
@@ -39,7 +39,7 @@ final class AdminJson {
         JsonObject json = new JsonObject();
         json.addProperty("group", transition.group());
         json.addProperty("node", transition.node());
-        json.addProperty("state", transition.state());
+        json.addProperty("state", transition.state().text());
         return json;
     }
 
@@ -63,7 +63,7 @@ final class AdminJson {
 
     private static AdminView.Setting readSetting(JsonObject json) {
         return new AdminView.Setting(
-                json.get("kind").getAsString(),
+                OpenEnum.parse(SettingKind.values(), json.get("kind").getAsString()),
                 Optional.ofNullable(json.get("target")).map(JsonElement::getAsString),
                 json.get("user").getAsString(),
                 json.get("node").getAsString(),
@@ -75,7 +75,7 @@ final class AdminJson {
         return new AdminView.Transition(
                 json.get("group").getAsString(),
                 json.get("node").getAsString(),
-                json.get("state").getAsString());
+                OpenEnum.parse(GroupStatus.values(), json.get("state").getAsString()));
     }
 
     private static List<String> readStrings(JsonObject json, String name) {

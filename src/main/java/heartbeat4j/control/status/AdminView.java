@@ -5,10 +5,9 @@ import heartbeat4j.core.status.AdminStatus;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
-/** The {@link AdminStatus} of a status document, in plain strings and numbers. */
+/** The {@link AdminStatus} of a status document. */
 public record AdminView(
         List<Setting> settings,
         List<String> unconfirmed,
@@ -24,13 +23,12 @@ public record AdminView(
     /**
      * A setting that is on.
      *
-     * @param kind maintenance, standby or disabled
      * @param target a group or node; absent for the whole cluster
      * @param node where the command was given
      * @param setAt Unix seconds
      */
     public record Setting(
-            String kind,
+            OpenEnum<SettingKind> kind,
             Optional<String> target,
             String user,
             String node,
@@ -38,7 +36,7 @@ public record AdminView(
             Optional<Long> leftMillis) {}
 
     /** A group is not in its wanted state on that node. */
-    public record Transition(String group, String node, String state) {}
+    public record Transition(String group, String node, OpenEnum<GroupStatus> state) {}
 
     public AdminView {
         settings = List.copyOf(settings);
@@ -63,7 +61,7 @@ public record AdminView(
 
     private static Setting of(AdminStatus.Setting setting) {
         return new Setting(
-                setting.kind().word(),
+                OpenEnum.of(SettingKind.of(setting.kind())),
                 Optional.of(setting.target()).filter(it -> !it.equals(AdminSetting.CLUSTER)),
                 setting.user(),
                 setting.node().text(),
@@ -75,7 +73,7 @@ public record AdminView(
         return new Transition(
                 transition.group().text(),
                 transition.node().text(),
-                transition.state().name().toLowerCase(Locale.ROOT));
+                OpenEnum.of(GroupStatus.of(transition.state())));
     }
 
     private static List<String> names(List<?> values) {
@@ -83,7 +81,7 @@ public record AdminView(
     }
 
     /** The state of that group on that node, unless it is the wanted one. */
-    public Optional<String> transition(String group, String node) {
+    public Optional<OpenEnum<GroupStatus>> transition(String group, String node) {
         return transitions.stream()
                 .filter(it -> it.group().equals(group) && it.node().equals(node))
                 .map(Transition::state)

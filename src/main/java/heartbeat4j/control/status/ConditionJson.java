@@ -12,8 +12,10 @@ import heartbeat4j.core.status.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Writes and reads the node's own condition in the status JSON. */
 final class ConditionJson {
@@ -57,8 +59,9 @@ final class ConditionJson {
         return json;
     }
 
-    /** Older daemons omit the object or some of its keys. */
-    static Status.Condition read(JsonObject json) {
+    /** Reads the condition of a whole status. Older daemons omit it, or some of its keys. */
+    static Status.Condition read(JsonObject status) {
+        JsonObject json = status.getAsJsonObject("condition");
         if (json == null) {
             return Status.Condition.HEALTHY;
         }
@@ -79,16 +82,44 @@ final class ConditionJson {
                 waits,
                 unheard,
                 obstacles(json),
-                json.has("findings")
-                        ? StatusJson.list(json, "findings", ConditionJson::readFinding)
-                        : List.of());
+                findings(json, status));
     }
 
-    private static Finding readFinding(JsonObject json) {
-        return new Finding(
-                Finding.Kind.valueOf(json.get("kind").getAsString().toUpperCase(Locale.ROOT)),
-                json.get("subject").getAsString(),
-                json.get("text").getAsString());
+    private static List<Finding> findings(JsonObject condition, JsonObject status) {
+        List<Finding> findings = new ArrayList<>();
+        if (condition.has("findings")) {
+            for (JsonElement element : condition.getAsJsonArray("findings")) {
+                readFinding(element.getAsJsonObject(), status).ifPresent(findings::add);
+            }
+        }
+        return findings;
+    }
+
+    private static Optional<Finding> readFinding(JsonObject json, JsonObject status) {
+        String text = json.get("text").getAsString();
+        return readKind(json, Finding.Kind.values())
+                .map(kind -> new Finding(kind, json.get("subject").getAsString(), text))
+                .or(() -> findingOfNewerDaemon(text, status));
+    }
+
+    /**
+     * Only the daemon knows whether a finding of a new kind is a problem. If it lists it as one,
+     * the finding becomes a general problem of that node with the same severity, so that the
+     * verdict is the daemon's.
+     */
+    private static Optional<Finding> findingOfNewerDaemon(String text, JsonObject status) {
+        for (JsonElement element : status.getAsJsonArray("problems")) {
+            JsonObject problem = element.getAsJsonObject();
+            if (problem.get("text").getAsString().equals(text)) {
+                String severity = problem.get("severity").getAsString();
+                Finding.Kind kind =
+                        severity.equals(StatusProblem.Severity.WARNING.id())
+                                ? Finding.Kind.PEER_WARNING
+                                : Finding.Kind.PEER_CRITICAL;
+                return Optional.of(new Finding(kind, status.get("self").getAsString(), text));
+            }
+        }
+        return Optional.empty();
     }
 
     private static List<MemberObstacle> obstacles(JsonObject condition) {
@@ -96,14 +127,22 @@ final class ConditionJson {
         if (condition.has("member_obstacles")) {
             for (JsonElement element : condition.getAsJsonArray("member_obstacles")) {
                 JsonObject json = element.getAsJsonObject();
-                String kind = json.get("kind").getAsString().toUpperCase(Locale.ROOT);
+                // A newer daemon's kind gets the most general remedy.
+                MemberObstacle.Kind kind =
+                        readKind(json, MemberObstacle.Kind.values())
+                                .orElse(MemberObstacle.Kind.PEER_HOLDS_STARTS);
                 obstacles.add(
                         new MemberObstacle(
-                                MemberObstacle.Kind.valueOf(kind),
+                                kind,
                                 NodeName.of(json.get("node").getAsString()),
                                 json.get("text").getAsString()));
             }
         }
         return obstacles;
+    }
+
+    private static <E extends Enum<E>> Optional<E> readKind(JsonObject json, E[] kinds) {
+        String name = json.get("kind").getAsString();
+        return Stream.of(kinds).filter(it -> it.name().equalsIgnoreCase(name)).findFirst();
     }
 }

@@ -9,17 +9,24 @@ import java.util.stream.Collectors;
 /**
  * A group's state in the cluster, as opposed to its state on this node.
  *
- * @param state running, partial, starting, stopping, stopped, failed, blocked, disabled,
- *     maintenance, or unknown, as when its owner is dead
+ * @param state unknown if its owner is dead, or before the initial probe
  * @param nodes where it is in that state; empty if it is stopped or disabled
  */
-public record GroupSummary(GroupView group, String state, List<String> nodes) {
+public record GroupSummary(GroupView group, OpenEnum<GroupStatus> state, List<String> nodes) {
     /** The states that a group can have on a node that does not own it, most important first. */
-    private static final List<String> WITHOUT_OWNER =
-            List.of("blocked", "starting", "stopping", "failed");
+    private static final List<GroupStatus> WITHOUT_OWNER =
+            List.of(
+                    GroupStatus.BLOCKED,
+                    GroupStatus.STARTING,
+                    GroupStatus.STOPPING,
+                    GroupStatus.FAILED);
 
     public GroupSummary {
         nodes = List.copyOf(nodes);
+    }
+
+    private GroupSummary(GroupView group, GroupStatus state, List<String> nodes) {
+        this(group, OpenEnum.of(state), nodes);
     }
 
     /** One for each group of a daemon's status, in haresources order. */
@@ -36,39 +43,48 @@ public record GroupSummary(GroupView group, String state, List<String> nodes) {
             StatusDocument document, GroupView group, List<AdminView.Transition> transitions) {
         List<String> owners = document.owners(group);
         if (owners.stream().anyMatch(document::dead)) {
-            return new GroupSummary(group, "unknown", owners);
+            return new GroupSummary(group, GroupStatus.UNKNOWN, owners);
         }
         if (document.admin().unmanaged().contains(group.name())) {
             return new GroupSummary(
-                    group, document.isPartial(group) ? "partial" : "maintenance", owners);
+                    group,
+                    document.isPartial(group) ? GroupStatus.PARTIAL : GroupStatus.MAINTENANCE,
+                    owners);
         }
         if (!owners.isEmpty()) {
-            String state =
+            OpenEnum<GroupStatus> state =
                     transitions.stream()
                             .filter(it -> owners.contains(it.node()))
                             .map(AdminView.Transition::state)
                             .findFirst()
-                            .orElse(owners.contains(document.self()) ? group.state() : "running");
-            boolean partial = state.equals("running") && document.isPartial(group);
-            return new GroupSummary(group, partial ? "partial" : state, owners);
+                            .orElse(
+                                    owners.contains(document.self())
+                                            ? group.state()
+                                            : OpenEnum.of(GroupStatus.RUNNING));
+            boolean partial = state.is(GroupStatus.RUNNING) && document.isPartial(group);
+            return new GroupSummary(
+                    group, partial ? OpenEnum.of(GroupStatus.PARTIAL) : state, owners);
         }
-        for (String state : WITHOUT_OWNER) {
-            if (group.state().equals(state)) {
+        for (GroupStatus state : WITHOUT_OWNER) {
+            if (group.state().is(state)) {
                 return new GroupSummary(group, state, List.of(document.self()));
             }
             for (AdminView.Transition transition : transitions) {
-                if (transition.state().equals(state)) {
+                if (transition.state().is(state)) {
                     return new GroupSummary(group, state, List.of(transition.node()));
                 }
             }
         }
         // Before the initial probe, a group may be running here.
-        String state = group.state().equals("unknown") ? "unknown" : "stopped";
-        return new GroupSummary(group, document.disabled(group) ? "disabled" : state, List.of());
+        GroupStatus state =
+                group.state().is(GroupStatus.UNKNOWN) ? GroupStatus.UNKNOWN : GroupStatus.STOPPED;
+        return new GroupSummary(
+                group, document.disabled(group) ? GroupStatus.DISABLED : state, List.of());
     }
 
     /** Whether it runs, or has an owner that leaves it alone during maintenance. */
     public boolean started() {
-        return state.equals("running") || (state.equals("maintenance") && !nodes.isEmpty());
+        return state.is(GroupStatus.RUNNING)
+                || (state.is(GroupStatus.MAINTENANCE) && !nodes.isEmpty());
     }
 }

@@ -35,6 +35,13 @@ public record HealthCheckStatus(
         String lastResult,
         OptionalLong answeredMillis,
         OptionalLong nextMillis) {
+    /** Whether a check passes; unknown before its first result. */
+    public enum State {
+        PASSING,
+        FAILING,
+        UNKNOWN
+    }
+
     public HealthCheckStatus {
         groups = List.copyOf(groups);
     }
@@ -68,8 +75,8 @@ public record HealthCheckStatus(
     }
 
     /** The state as {@code ha status} shows it. */
-    public String state() {
-        return good.map(it -> it ? "passing" : "failing").orElse("unknown");
+    public State state() {
+        return good.map(it -> it ? State.PASSING : State.FAILING).orElse(State.UNKNOWN);
     }
 
     /** The last result, and the progress towards a state change. */

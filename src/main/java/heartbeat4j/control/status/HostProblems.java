@@ -16,6 +16,9 @@ import java.util.Set;
  * The problems that the daemon detects outside the core: devices, files, addresses and programs.
  */
 public final class HostProblems {
+    private static final Set<VipStatus> UNUSABLE_ADDRESS =
+            Set.of(VipStatus.CONFLICT, VipStatus.MISSING, VipStatus.NOT_KEPT);
+
     private final String self;
     private final List<StatusProblem> problems = new ArrayList<>();
 
@@ -49,7 +52,7 @@ public final class HostProblems {
                     default -> Code.FENCE_DEVICE_FAILED;
                 };
         String text = helper.name() + " is " + helper.state() + ": " + helper.reason();
-        Severity severity = helper.state().equals(Helper.UNSAFE) ? CRITICAL : WARNING;
+        Severity severity = helper.state().is(HelperStatus.UNSAFE) ? CRITICAL : WARNING;
         add(code, severity, self, text);
     }
 
@@ -64,7 +67,7 @@ public final class HostProblems {
     }
 
     private void address(StatusDocument.Address address) {
-        boolean unusable = Set.of("conflict", "missing", "not kept").contains(address.state());
+        boolean unusable = address.state().isAnyOf(UNUSABLE_ADDRESS);
         String text = "address " + address.address() + ": " + address.reason();
         add(Code.ADDRESS_FAILED, unusable ? CRITICAL : WARNING, address.address(), text);
     }

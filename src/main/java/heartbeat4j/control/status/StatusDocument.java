@@ -5,6 +5,7 @@ import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.observer.Observation;
+import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupFinder;
 import heartbeat4j.core.resource.GroupName;
@@ -15,7 +16,6 @@ import heartbeat4j.core.status.Status;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -25,10 +25,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The answer to {@code status}: the state of the core and of the daemon, in plain strings and
- * numbers. {@link StatusJson} writes and reads it.
+ * The answer to {@code status}: the state of the core and of the daemon, in strings, numbers and
+ * {@link OpenEnum} values. {@link StatusJson} writes and reads it.
  *
- * @param holdings none, local, foreign or all; what {@code cl_status rscstatus} says when settled
+ * @param holdings what {@code cl_status rscstatus} says when settled
  * @param nodes cluster members and ping nodes in ha.cf order
  * @param pings a sentence on how many ping nodes this node and the peer reach; may be empty
  * @param quorum present in a cluster of more than two nodes
@@ -48,11 +48,11 @@ public record StatusDocument(
         String version,
         long pid,
         String self,
-        String state,
+        OpenEnum<NodeStatus> state,
         String phase,
         boolean settled,
-        String holdings,
-        String failback,
+        OpenEnum<Holdings> holdings,
+        OpenEnum<Failback> failback,
         long generation,
         List<Node> nodes,
         List<GroupView> groups,
@@ -92,20 +92,18 @@ public record StatusDocument(
     /**
      * A cluster member or ping node.
      *
-     * @param type normal or ping
-     * @param state init, up, active, ping or dead
      * @param silentMillis the time since its last heartbeat; absent if none was received, and for
      *     this node
      * @param version a peer's software version, once known
      */
     public record Node(
             String name,
-            String type,
+            OpenEnum<Status.Kind> type,
             boolean self,
-            String state,
+            OpenEnum<NodeStatus> state,
             long generation,
             OptionalLong silentMillis,
-            Optional<String> holdings,
+            Optional<OpenEnum<Holdings>> holdings,
             List<Link> links,
             Optional<String> version) {
         public Node {
@@ -113,15 +111,15 @@ public record StatusDocument(
         }
 
         public boolean ping() {
-            return type.equals("ping");
+            return type.is(Status.Kind.PING);
         }
     }
 
-    /** A heartbeat link to a node, with "up" or "dead". */
-    public record Link(String name, String state) {}
+    /** A heartbeat link to a node. */
+    public record Link(String name, OpenEnum<LinkStatus> state) {}
 
     /**
-     * A resource group as this node sees it; the state is a word such as running.
+     * A resource group as this node sees it.
      *
      * @param standing absent if a peer reports only local and foreign resource sets
      * @param wanted absent while no node is eligible, and from an older daemon
@@ -132,7 +130,7 @@ public record StatusDocument(
             String name,
             String preferred,
             boolean claimed,
-            String state,
+            OpenEnum<GroupStatus> state,
             String reason,
             Optional<Standing> standing,
             Optional<Wanted> wanted,
@@ -185,9 +183,11 @@ public record StatusDocument(
      * @param name its ha.cf line, without secrets
      * @param attention whether it needs an operator's attention
      */
-    public record Helper(String name, String state, String reason, boolean attention) {
-        /** The state of a fence device that would confirm without fencing the node. */
-        public static final String UNSAFE = "unsafe";
+    public record Helper(
+            String name, OpenEnum<HelperStatus> state, String reason, boolean attention) {
+        public Helper(String name, HelperStatus state, String reason, boolean attention) {
+            this(name, OpenEnum.of(state), reason, attention);
+        }
     }
 
     /**
@@ -218,8 +218,6 @@ public record StatusDocument(
      * A virtual IP on this host, and the state of its announcement.
      *
      * @param on the interface; empty while it is on none
-     * @param state starting, announced, confirmed, not confirmed, not announced, conflict, missing
-     *     or here
      * @param attention whether it needs an operator's attention
      * @param lease absent if its script does not report how it manages the address
      */
@@ -227,7 +225,7 @@ public record StatusDocument(
             String address,
             String group,
             String on,
-            String state,
+            OpenEnum<VipStatus> state,
             String reason,
             boolean attention,
             Optional<Lease> lease) {}
@@ -283,11 +281,11 @@ public record StatusDocument(
                 daemon.version(),
                 daemon.pid(),
                 status.self().text(),
-                status.state(),
+                OpenEnum.parse(NodeStatus.values(), status.state()),
                 status.phase(),
                 status.settled(),
-                status.holdings().word(),
-                word(status.failback()),
+                OpenEnum.of(status.holdings()),
+                OpenEnum.of(status.failback()),
                 status.generation().number(),
                 status.nodes().stream().map(StatusDocument::of).toList(),
                 status.groups().stream().map(it -> of(it, ages.millis(now, it.name()))).toList(),
@@ -325,11 +323,11 @@ public record StatusDocument(
                 daemon.version(),
                 daemon.pid(),
                 host,
-                "observing",
+                OpenEnum.of(NodeStatus.OBSERVING),
                 seen.handOver(),
                 true,
-                Holdings.NONE.word(),
-                word(seen.failback()),
+                OpenEnum.of(Holdings.NONE),
+                OpenEnum.of(seen.failback()),
                 0,
                 seen.nodes().stream().map(StatusDocument::of).toList(),
                 seen.groups().stream().map(StatusDocument::of).toList(),
@@ -357,7 +355,7 @@ public record StatusDocument(
                 group.name().text(),
                 group.preferred().text(),
                 false,
-                "observed",
+                OpenEnum.of(GroupStatus.OBSERVED),
                 group.because(),
                 Optional.empty(),
                 Optional.empty(),
@@ -368,14 +366,18 @@ public record StatusDocument(
     private static Node of(Status.Node node) {
         return new Node(
                 node.name().text(),
-                word(node.kind()),
+                OpenEnum.of(node.kind()),
                 node.self(),
-                node.state(),
+                OpenEnum.parse(NodeStatus.values(), node.state()),
                 node.generation().number(),
                 node.silentMillis(),
-                node.holdings().map(Holdings::word),
-                node.links().stream().map(l -> new Link(l.name().text(), l.state())).toList(),
+                node.holdings().map(OpenEnum::of),
+                node.links().stream().map(StatusDocument::of).toList(),
                 Optional.of(node.version()).filter(it -> !it.isEmpty()));
+    }
+
+    private static Link of(Status.Link link) {
+        return new Link(link.name().text(), OpenEnum.parse(LinkStatus.values(), link.state()));
     }
 
     private static GroupView of(Status.GroupView group, OptionalLong ageMillis) {
@@ -383,7 +385,7 @@ public record StatusDocument(
                 group.name().text(),
                 group.preferred().text(),
                 group.claimed(),
-                word(group.state()),
+                OpenEnum.of(GroupStatus.of(group.state())),
                 group.reason(),
                 group.ownership().map(StatusDocument::of),
                 group.wanted().map(it -> new Wanted(it.node().text(), it.because())),
@@ -409,8 +411,12 @@ public record StatusDocument(
         return new Decision(ago, decision.what(), decision.because());
     }
 
-    private static String word(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
+    /** The resource sets that this node holds, such as "the local groups". */
+    public String describeHoldings() {
+        if (holdings.is(Holdings.NONE)) {
+            return "no groups";
+        }
+        return holdings.is(Holdings.ALL) ? "all groups" : "the " + holdings + " groups";
     }
 
     /** Finds a node by name, ignoring case as Heartbeat does. */
@@ -420,7 +426,7 @@ public record StatusDocument(
 
     /** Whether that node has been declared dead. */
     public boolean dead(String name) {
-        return node(name).filter(node -> node.state().equals("dead")).isPresent();
+        return node(name).filter(node -> node.state().is(NodeStatus.DEAD)).isPresent();
     }
 
     /** Finds a group by its name, or by a resource, address or script unique to it. */
@@ -454,7 +460,7 @@ public record StatusDocument(
         }
         if (group.standing().isPresent()) {
             // With two nodes, this node counts only if the group is actually running here.
-            boolean here = quorum.isPresent() || group.state().equals("running");
+            boolean here = quorum.isPresent() || group.state().is(GroupStatus.RUNNING);
             return group.standing().get().owners().stream()
                     .filter(owner -> here || !owner.equals(self))
                     .toList();
@@ -467,12 +473,12 @@ public record StatusDocument(
 
     private boolean holds(Node node, GroupView group) {
         if (node.self()) {
-            return group.state().equals("running");
+            return group.state().is(GroupStatus.RUNNING);
         }
         boolean preferred = node.name().equals(group.preferred());
-        return !node.state().equals("dead")
+        return !node.state().is(NodeStatus.DEAD)
                 && node.holdings()
-                        .flatMap(Holdings::parse)
+                        .flatMap(OpenEnum::constant)
                         .filter(h -> preferred ? h.local() : h.foreign())
                         .isPresent();
     }

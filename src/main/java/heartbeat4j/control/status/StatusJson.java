@@ -6,6 +6,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.status.Status;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,11 +43,11 @@ public final class StatusJson {
         json.addProperty("version", document.version());
         json.addProperty("pid", document.pid());
         json.addProperty("self", document.self());
-        json.addProperty("state", document.state());
+        json.addProperty("state", document.state().text());
         json.addProperty("phase", document.phase());
         json.addProperty("settled", document.settled());
-        json.addProperty("holdings", document.holdings());
-        json.addProperty("failback", document.failback());
+        json.addProperty("holdings", document.holdings().text());
+        json.addProperty("failback", document.failback().text());
         json.addProperty("generation", document.generation());
         json.add("nodes", array(document.nodes(), StatusJson::node));
         json.add("groups", array(document.groups(), StatusJson::group));
@@ -88,12 +92,12 @@ public final class StatusJson {
     private static JsonObject node(StatusDocument.Node node) {
         JsonObject json = new JsonObject();
         json.addProperty("name", node.name());
-        json.addProperty("type", node.type());
+        json.addProperty("type", node.type().text());
         json.addProperty("self", node.self());
-        json.addProperty("state", node.state());
+        json.addProperty("state", node.state().text());
         json.addProperty("generation", node.generation());
         node.silentMillis().ifPresent(millis -> json.addProperty("silentMillis", millis));
-        node.holdings().ifPresent(word -> json.addProperty("holdings", word));
+        node.holdings().ifPresent(it -> json.addProperty("holdings", it.text()));
         json.add("links", array(node.links(), StatusJson::link));
         node.version().ifPresent(version -> json.addProperty("version", version));
         return json;
@@ -102,7 +106,7 @@ public final class StatusJson {
     private static JsonObject link(StatusDocument.Link link) {
         JsonObject json = new JsonObject();
         json.addProperty("name", link.name());
-        json.addProperty("state", link.state());
+        json.addProperty("state", link.state().text());
         return json;
     }
 
@@ -111,7 +115,7 @@ public final class StatusJson {
         json.addProperty("name", group.name());
         json.addProperty("preferred", group.preferred());
         json.addProperty("claimed", group.claimed());
-        json.addProperty("state", group.state());
+        json.addProperty("state", group.state().text());
         json.addProperty("reason", group.reason());
         group.standing().ifPresent(standing -> json.add("standing", standing(standing)));
         group.wanted().ifPresent(wanted -> json.add("wanted", wanted(wanted)));
@@ -193,7 +197,7 @@ public final class StatusJson {
     private static JsonObject helper(StatusDocument.Helper helper) {
         JsonObject json = new JsonObject();
         json.addProperty("name", helper.name());
-        json.addProperty("state", helper.state());
+        json.addProperty("state", helper.state().text());
         json.addProperty("reason", helper.reason());
         json.addProperty("attention", helper.attention());
         return json;
@@ -259,11 +263,11 @@ public final class StatusJson {
                 text(json, "version"),
                 json.get("pid").getAsLong(),
                 text(json, "self"),
-                text(json, "state"),
+                OpenEnum.parse(NodeStatus.values(), text(json, "state")),
                 text(json, "phase"),
                 json.get("settled").getAsBoolean(),
-                text(json, "holdings"),
-                text(json, "failback"),
+                OpenEnum.parse(Holdings.values(), text(json, "holdings")),
+                OpenEnum.parse(Failback.values(), text(json, "failback")),
                 json.get("generation").getAsLong(),
                 list(json, "nodes", StatusJson::readNode),
                 list(json, "groups", StatusJson::readGroup),
@@ -284,7 +288,7 @@ public final class StatusJson {
                         ? list(json, "addresses", AddressJson::readAddress)
                         : List.of(),
                 json.has("overlaps") ? list(json, "overlaps", AddressJson::readOverlap) : List.of(),
-                ConditionJson.read(json.getAsJsonObject("condition")),
+                ConditionJson.read(json),
                 json.has("fences") ? list(json, "fences", FenceJson::read) : List.of(),
                 json.has("checks") ? list(json, "checks", HealthJson::readCheck) : List.of(),
                 json.has("notified") ? list(json, "notified", HealthJson::readNotified) : List.of(),
@@ -308,17 +312,20 @@ public final class StatusJson {
         JsonElement silent = json.get("silentMillis");
         return new StatusDocument.Node(
                 text(json, "name"),
-                text(json, "type"),
+                OpenEnum.parse(Status.Kind.values(), text(json, "type")),
                 json.get("self").getAsBoolean(),
-                text(json, "state"),
+                OpenEnum.parse(NodeStatus.values(), text(json, "state")),
                 json.get("generation").getAsLong(),
                 silent == null ? OptionalLong.empty() : OptionalLong.of(silent.getAsLong()),
-                Optional.ofNullable(json.get("holdings")).map(JsonElement::getAsString),
-                list(
-                        json,
-                        "links",
-                        link -> new StatusDocument.Link(text(link, "name"), text(link, "state"))),
+                Optional.ofNullable(json.get("holdings"))
+                        .map(it -> OpenEnum.parse(Holdings.values(), it.getAsString())),
+                list(json, "links", StatusJson::readLink),
                 Optional.ofNullable(json.get("version")).map(JsonElement::getAsString));
+    }
+
+    private static StatusDocument.Link readLink(JsonObject json) {
+        return new StatusDocument.Link(
+                text(json, "name"), OpenEnum.parse(LinkStatus.values(), text(json, "state")));
     }
 
     private static StatusDocument.GroupView readGroup(JsonObject json) {
@@ -326,7 +333,7 @@ public final class StatusJson {
                 text(json, "name"),
                 text(json, "preferred"),
                 json.get("claimed").getAsBoolean(),
-                text(json, "state"),
+                OpenEnum.parse(GroupStatus.values(), text(json, "state")),
                 text(json, "reason"),
                 Optional.ofNullable(json.getAsJsonObject("standing")).map(StatusJson::readStanding),
                 Optional.ofNullable(json.getAsJsonObject("wanted"))
@@ -357,7 +364,7 @@ public final class StatusJson {
     private static StatusDocument.Helper readHelper(JsonObject json) {
         return new StatusDocument.Helper(
                 text(json, "name"),
-                text(json, "state"),
+                HelperStatus.parse(text(json, "state")),
                 text(json, "reason"),
                 json.get("attention").getAsBoolean());
     }

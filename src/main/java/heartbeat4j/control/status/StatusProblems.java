@@ -143,7 +143,7 @@ public record StatusProblems(List<StatusProblem> list) {
                             .filter(
                                     it ->
                                             document.fences().isEmpty()
-                                                    || !it.state().startsWith("resetting "))
+                                                    || !it.state().is(HelperStatus.RESETTING))
                             .toList();
             problems.addAll(
                     HostProblems.of(
@@ -159,14 +159,14 @@ public record StatusProblems(List<StatusProblem> list) {
         }
 
         private static boolean lost(Node node) {
-            return !node.ping() && node.state().equals("dead");
+            return !node.ping() && node.state().is(NodeStatus.DEAD);
         }
 
         private void node(Node node) {
             String name = node.name();
             String diagnosis = document.condition().diagnoses().get(name);
             String cause = diagnosis == null ? "" : ": " + diagnosis;
-            if (!node.state().equals("active") && !node.state().equals("ping")) {
+            if (!node.state().is(NodeStatus.ACTIVE) && !node.state().is(NodeStatus.PING)) {
                 Code code =
                         node.ping()
                                 ? Code.PING_NODE_DEAD
@@ -181,7 +181,7 @@ public record StatusProblems(List<StatusProblem> list) {
                 add(Code.HEARTBEATS_LOST, WARNING, name, "node " + name + cause);
             }
             for (StatusDocument.Link link : node.links()) {
-                if (!link.state().equals("up")) {
+                if (!link.state().is(LinkStatus.UP)) {
                     String text = "link " + link.name() + " to " + name + " is " + link.state();
                     add(Code.LINK_DEAD, WARNING, name, text);
                 }
@@ -241,7 +241,7 @@ public record StatusProblems(List<StatusProblem> list) {
         }
 
         private void blockedOnPeer(AdminView.Transition it) {
-            if (it.state().equals("blocked") && !it.node().equals(document.self())) {
+            if (it.state().is(GroupStatus.BLOCKED) && !it.node().equals(document.self())) {
                 blockedOnPeers.add(it.group());
                 add(
                         Code.GROUP_BLOCKED,
@@ -256,9 +256,9 @@ public record StatusProblems(List<StatusProblem> list) {
             String name = group.name();
             String subject = "group " + name;
             boolean down = owners.isEmpty() && !document.disabled(group);
-            if (group.state().equals("blocked")) {
+            if (group.state().is(GroupStatus.BLOCKED)) {
                 add(Code.GROUP_BLOCKED, CRITICAL, name, subject + " is blocked: " + group.reason());
-            } else if (group.state().equals("failed")) {
+            } else if (group.state().is(GroupStatus.FAILED)) {
                 String text = subject + " has failed: " + group.reason();
                 add(Code.GROUP_FAILED, down ? CRITICAL : WARNING, name, text);
             } else if (owners.size() > 1 && document.settled()) {
@@ -266,14 +266,14 @@ public record StatusProblems(List<StatusProblem> list) {
                 add(Code.GROUP_MULTIPLE_OWNERS, CRITICAL, name, text);
             } else if (down && ownerExpected && !blockedOnPeers.contains(name)) {
                 String state =
-                        group.state().equals("starting")
+                        group.state().is(GroupStatus.STARTING)
                                 ? " is still starting: "
                                 : " runs nowhere: ";
                 String text = subject + state + group.reason();
                 add(Code.GROUP_NOT_RUNNING, CRITICAL, name, text);
             }
             for (StatusDocument.ResourceView resource : group.resources()) {
-                if (group.state().equals("running") && resource.unknown()) {
+                if (group.state().is(GroupStatus.RUNNING) && resource.unknown()) {
                     String text = "resource " + resource.text() + ": " + resource.lastRun();
                     add(Code.RESOURCE_UNKNOWN, WARNING, name, text);
                 }
@@ -290,7 +290,7 @@ public record StatusProblems(List<StatusProblem> list) {
             GroupView group = monitored.get();
             add(
                     Code.MONITOR_FAILED,
-                    group.state().equals("running") ? CRITICAL : WARNING,
+                    group.state().is(GroupStatus.RUNNING) ? CRITICAL : WARNING,
                     group.name(),
                     text);
         }

@@ -1,6 +1,7 @@
 package heartbeat4j.daemon.resource;
 
 import heartbeat4j.config.host.Prerequisites;
+import heartbeat4j.control.status.HelperStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice.Level;
 import heartbeat4j.core.resource.GroupName;
@@ -87,7 +88,7 @@ public final class TakeoverCheck implements AutoCloseable {
                         it ->
                                 new StatusDocument.Helper(
                                         "takeover of " + named(it.getValue()),
-                                        "at risk",
+                                        HelperStatus.AT_RISK,
                                         it.getKey(),
                                         true))
                 .toList();

@@ -1,0 +1,50 @@
+package heartbeat4j.control.status;
+
+import java.util.Optional;
+
+/** The state of a {@link StatusDocument.Helper}. */
+public enum HelperStatus {
+    // A respawned program.
+    STARTING,
+    RUNS,
+    ENDED,
+    GIVEN_UP,
+
+    // The watchdog.
+    ARMED,
+    NOT_ARMED,
+    NOT_FED,
+    NOT_USED,
+
+    // A fence device.
+    READY,
+    NOT_OPERATIONAL,
+    /** It would confirm without fencing the node. */
+    UNSAFE,
+    /** Fencing is pending. The text also names the nodes; see {@link #resetting}. */
+    RESETTING,
+
+    // The metrics listener.
+    LISTENING,
+    NOT_LISTENING,
+
+    /** A takeover by this node may fail. */
+    AT_RISK,
+    /** The configuration on disk is invalid. */
+    UNUSABLE,
+    /** The state directory cannot be written. */
+    NOT_WRITABLE;
+
+    private static final String RESETTING_PREFIX = OpenEnum.textOf(RESETTING) + " ";
+
+    /** {@link #RESETTING} with a text such as "resetting alice, bob". */
+    public static OpenEnum<HelperStatus> resetting(String nodes) {
+        return new OpenEnum<>(Optional.of(RESETTING), RESETTING_PREFIX + nodes);
+    }
+
+    static OpenEnum<HelperStatus> parse(String text) {
+        return text.startsWith(RESETTING_PREFIX)
+                ? resetting(text.substring(RESETTING_PREFIX.length()))
+                : OpenEnum.parse(values(), text);
+    }
+}

@@ -1,0 +1,7 @@
+package heartbeat4j.control.status;
+
+/** The state of a heartbeat link in the status document. */
+public enum LinkStatus {
+    UP,
+    DEAD
+}

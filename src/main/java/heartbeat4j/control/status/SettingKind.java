@@ -1,0 +1,18 @@
+package heartbeat4j.control.status;
+
+import heartbeat4j.core.AdminSetting;
+
+/** The kind of an operator's setting in the status document. */
+public enum SettingKind {
+    MAINTENANCE,
+    STANDBY,
+    DISABLED;
+
+    static SettingKind of(AdminSetting.Kind kind) {
+        return switch (kind) {
+            case MAINTENANCE -> MAINTENANCE;
+            case STANDBY -> STANDBY;
+            case DISABLED -> DISABLED;
+        };
+    }
+}

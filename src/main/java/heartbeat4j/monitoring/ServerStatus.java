@@ -1,0 +1,11 @@
+package heartbeat4j.monitoring;
+
+/** The state of a real server, as the load balancer reports it. */
+enum ServerStatus {
+    UNKNOWN,
+    IN,
+    OUT,
+    DRAINED,
+    MAINTENANCE,
+    FULL
+}

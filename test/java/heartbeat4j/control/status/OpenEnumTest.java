@@ -1,0 +1,74 @@
+package heartbeat4j.control.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.status.Status;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+class OpenEnumTest {
+    @Test
+    void constantsKeepTheirPublishedTexts() {
+        assertTexts("init,up,active,ping,dead,observing", NodeStatus.values());
+        assertTexts("up,dead", LinkStatus.values());
+        assertTexts("normal,ping", Status.Kind.values());
+        assertTexts("none,local,foreign,all", Holdings.values());
+        assertTexts("on,off,legacy", Failback.values());
+        assertTexts("maintenance,standby,disabled", SettingKind.values());
+        assertTexts(
+                "unknown,stopped,starting,running,stopping,failed,blocked,observed,partial,"
+                        + "maintenance,disabled",
+                GroupStatus.values());
+        assertTexts(
+                "starting,announced,confirmed,not confirmed,not announced,conflict,missing,"
+                        + "not kept,here",
+                VipStatus.values());
+        assertTexts(
+                "starting,runs,ended,given up,armed,not armed,not fed,not used,ready,"
+                        + "not operational,unsafe,resetting,listening,not listening,at risk,"
+                        + "unusable,not writable",
+                HelperStatus.values());
+    }
+
+    @Test
+    void unknownTextMatchesNoConstant() {
+        OpenEnum<GroupStatus> state = OpenEnum.parse(GroupStatus.values(), "migrating");
+
+        assertFalse(state.is(GroupStatus.UNKNOWN), "is unknown");
+        assertFalse(state.isAnyOf(Set.of(GroupStatus.values())), "is any constant");
+        assertEquals("migrating", state.toString());
+    }
+
+    @Test
+    void unknownStateOfAPeerIsShownInAWarning() {
+        StatusDocument document = new StatusEditor().set("nodes.1.state", "asleep").document();
+
+        assertEquals(
+                List.of("node secondary is asleep, but has not joined the cluster"),
+                StatusProblems.of(document).list().stream().map(StatusProblem::text).toList());
+    }
+
+    @Test
+    void resettingStateKeepsItsNodes() {
+        OpenEnum<HelperStatus> state = HelperStatus.parse("resetting alice, bob");
+
+        assertTrue(state.is(HelperStatus.RESETTING), state.text());
+        assertEquals("resetting alice, bob", state.text());
+    }
+
+    private static <E extends Enum<E>> void assertTexts(String expected, E[] constants) {
+        assertEquals(
+                Stream.of(expected.split(",", -1))
+                        .map(it -> OpenEnum.parse(constants, it))
+                        .toList(),
+                Stream.of(constants).map(OpenEnum::of).toList());
+    }
+}
