@@ -36,6 +36,10 @@ class ArchitectureTest {
             core.address        core.*
             core.groups         core.*
             core.admin          core.*
+            core.memberchange   core.*
+            core.voting         core.*
+            core.fencing        core.*
+            core.placement      core.*
             core.ownership      core.*
             core.heartbeat3     core.*
             core.observer       core.*
