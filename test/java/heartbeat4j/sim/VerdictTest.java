@@ -1,7 +1,9 @@
 package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.auth.Method;
 import heartbeat4j.control.status.StatusProblem;
@@ -76,6 +78,34 @@ class VerdictTest {
         bob.reload(List.of(WEB));
         run(3);
         assertEquals(List.of(), codes(alice));
+    }
+
+    @Test
+    void takeoverEndsALongOutageOfACrashedServiceOnlyWithAPassedCheck() {
+        Duration interval = Duration.ofSeconds(20);
+        world.checks()
+                .monitor(
+                        List.of(
+                                new Monitor(
+                                        WEB.name(),
+                                        Optional.empty(),
+                                        interval,
+                                        MONITOR.timeout(),
+                                        3,
+                                        1,
+                                        0)));
+        start();
+
+        alice.scripts().takeAway(new ResourceSlot(WEB, 1));
+        for (int second = 0; second < 100 && !bob.scripts().runsAll(WEB.name()); second++) {
+            run(1);
+        }
+        run(3);
+
+        assertTrue(bob.scripts().runsAll(WEB.name()));
+        assertTrue(codes(alice).contains(Code.GROUP_INCOMPLETE), codes(alice)::toString);
+        run(interval.toSeconds());
+        assertFalse(codes(alice).contains(Code.GROUP_INCOMPLETE), codes(alice)::toString);
     }
 
     @Test

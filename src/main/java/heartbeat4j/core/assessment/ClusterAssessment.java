@@ -141,7 +141,7 @@ public final class ClusterAssessment {
 
     /** This node's report, for a heartbeat. */
     public ServiceReport report(Moment now) {
-        return local.report(now, policy, layout);
+        return local.report(now, policy, layout, differences);
     }
 
     public List<Finding> findings(Moment now) {

@@ -10,7 +10,9 @@ import heartbeat4j.core.resource.ResourceKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -18,6 +20,9 @@ import java.util.function.Predicate;
  */
 final class DifferenceTimes {
     private Map<GroupName, Moment> groupsSince = new TreeMap<>();
+
+    /** The groups in which a resource has failed during their present difference. */
+    private final Set<GroupName> failing = new TreeSet<>();
 
     /** Since when any group has differed, or any node has been absent or had other lines. */
     private Moment clusterSince = Moment.NEVER;
@@ -43,9 +48,13 @@ final class DifferenceTimes {
                 differing.put(group.name(), Moment.LONG_AGO);
             } else if (!group.isAsWanted()) {
                 differing.put(group.name(), groupsSince.getOrDefault(group.name(), now));
+                if (group.hasFailingResource()) {
+                    failing.add(group.name());
+                }
             }
         }
         groupsSince = differing;
+        failing.retainAll(differing.keySet());
         if (allAgree && differing.isEmpty()) {
             clusterSince = Moment.NEVER;
             linesChanged = false;
@@ -76,6 +85,14 @@ final class DifferenceTimes {
 
     void recordChangedLines() {
         linesChanged = true;
+    }
+
+    /**
+     * Whether only a passed check ends the group's outage. A service that crashes on every node
+     * would otherwise count as recovered after each start.
+     */
+    boolean needsConfirmation(Moment now, GroupName group) {
+        return failing.contains(group) && GroupAssessment.isOverdue(now, since(group));
     }
 
     /** Never if the group was as wanted at the last sample. */

@@ -79,6 +79,12 @@ final class GroupAssessment {
         return active.size() > 1 && active.stream().anyMatch(node);
     }
 
+    /** Whether a node reports that a resource has failed, or is in doubt, while the group runs. */
+    boolean hasFailingResource() {
+        return !nodesWith(GroupCondition.UNCONFIRMED).isEmpty()
+                || !nodesWith(GroupCondition.PARTLY_FAILED).isEmpty();
+    }
+
     private boolean isOnlyCopy(GroupCondition condition) {
         return active.size() == 1 && conditionOn(active.getFirst()) == condition;
     }

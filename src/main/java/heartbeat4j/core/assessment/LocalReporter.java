@@ -62,7 +62,8 @@ final class LocalReporter {
                 && GroupAssessment.isOverdue(now, reloadIncompleteSince);
     }
 
-    ServiceReport report(Moment now, Policy policy, ReportLayout layout) {
+    ServiceReport report(
+            Moment now, Policy policy, ReportLayout layout, DifferenceTimes differences) {
         HealthPenalty penalty = condition.checks().directPoints();
         GroupCondition readiness = readiness(now, policy);
         List<GroupCondition> groups = new ArrayList<>();
@@ -73,6 +74,11 @@ final class LocalReporter {
                 scripts.add(describe(now, groups.size(), line, script.get()));
             }
             GroupCondition state = services.condition(now, line);
+            if (state == GroupCondition.RUNNING
+                    && differences.needsConfirmation(now, line.name())
+                    && services.awaitsFirstSuccess(line.name())) {
+                state = GroupCondition.UNCONFIRMED;
+            }
             groups.add(
                     state == GroupCondition.READY
                             ? readinessFor(line.name(), readiness, penalty)

@@ -51,6 +51,11 @@ public final class LocalServices {
         return condition;
     }
 
+    /** See {@link ResourceMonitors#awaitsFirstSuccess}. */
+    public boolean awaitsFirstSuccess(GroupName group) {
+        return runners.get(group).services().awaitsFirstSuccess();
+    }
+
     /** The script for which a start or a stop of the group is waiting. */
     public Optional<RunningScript> transitionScript(GroupName group) {
         return runners.get(group).inspect().transitionScript();

@@ -213,6 +213,11 @@ final class ResourceMonitors {
         return condition;
     }
 
+    /** Whether a monitored resource has passed no check since it was started. */
+    boolean awaitsFirstSuccess() {
+        return services.stream().anyMatch(service -> launched.containsKey(service.resource()));
+    }
+
     /** The longest grace period of the resources up to that index. */
     Duration longestGraceUpTo(int index) {
         Duration longest = Duration.ZERO;
