@@ -109,7 +109,10 @@ public record MemberHeartbeat(
 
     /** False for Heartbeat 3, whose heartbeats name no generation of a peer. */
     boolean canAcknowledge() {
-        return report().isPresent() || status.ownership().isPresent() || status.claim().isPresent();
+        return report().isPresent()
+                || status.reception().isPresent()
+                || status.ownership().isPresent()
+                || status.claim().isPresent();
     }
 
     /** Whether the sender has received that generation of a node, in either protocol of a pair. */
