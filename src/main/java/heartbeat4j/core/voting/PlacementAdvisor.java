@@ -10,7 +10,9 @@ import java.util.Optional;
 
 /**
  * Everything that voting asks of placement, for one bundle. The answers are only advice: a wrong
- * one can leave the bundle stopped or on an unsuitable node, but cannot start it twice.
+ * one can leave the bundle stopped or on an unsuitable node, but cannot start it twice. Advice that
+ * names other nodes than the allowed owners, or that keeps the election from converging, stops the
+ * daemon.
  */
 public interface PlacementAdvisor {
     /** What the owner should do with the bundle. */
