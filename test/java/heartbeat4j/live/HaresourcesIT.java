@@ -74,7 +74,7 @@ class HaresourcesIT {
             host.write("ha.d/resource.d/Text", "rwxr-xr-x", textScript());
             host.write("init.d/old", "rwxr-xr-x", svc);
             host.write("ha.d/resource.d/both", "rwxr-xr-x", svc);
-            host.write("init.d/both", "rwxr-xr-x", "#!/bin/sh\ntouch /var/log/wrong-script\n");
+            host.write("init.d/both", "rwxr-xr-x", "#!/bin/sh\necho ran >/var/log/wrong-script\n");
         }
         refuseUnknownNode(rows);
         rows.resources(FILE);

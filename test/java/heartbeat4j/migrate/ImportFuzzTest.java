@@ -51,7 +51,9 @@ class ImportFuzzTest {
         ImportResult imported =
                 KeepalivedImport.run(inputs, List.of(), IncludeResolver.NONE, "00".repeat(32));
 
-        assertEquals(imported, imported);
+        assertEquals(
+                imported,
+                KeepalivedImport.run(inputs, List.of(), IncludeResolver.NONE, "00".repeat(32)));
     }
 
     @Property(tries = 2000, seed = "1", shrinking = ShrinkingMode.BOUNDED)

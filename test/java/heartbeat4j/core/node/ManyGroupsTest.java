@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.CountedCalls;
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 
 import org.junit.jupiter.api.Tag;
@@ -62,7 +63,7 @@ class ManyGroupsTest {
     }
 
     private static void requireFairCost(Class<? extends IntUnaryOperator> play, int few) {
-        CountedCalls core = new CountedCalls(ManyGroupsTest.class.getPackageName());
+        CountedCalls core = new CountedCalls(Moment.class.getPackageName());
 
         long least = core.perStep(play, few);
         long most = core.perStep(play, few * MORE);
