@@ -1,5 +1,6 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
@@ -434,9 +435,13 @@ final class Machine {
 
     private void reloadFiles(Engine engine) {
         EngineConfig setup = world.setup(index);
-        Optional<String> refusal = engine.prepareReload(moment(), setup.policy());
-        world.trace(name, refusal.map(why -> "reload refused: " + why).orElse("reloads"));
-        if (refusal.isEmpty()) {
+        CommandResult prepared = engine.prepareReload(moment(), setup.policy());
+        world.trace(
+                name,
+                prepared instanceof CommandResult.Refused(String why)
+                        ? "reload refused: " + why
+                        : "reloads");
+        if (prepared.isAccepted()) {
             if (!file.map(ClusterFile::nodes).equals(loadedFile.map(ClusterFile::nodes))) {
                 // The new generation adopts the running groups as a new daemon would.
                 world.verifier().attention().daemonStarted(this);

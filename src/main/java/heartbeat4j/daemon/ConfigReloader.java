@@ -4,6 +4,7 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
 import heartbeat4j.daemon.config.ConfigMapper;
@@ -17,7 +18,6 @@ import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -85,11 +85,12 @@ final class ConfigReloader {
         Configuration old = context.configuration();
         StartupSettings startup = StartupSettings.of(old);
         EngineConfig setup = ConfigMapper.setup(changed, uuid, context.options().manageResources());
-        Optional<String> refusal =
-                startup.refusal(changed, components.services().watchdog().isOpen())
-                        .or(() -> engine.prepareReload(context.now(), setup.policy()));
-        if (refusal.isPresent()) {
-            return keepOld(refusal.get());
+        CommandResult prepared =
+                CommandResult.runUnless(
+                        startup.refusal(changed, components.services().watchdog().isOpen()),
+                        () -> engine.prepareReload(context.now(), setup.policy()));
+        if (prepared instanceof CommandResult.Refused(String reason)) {
+            return keepOld(reason);
         }
         LinkSet links = components.links();
         PingLinks pings = components.pings();

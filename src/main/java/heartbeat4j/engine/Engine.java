@@ -1,6 +1,7 @@
 package heartbeat4j.engine;
 
 import heartbeat4j.core.CheckName;
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
@@ -313,23 +314,23 @@ public final class Engine implements EventLoop.Driven {
         step(now, new Event.ClientQueried(node, client, asker));
     }
 
-    /** Must precede a {@link #reload} with other nodes; returns the refusal, if any. */
-    public Optional<String> prepareReload(Moment now, Policy changed) {
+    /** Must precede a {@link #reload} with other nodes. */
+    public CommandResult prepareReload(Moment now, Policy changed) {
         if (changed.nodes().equals(setup.policy().nodes())) {
-            return Optional.empty();
+            return CommandResult.accepted();
         }
         step(now, new Event.NodeListChanging());
         if (ended) {
-            return Optional.empty();
+            return CommandResult.accepted();
         }
         Optional<String> obstacle = node.nodeChangeObstacle(changed);
         if (obstacle.isPresent()) {
-            return obstacle;
+            return CommandResult.refused(obstacle.get());
         }
         preparedGeneration = effects.nextGeneration(node.generationFloor());
         return preparedGeneration.isPresent()
-                ? Optional.empty()
-                : Optional.of(
+                ? CommandResult.accepted()
+                : CommandResult.refused(
                         "the node list changed, and the next generation cannot "
                                 + "be stored; see the log");
     }

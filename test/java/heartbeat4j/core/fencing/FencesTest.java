@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
@@ -197,12 +198,12 @@ class FencesTest {
 
     @Test
     void anOperatorMayVouchForTheNodeThatIsWaitedForOnly() {
-        assertTrue(fences.confirm(BOB).isPresent());
+        assertFalse(fences.confirm(BOB).isAccepted());
         dies();
         settle();
-        assertTrue(fences.confirm(Fixture.ALICE).isPresent());
+        assertFalse(fences.confirm(Fixture.ALICE).isAccepted());
 
-        assertEquals(Optional.empty(), fences.confirm(BOB));
+        assertEquals(CommandResult.accepted(), fences.confirm(BOB));
 
         List<Action> actions = outbox.drain();
         assertEquals(List.of(report("OK")), sent(actions));

@@ -3,6 +3,7 @@ package heartbeat4j.core.fencing;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -102,8 +103,9 @@ public final class FenceLog {
     }
 
     /** The refusal of {@code ha fence-confirm} when no fencing is pending. */
-    public static Optional<String> notAwaited(NodeName node) {
-        return Optional.of("this node is not waiting for %s to be fenced".formatted(node));
+    public static CommandResult notAwaited(NodeName node) {
+        return CommandResult.refused(
+                "this node is not waiting for %s to be fenced".formatted(node));
     }
 
     public static void announce(Outbox outbox, NodeName node) {

@@ -2,6 +2,7 @@ package heartbeat4j.core.fencing;
 
 import static heartbeat4j.core.Notice.Level.INFO;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -449,8 +450,8 @@ public final class Fences {
         }
     }
 
-    /** Applies an operator's confirmation that the node is off; returns the refusal, if any. */
-    public Optional<String> confirm(NodeName node) {
+    /** Applies an operator's confirmation that the node is off. */
+    public CommandResult confirm(NodeName node) {
         Optional<PeerOwnershipState> member =
                 electorate
                         .member(node)
@@ -466,17 +467,18 @@ public final class Fences {
         report(node, FenceResult.Verdict.OK);
         Optional.ofNullable(fences.get(node)).ifPresent(Fence::confirm);
         member.get().confirmOff(lastGeneration(member.get()));
-        return Optional.empty();
+        return CommandResult.accepted();
     }
 
-    /** Fences a node at an operator's request, even if it is alive; returns the refusal, if any. */
-    public Optional<String> requestByOperator(Moment now, NodeName node) {
+    /** Fences a node at an operator's request, even if it is alive. */
+    public CommandResult requestByOperator(Moment now, NodeName node) {
         Optional<String> refusal = FenceLog.refusal(policy, node);
-        if (refusal.isEmpty()) {
-            FenceLog.announce(outbox, node);
-            of(node).requestByOperator(now);
+        if (refusal.isPresent()) {
+            return CommandResult.refused(refusal.get());
         }
-        return refusal;
+        FenceLog.announce(outbox, node);
+        of(node).requestByOperator(now);
+        return CommandResult.accepted();
     }
 
     /** Whether the node would be fenced automatically now, with the reason. */

@@ -2,6 +2,7 @@ package heartbeat4j.core.groups;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.policy.Policy;
@@ -374,14 +375,14 @@ public final class ResourceTable {
         find(gone.group()).ifPresent(runner -> runner.tryAgain(gone.because()));
     }
 
-    /** Clears a group's failures on this node; returns the error if there is no such group. */
-    public Optional<String> clear(GroupName name) {
+    /** Clears a group's failures on this node; refused if there is no such group. */
+    public CommandResult clear(GroupName name) {
         find(name).ifPresent(GroupRunner::clear);
         failedStarts.clear(regrouping.configured(name));
         strayChecks.clear(regrouping.configured(name));
         return runners.containsKey(name)
-                ? Optional.empty()
-                : Optional.of(name.notFoundMessage(runners.keySet()));
+                ? CommandResult.accepted()
+                : CommandResult.refused(name.notFoundMessage(runners.keySet()));
     }
 
     /** Whether an operator has cleared the group since its last start here. */

@@ -3,6 +3,7 @@ package heartbeat4j.core.heartbeat3;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.message.HealthReport;
@@ -79,25 +80,26 @@ final class Handovers {
                 .filter(_ -> policy.failback() == Failback.LEGACY);
     }
 
-    /** Starts a handover; returns the refusal, if any. The scope is from this node's viewpoint. */
-    Optional<String> begin(Moment now, Holdings scope, MoveReason motive, String because) {
+    /** Starts a handover. The scope is from this node's viewpoint. */
+    CommandResult begin(Moment now, Holdings scope, MoveReason motive, String because) {
         if (scope == Holdings.NONE) {
-            return Optional.of(Moves.NOTHING);
+            return CommandResult.refused(Moves.NOTHING);
         }
         if (other.absent()) {
-            return Optional.of("node %s is not available to take over".formatted(other.name()));
+            return CommandResult.refused(
+                    "node %s is not available to take over".formatted(other.name()));
         }
         if (!phase().stable()) {
-            return Optional.of("this node is " + phase().label());
+            return CommandResult.refused("this node is " + phase().label());
         }
         if (!standby.idle()) {
-            return Optional.of("a handover is in progress: " + standby.describe());
+            return CommandResult.refused("a handover is in progress: " + standby.describe());
         }
         if (!other.ready() || broken.pending()) {
-            return Optional.of("node %s is in transition".formatted(other.name()));
+            return CommandResult.refused("node %s is in transition".formatted(other.name()));
         }
         standby.begin(now, scope, policy.self(), because, reasonFor(scope, motive));
-        return Optional.empty();
+        return CommandResult.accepted();
     }
 
     private Optional<HandoverReason> reasonFor(Holdings scope, MoveReason motive) {
@@ -110,21 +112,22 @@ final class Handovers {
         };
     }
 
-    /** Sends hb_takeover; returns the refusal, if any. */
-    Optional<String> askForTakeover(String scope) {
-        if (Holdings.parseRequest(scope).isEmpty()) {
-            return Moves.unknown(scope);
+    /** Sends hb_takeover. */
+    CommandResult askForTakeover(String scope) {
+        Optional<String> invalid = Moves.unknown(scope);
+        if (invalid.isPresent()) {
+            return CommandResult.refused(invalid.get());
         }
         if (other.absent()) {
-            return Optional.of("there is no other node to take over from");
+            return CommandResult.refused("there is no other node to take over from");
         }
         if (!phase().stable() || !standby.idle()) {
-            return Optional.of(
+            return CommandResult.refused(
                     "this node is in transition: "
                             + (phase().stable() ? standby.describe() : phase().label()));
         }
         Moves.sendTakeover(context.transmitter(), context.outbox(), scope);
-        return Optional.empty();
+        return CommandResult.accepted();
     }
 
     // ---- peer requests ----
@@ -139,9 +142,10 @@ final class Handovers {
             return;
         }
         String because = other.name() + " requested the handover with hb_takeover";
-        begin(now, theirs.get().swapped(), MoveReason.OPERATOR, because)
-                .map(why -> "hb_takeover from %s ignored: %s".formatted(other.name(), why))
-                .ifPresent(line -> outbox.announce(WARN, line));
+        CommandResult result = begin(now, theirs.get().swapped(), MoveReason.OPERATOR, because);
+        if (result instanceof CommandResult.Refused(String why)) {
+            outbox.announce(WARN, "hb_takeover from %s ignored: %s".formatted(other.name(), why));
+        }
     }
 
     /** When both nodes request a handover at once, the later one in ha.cf yields. */
@@ -215,7 +219,7 @@ final class Handovers {
                 health && due.getLast().motive() == MoveReason.HEALTH
                         ? first.scope().plus(due.getLast().scope())
                         : first.scope();
-        if (begin(now, scope, first.motive(), first.because()).isEmpty()) {
+        if (begin(now, scope, first.motive(), first.because()).isAccepted()) {
             offerFrom = now.plus(OFFER_PAUSE);
             lent |= health && scope.local();
             if (first.motive() == MoveReason.FAILED_START) {

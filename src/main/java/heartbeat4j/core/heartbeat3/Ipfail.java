@@ -315,7 +315,7 @@ public final class Ipfail {
         } else if (heldBack(due)) {
             // Retried in each step until nothing holds it back.
             return;
-        } else if (takeover.begin(due.scope(), motive(due), due.because()).isEmpty()) {
+        } else if (takeover.begin(due.scope(), motive(due), due.because()).isAccepted()) {
             tried = giveUp;
             giveUp = Optional.empty();
         }

@@ -2,6 +2,7 @@ package heartbeat4j.core.heartbeat3;
 
 import static heartbeat4j.core.Notice.Level.INFO;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.ResourceTable;
@@ -287,18 +288,20 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     // ---- operator commands ----
 
     @Override
-    public Optional<String> begin(Holdings scope, MoveReason motive, String because) {
-        return handovers.legacyRefusal().or(() -> handovers.begin(now, scope, motive, because));
+    public CommandResult begin(Holdings scope, MoveReason motive, String because) {
+        return CommandResult.runUnless(
+                handovers.legacyRefusal(), () -> handovers.begin(now, scope, motive, because));
     }
 
     @Override
-    public Optional<String> askForTakeover(String scope) {
-        return handovers.legacyRefusal().or(() -> handovers.askForTakeover(scope));
+    public CommandResult askForTakeover(String scope) {
+        return CommandResult.runUnless(
+                handovers.legacyRefusal(), () -> handovers.askForTakeover(scope));
     }
 
     @Override
-    public Optional<String> move(Event.OperatorCommand.Move order) {
-        return Optional.of(
+    public CommandResult move(Event.OperatorCommand.Move order) {
+        return CommandResult.refused(
                 Moves.TOGETHER.formatted(
                         other.name() + " runs Heartbeat 3 or an earlier heartbeat4j"));
     }

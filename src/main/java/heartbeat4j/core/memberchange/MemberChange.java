@@ -3,6 +3,7 @@ package heartbeat4j.core.memberchange;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -345,25 +346,26 @@ public final class MemberChange {
         return ledger.concerns(node) && ledger.isRemoved(node) && isUnaccounted(node);
     }
 
-    /** Applies an operator's confirmation that a removed node is off; returns any refusal. */
-    public Optional<String> confirmRemovedNode(NodeName node) {
+    /** Applies an operator's confirmation that a removed node is off. */
+    public CommandResult confirmRemovedNode(NodeName node) {
         if (view.live(node).filter(it -> isRecent(it.receivedAt())).isPresent()) {
-            return Optional.of(
+            return CommandResult.refused(
                     "%s is still sending heartbeats; stop heartbeat there".formatted(node));
         }
         ManualConfirmation.log(outbox, node);
         view.recordStopped(node, ledger.peer(node).generation());
-        return Optional.empty();
+        return CommandResult.accepted();
     }
 
-    /** Discards the stored lists and stops waiting for silent nodes; returns any refusal. */
-    public Optional<String> acceptByOperator() {
+    /** Discards the stored lists and stops waiting for silent nodes. */
+    public CommandResult acceptByOperator() {
         if (!ledger.isChanging() && !ledger.hasForeignPeer() && ledger.omittingPeers().isEmpty()) {
-            return Optional.of("this node remembers no other cluster settings than those in ha.cf");
+            return CommandResult.refused(
+                    "this node remembers no other cluster settings than those in ha.cf");
         }
         for (NodeName node : unaccounted()) {
             if (view.live(node).isPresent() && !hasSameSettings(node)) {
-                return Optional.of(
+                return CommandResult.refused(
                         "%s is alive and may run groups under other settings; stop heartbeat there"
                                         .formatted(node)
                                 + " or give it the same ha.cf");
@@ -374,7 +376,7 @@ public final class MemberChange {
                 .forEach(node -> ledger.record(node, ledger.peer(node).with(Activity.IDLE)));
         List.copyOf(ledger.omittingPeers()).forEach(ledger::removeOmittingPeer);
         acceptedByOperator = true;
-        return Optional.empty();
+        return CommandResult.accepted();
     }
 
     // ---- queries ----

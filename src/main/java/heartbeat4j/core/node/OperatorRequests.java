@@ -1,5 +1,6 @@
 package heartbeat4j.core.node;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -24,7 +25,6 @@ import heartbeat4j.core.step.RequestId;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** Dispatches an operator's command and replies to it. */
@@ -91,24 +91,27 @@ record OperatorRequests(
     }
 
     /** A name that matches nothing is passed on: a removed group may still be stopping. */
-    private static Optional<String> withGroup(
-            Policy policy, GroupName name, Function<GroupName, Optional<String>> command) {
+    private static CommandResult withGroup(
+            Policy policy, GroupName name, Function<GroupName, CommandResult> command) {
         List<Group> found = GroupFinder.matches(policy.groups(), name.text());
         return found.size() > 1
-                ? Optional.of(GroupFinder.problem(policy.groups(), name.text()))
+                ? CommandResult.refused(GroupFinder.problem(policy.groups(), name.text()))
                 : command.apply(found.isEmpty() ? name : found.getFirst().name());
     }
 
     /** An accepted command overrides any move that ipfail has requested so far. */
-    private Answer moved(Optional<String> refusal) {
-        if (refusal.isEmpty()) {
+    private Answer moved(CommandResult result) {
+        if (result.isAccepted()) {
             ipfail.cancelHandover();
         }
-        return answer(refusal);
+        return answer(result);
     }
 
-    private static Answer answer(Optional<String> refusal) {
-        return new Answer(refusal.isEmpty(), refusal.orElse("request accepted"));
+    private static Answer answer(CommandResult result) {
+        return switch (result) {
+            case CommandResult.Accepted _ -> new Answer(true, "request accepted");
+            case CommandResult.Refused(String reason) -> new Answer(false, reason);
+        };
     }
 
     private Answer administer(Moment now, Policy policy, OperatorCommand.Administer command) {

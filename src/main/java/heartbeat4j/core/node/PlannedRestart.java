@@ -3,6 +3,7 @@ package heartbeat4j.core.node;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
@@ -80,14 +81,14 @@ final class PlannedRestart {
 
     void begin(Moment now, RequestId request, int seconds) {
         if (announced.isPresent()) {
-            reply(request, Optional.of("a restart is already in progress"));
+            reply(request, CommandResult.refused("a restart is already in progress"));
             return;
         }
         int bound = AddressLease.restartSeconds(seconds, policy.timing());
         if (bound == 0) {
             reply(
                     request,
-                    Optional.of(
+                    CommandResult.refused(
                             "initdead (%s) is too short for a restart"
                                     .formatted(Formats.seconds(policy.timing().initdead()))));
             return;
@@ -119,7 +120,7 @@ final class PlannedRestart {
             announced = Optional.empty();
             selfFence.planRestart(Duration.ZERO);
             outbox.announce(WARN, "Restart refused: " + refusal.get());
-            reply(restart.request(), refusal);
+            reply(restart.request(), CommandResult.refused(refusal.get()));
         } else if (acknowledgedAt.isPresent() && ownership.settled() && selfFence.coversRestart()) {
             leave(restart, acknowledgedAt.get());
         }
@@ -184,12 +185,13 @@ final class PlannedRestart {
                 INFO,
                 "Leaving all resources running for the next daemon.",
                 "no group moves if it starts within " + Formats.seconds(restart.within()));
-        reply(restart.request(), Optional.empty());
+        reply(restart.request(), CommandResult.accepted());
         outbox.add(new Action.LeaveRunning(acknowledgedAt.plus(restart.within())));
     }
 
-    private void reply(RequestId request, Optional<String> refusal) {
-        outbox.add(new Action.Reply(request, refusal.isEmpty(), refusal.orElse(LEFT)));
+    private void reply(RequestId request, CommandResult result) {
+        String text = result instanceof CommandResult.Refused(String reason) ? reason : LEFT;
+        outbox.add(new Action.Reply(request, result.isAccepted(), text));
     }
 
     /** Extends the heartbeat's deadtime and lease to cover an announced restart. */

@@ -3,6 +3,7 @@ package heartbeat4j.core.node;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -60,60 +61,60 @@ final class ScriptMessages {
     /** Handles a local script's message: a request to this node, or a message for other nodes. */
     void fromLocalScript(Moment now, List<Message.Text> texts) {
         String type = Message.text(texts, "t").orElse("");
-        Optional<String> refusal =
+        CommandResult result =
                 switch (type) {
                     case "ask_resources" ->
                             Holdings.parseRequest(Message.text(texts, "rsc_hold").orElse("all"))
                                     .map(scope -> standbyByScript(scope, texts))
-                                    .orElse(Optional.of("unknown resource set"));
+                                    .orElse(CommandResult.refused("unknown resource set"));
                     case "hb_takeover" ->
                             ownership.askForTakeover(Message.text(texts, "rsc_hold").orElse("all"));
                     case "resource" -> holdingsByScript(texts);
                     case "starting", "status", "shutdone", "reqnodes", "repnodes" ->
-                            Optional.of("only the daemon may send this message type");
+                            CommandResult.refused("only the daemon may send this message type");
                     case "ip-request-resp" -> groupByScript(now, texts);
                     default -> {
                         sendForScript(now, type, texts);
-                        yield Optional.empty();
+                        yield CommandResult.accepted();
                     }
                 };
-        if (refusal.isEmpty()) {
-            ipfail.scriptCommand(type);
+        switch (result) {
+            case CommandResult.Accepted _ -> ipfail.scriptCommand(type);
+            case CommandResult.Refused(String why) ->
+                    outbox.announce(WARN, "message [%s] ignored: %s".formatted(type, why));
         }
-        refusal.ifPresent(
-                why -> outbox.announce(WARN, "message [%s] ignored: %s".formatted(type, why)));
     }
 
-    private Optional<String> standbyByScript(Holdings scope, List<Message.Text> texts) {
+    private CommandResult standbyByScript(Holdings scope, List<Message.Text> texts) {
         boolean failback = Message.text(texts, "rsc_hold").orElse("").equals("failback");
         return Message.text(texts, "info").orElse("").equals("me")
                 ? ownership.begin(
                         failback ? Holdings.FOREIGN : scope,
                         MoveReason.OPERATOR,
                         "a local script requested it")
-                : Optional.of("scripts may only initiate a handover");
+                : CommandResult.refused("scripts may only initiate a handover");
     }
 
     /** Handles the final message of mach_down; the daemon has taken over before that script ran. */
-    private Optional<String> holdingsByScript(List<Message.Text> texts) {
+    private CommandResult holdingsByScript(List<Message.Text> texts) {
         boolean done = ownership.mine() == Holdings.ALL && ownership.settled();
         if (Message.text(texts, "info").orElse("").equals("mach_down") && done) {
             outbox.announce(INFO, "mach_down takeover complete.");
-            return Optional.empty();
+            return CommandResult.accepted();
         }
-        return Optional.of("only the daemon may report which resources this node holds");
+        return CommandResult.refused("only the daemon may report which resources this node holds");
     }
 
     /** To this node, it requests a group's start; to another, it reports the group's release. */
-    private Optional<String> groupByScript(Moment now, List<Message.Text> texts) {
+    private CommandResult groupByScript(Moment now, List<Message.Text> texts) {
         if (!Message.text(texts, "dest").equals(Optional.of(self.text()))) {
             sendForScript(now, "ip-request-resp", texts);
-            return Optional.empty();
+            return CommandResult.accepted();
         }
         String group = Message.text(texts, "ipaddr").orElse("");
         return resources.claims(group)
-                ? Optional.empty()
-                : Optional.of(
+                ? CommandResult.accepted()
+                : CommandResult.refused(
                         "group %s is not held here; take it with hb_takeover".formatted(group));
     }
 

@@ -1,5 +1,6 @@
 package heartbeat4j.core.ownership;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -59,7 +60,7 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public Optional<String> begin(Holdings scope, MoveReason motive, String because) {
+    public CommandResult begin(Holdings scope, MoveReason motive, String because) {
         return rules().begin(scope, motive, because);
     }
 
@@ -69,12 +70,12 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public Optional<String> askForTakeover(String scope) {
+    public CommandResult askForTakeover(String scope) {
         return rules().askForTakeover(scope);
     }
 
     @Override
-    public Optional<String> move(Event.OperatorCommand.Move order) {
+    public CommandResult move(Event.OperatorCommand.Move order) {
         return rules().move(order);
     }
 

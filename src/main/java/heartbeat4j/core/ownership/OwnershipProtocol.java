@@ -1,5 +1,6 @@
 package heartbeat4j.core.ownership;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -80,17 +81,17 @@ public interface OwnershipProtocol {
 
     // ---- operator commands ----
 
-    /** Hands groups over; returns the refusal, if any. The scope is from this node's viewpoint. */
-    Optional<String> begin(Holdings scope, MoveReason motive, String because);
+    /** Hands groups over. The scope is from this node's viewpoint. */
+    CommandResult begin(Holdings scope, MoveReason motive, String because);
 
     /** Why an automatic move of these groups is postponed. */
     Optional<String> holdsBack(Holdings scope);
 
-    /** Requests groups from peers; returns the refusal, if any. */
-    Optional<String> askForTakeover(String scope);
+    /** Requests groups from peers. */
+    CommandResult askForTakeover(String scope);
 
-    /** Moves one group to one node; returns the refusal, if any. */
-    Optional<String> move(Event.OperatorCommand.Move order);
+    /** Moves one group to one node. */
+    CommandResult move(Event.OperatorCommand.Move order);
 
     void leave(String why);
 

@@ -3,6 +3,7 @@ package heartbeat4j.core.ownership;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
@@ -297,10 +298,10 @@ public final class VotingOwnership implements OwnershipProtocol {
     // ---- operator commands ----
 
     @Override
-    public Optional<String> begin(Holdings scope, MoveReason motive, String because) {
+    public CommandResult begin(Holdings scope, MoveReason motive, String because) {
         dirty.all();
         return scope == Holdings.NONE
-                ? Optional.of(Moves.NOTHING)
+                ? CommandResult.refused(Moves.NOTHING)
                 : moves.giveAway(now, phase(), sides.within(scope), motive, because);
     }
 
@@ -321,18 +322,18 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public Optional<String> askForTakeover(String scope) {
+    public CommandResult askForTakeover(String scope) {
         List<Candidacy> groups = sides.within(Holdings.parseRequest(scope).orElse(Holdings.NONE));
-        return Moves.unknown(scope)
-                .or(
-                        () ->
-                                policy.nodes().size() <= 2
-                                        ? moves.requestTakeover(now, phase(), scope, groups)
-                                        : moves.requestTakeover(phase(), groups));
+        return CommandResult.runUnless(
+                Moves.unknown(scope),
+                () ->
+                        policy.nodes().size() <= 2
+                                ? moves.requestTakeover(now, phase(), scope, groups)
+                                : moves.requestTakeover(phase(), groups));
     }
 
     @Override
-    public Optional<String> move(Event.OperatorCommand.Move order) {
+    public CommandResult move(Event.OperatorCommand.Move order) {
         return moves.order(now, phase(), order);
     }
 

@@ -2,6 +2,7 @@ package heartbeat4j.core.placement;
 
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -60,34 +61,34 @@ public final class Moves {
     }
 
     /**
-     * Hands groups over to the best other node; returns the refusal, if any.
+     * Hands groups over to the best other node.
      *
      * @param motive groups that an operator moves do not fail back
      */
-    public Optional<String> giveAway(
+    public CommandResult giveAway(
             Moment now, Phase phase, List<Candidacy> groups, MoveReason motive, String because) {
         boolean manual = motive == MoveReason.OPERATOR;
         List<Candidacy> owned =
                 groups.stream().filter(each -> each.stance() == Stance.OWNING).toList();
         if (!phase.stable()) {
-            return Optional.of("this node is " + phase.label());
+            return CommandResult.refused("this node is " + phase.label());
         }
         Optional<PeerOwnershipState> other = electorate.onlyPeer();
         if (electorate.members().isEmpty()) {
-            return Optional.of("there is no other node to take over");
+            return CommandResult.refused("there is no other node to take over");
         }
         if (other.filter(it -> !it.present()).isPresent()) {
-            return Optional.of(
+            return CommandResult.refused(
                     "node %s is not available to take over".formatted(other.orElseThrow().name()));
         }
         if (other.isPresent() && groups.stream().anyMatch(this::inHandover)) {
-            return Optional.of("a handover is in progress");
+            return CommandResult.refused("a handover is in progress");
         }
         if (owned.isEmpty()) {
             // In a pair the command names a target state, which already holds.
             return other.isPresent()
-                    ? Optional.empty()
-                    : Optional.of("this node owns none of these groups");
+                    ? CommandResult.accepted()
+                    : CommandResult.refused("this node owns none of these groups");
         }
         List<Candidacy> movable = new ArrayList<>();
         for (Candidacy candidacy : owned) {
@@ -97,10 +98,10 @@ public final class Moves {
         }
         Optional<String> barred = restriction(owned, other.map(PeerOwnershipState::name));
         if (barred.isPresent() && (manual || movable.isEmpty())) {
-            return barred;
+            return CommandResult.refused(barred.get());
         }
         if (movable.isEmpty()) {
-            return Optional.of("no other node can take over now");
+            return CommandResult.refused("no other node can take over now");
         }
         movable.forEach(
                 each ->
@@ -109,7 +110,7 @@ public final class Moves {
                                 nextOwner(now, each.claim(), motive),
                                 motive.released(),
                                 because));
-        return Optional.empty();
+        return CommandResult.accepted();
     }
 
     /** An operator's move may also go to a peer on which the last start has failed. */
@@ -125,24 +126,25 @@ public final class Moves {
     }
 
     /**
-     * Requests groups from the only peer, as Heartbeat does; returns the refusal, if any.
+     * Requests groups from the only peer, as Heartbeat does.
      *
      * @param scope the argument of hb_takeover, which the peer interprets
      */
-    public Optional<String> requestTakeover(
+    public CommandResult requestTakeover(
             Moment now, Phase phase, String scope, List<Candidacy> groups) {
         if (electorate.onlyPeer().filter(PeerOwnershipState::present).isEmpty()) {
-            return Optional.of("there is no other node to take over from");
+            return CommandResult.refused("there is no other node to take over from");
         }
         if (!phase.stable()) {
-            return Optional.of("this node is in transition: " + phase.label());
+            return CommandResult.refused("this node is in transition: " + phase.label());
         }
         Optional<String> barred = restriction(groups, Optional.of(electorate.self()));
-        if (barred.isEmpty()) {
-            groups.forEach(each -> each.tryAgain(now));
-            sendTakeover(transmitter, outbox, scope);
+        if (barred.isPresent()) {
+            return CommandResult.refused(barred.get());
         }
-        return barred;
+        groups.forEach(each -> each.tryAgain(now));
+        sendTakeover(transmitter, outbox, scope);
+        return CommandResult.accepted();
     }
 
     private boolean inHandover(Candidacy candidacy) {
@@ -156,42 +158,41 @@ public final class Moves {
         PeerOwnershipState requester = electorate.onlyPeer().orElseThrow();
         groups.forEach(each -> requester.wants(each.name()));
         NodeName other = requester.name();
-        giveAway(
+        CommandResult result =
+                giveAway(
                         now,
                         phase,
                         groups,
                         MoveReason.OPERATOR,
-                        other + " requested the handover with hb_takeover")
-                .ifPresent(
-                        refusal ->
-                                outbox.announce(
-                                        WARN,
-                                        "hb_takeover from %s ignored: %s"
-                                                .formatted(other, refusal)));
+                        other + " requested the handover with hb_takeover");
+        if (result instanceof CommandResult.Refused(String refusal)) {
+            outbox.announce(WARN, "hb_takeover from %s ignored: %s".formatted(other, refusal));
+        }
     }
 
-    /** Requests these groups from their owners; returns the refusal, if any. */
-    public Optional<String> requestTakeover(Phase phase, List<Candidacy> groups) {
+    /** Requests these groups from their owners. */
+    public CommandResult requestTakeover(Phase phase, List<Candidacy> groups) {
         if (!phase.stable()) {
-            return Optional.of("this node is " + phase.label());
+            return CommandResult.refused("this node is " + phase.label());
         }
         List<Candidacy> foreign =
                 groups.stream().filter(each -> each.stance() == Stance.IDLE).toList();
         if (foreign.isEmpty()) {
-            return Optional.of("this node already owns these groups");
+            return CommandResult.refused("this node already owns these groups");
         }
         Optional<String> barred = restriction(foreign, Optional.of(electorate.self()));
-        if (barred.isEmpty()) {
-            foreign.forEach(each -> request(each, electorate.self(), Duration.ZERO, "hb_takeover"));
+        if (barred.isPresent()) {
+            return CommandResult.refused(barred.get());
         }
-        return barred;
+        foreign.forEach(each -> request(each, electorate.self(), Duration.ZERO, "hb_takeover"));
+        return CommandResult.accepted();
     }
 
-    /** Executes {@code ha move}; returns the refusal, if any. */
-    public Optional<String> order(Moment now, Phase phase, Event.OperatorCommand.Move order) {
+    /** Executes {@code ha move}. */
+    public CommandResult order(Moment now, Phase phase, Event.OperatorCommand.Move order) {
         Candidacy candidacy = candidacies.apply(order.group()).orElse(null);
         if (candidacy == null) {
-            return Optional.of(
+            return CommandResult.refused(
                     order.group()
                             .notFoundMessage(
                                     electorate.policy().groups().stream()
@@ -199,20 +200,20 @@ public final class Moves {
                                             .toList()));
         }
         if (candidacy.bundle().excludes(order.to(), order.group())) {
-            return Optional.of(
+            return CommandResult.refused(
                     "%s cannot own group %s; its line in haresources does not list that node"
                             .formatted(order.to(), order.group()));
         }
         Optional<String> refusal = refusal(now, phase, candidacy, order.to());
         if (refusal.isPresent()) {
-            return refusal;
+            return CommandResult.refused(refusal.get());
         }
         if (candidacy.stance() == Stance.OWNING) {
             handOver(now, candidacy, order.to(), order.left(), order.reason());
         } else {
             request(candidacy, order.to(), order.left(), order.reason());
         }
-        return Optional.empty();
+        return CommandResult.accepted();
     }
 
     /** Sends one request per part, since the owner may hold the parts separately. */
