@@ -129,7 +129,7 @@ public record AdminSetting(
     /** The expired form, which is identical on all nodes, whichever sees the timeout first. */
     public AdminSetting expired() {
         return new AdminSetting(
-                key, false, version, node, user, setAt, Optional.empty(), resources);
+                key, /* on= */ false, version, node, user, setAt, Optional.empty(), resources);
     }
 
     /** The resources as one word. It is not in the {@link #row}, whose format is fixed. */

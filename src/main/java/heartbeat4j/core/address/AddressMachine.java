@@ -58,7 +58,8 @@ public final class AddressMachine {
     /** Starts continue without an rc.d/status that takes longer. */
     private static final Duration STATUS_HOOK_MAX = Duration.ofSeconds(30);
 
-    private static final ScriptResult RUNNING = new ScriptResult(0, false, "running", "");
+    private static final ScriptResult RUNNING =
+            new ScriptResult(0, /* timedOut= */ false, "running", "");
 
     /** The start jobs that a group issued together; while one must wait, all do. */
     private static final class PendingStart {
@@ -449,11 +450,11 @@ public final class AddressMachine {
 
     private void refuse(RunScript job, String reason) {
         advance(job, State.ABSENT);
-        finished.add(new Event.ScriptFinished(job.job(), failure(reason), true));
+        finished.add(new Event.ScriptFinished(job.job(), failure(reason), /* refused= */ true));
     }
 
     private static ScriptResult failure(String reason) {
-        return new ScriptResult(1, false, "", reason);
+        return new ScriptResult(1, /* timedOut= */ false, "", reason);
     }
 
     private void advance(RunScript job, State next) {
@@ -510,10 +511,14 @@ public final class AddressMachine {
         flush(removals, AddressAction.Remove::new);
         flush(
                 leasedAdds,
-                jobs -> new AddressAction.Add(jobs, true, context.rules.takeOnConflict()));
+                jobs ->
+                        new AddressAction.Add(
+                                jobs, /* leased= */ true, context.rules.takeOnConflict()));
         flush(
                 permanentAdds,
-                jobs -> new AddressAction.Add(jobs, false, context.rules.takeOnConflict()));
+                jobs ->
+                        new AddressAction.Add(
+                                jobs, /* leased= */ false, context.rules.takeOnConflict()));
         flush(queries, AddressAction.Query::new);
     }
 

@@ -168,7 +168,8 @@ final class UnavailableAddresses {
         if (it != null && (result.noHostFound() || result instanceof ProbeResult.Failed)) {
             it.available = true;
             String how = "the group started without it, and it can now be added";
-            context.report(new Event.AddressLost(it.group, vip.address(), how, false));
+            context.report(
+                    new Event.AddressLost(it.group, vip.address(), how, /* expired= */ false));
         }
     }
 }

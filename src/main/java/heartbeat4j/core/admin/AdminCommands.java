@@ -35,12 +35,12 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
     public Answer run(Moment now, Administer command, boolean heartbeat3) {
         Optional<SettingKey> key = key(now, command);
         if (key.isEmpty()) {
-            return new Answer(false, unknownTarget(command));
+            return new Answer(/* accepted= */ false, unknownTarget(command));
         }
         Optional<String> refusal =
                 command.on() ? refusal(now, key.get(), heartbeat3) : Optional.empty();
         if (refusal.isPresent()) {
-            return new Answer(false, refusal.get());
+            return new Answer(/* accepted= */ false, refusal.get());
         }
         Optional<Group> line = scopes().targets().group(key.get());
         AdminSetting setting =
@@ -54,7 +54,7 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         } else {
             end(now, setting, line, command);
         }
-        return new Answer(true, admin.describe(key.get(), command.on()));
+        return new Answer(/* accepted= */ true, admin.describe(key.get(), command.on()));
     }
 
     /** {@link Administration#set} assigns the version. */

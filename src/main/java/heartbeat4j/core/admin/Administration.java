@@ -82,7 +82,7 @@ public final class Administration {
 
     /** Restores the last {@link Action.StoreAdminState}; called before the first step. */
     public void restore(Moment now, AdminState stored) {
-        stored.unprobed().forEach(id -> maintenance.set(id, false));
+        stored.unprobed().forEach(maintenance::switchOff);
         stored.settings().forEach(it -> store.merge(now, it));
         store.merge(stored.history());
         if (stored.history().equals(SettingHistory.NONE) && !stored.settings().isEmpty()) {
@@ -93,7 +93,7 @@ public final class Administration {
         known = new TreeSet<>(stored.known());
         store.active(now).stream()
                 .filter(it -> it.key().kind() == Kind.MAINTENANCE)
-                .forEach(it -> maintenance.set(id(it), true));
+                .forEach(it -> maintenance.switchOn(id(it)));
     }
 
     public void setPolicy(Moment now, Policy changed) {
@@ -159,7 +159,11 @@ public final class Administration {
         }
         Optional<AdminSetting> after = store.on(key);
         if (key.kind() == Kind.MAINTENANCE) {
-            maintenance.set(id(setting), after.isPresent());
+            if (after.isPresent()) {
+                maintenance.switchOn(id(setting));
+            } else {
+                maintenance.switchOff(id(setting));
+            }
         }
         if (!before.map(AdminSetting::row).equals(after.map(AdminSetting::row))) {
             boolean expired =

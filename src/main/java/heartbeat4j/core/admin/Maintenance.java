@@ -58,13 +58,18 @@ final class Maintenance {
         restartProbes();
     }
 
+    void switchOn(String id) {
+        stages.put(id, Stage.ON);
+        restartProbes();
+    }
+
     /**
-     * Switches maintenance on or off, even for a target whose maintenance this node has missed.
-     * With too many targets to report, all groups are probed instead.
+     * Switches maintenance off, even for a target whose maintenance this node has missed. With too
+     * many targets to report, all groups are probed instead.
      */
-    void set(String id, boolean on) {
-        if (on || stages.containsKey(id) || stages.size() < AdminReport.ENTRIES_MAX / 4) {
-            stages.put(id, on ? Stage.ON : Stage.ENDED);
+    void switchOff(String id) {
+        if (stages.containsKey(id) || stages.size() < AdminReport.ENTRIES_MAX / 4) {
+            stages.put(id, Stage.ENDED);
         } else {
             stages.putIfAbsent(GroupTargets.CLUSTER_ID, Stage.ENDED);
         }

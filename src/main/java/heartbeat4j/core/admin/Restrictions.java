@@ -32,7 +32,7 @@ public record Restrictions(
                     new TreeMap<>(),
                     new TreeSet<>(),
                     new TreeSet<>(),
-                    false);
+                    /* wholeCluster= */ false);
 
     public Restrictions {
         standby = Collections.unmodifiableSet(standby);

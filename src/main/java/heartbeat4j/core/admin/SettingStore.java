@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -145,8 +146,10 @@ final class SettingStore {
         entries.put(setting.key(), merged);
         SettingHistory before = history;
         history = history.withSeen(setting.node(), setting.version());
-        keepNewest(false, OFF_MAX);
-        keepNewest(true, AdminReport.ENTRIES_MAX - OFF_MAX);
+        for (AdminSetting dropped : keepNewest(it -> !it.on(), OFF_MAX)) {
+            history = history.withForgotten(dropped.version());
+        }
+        keepNewest(AdminSetting::on, AdminReport.ENTRIES_MAX - OFF_MAX);
         boolean stored = known != null || entries.containsKey(setting.key());
         if (stored || !history.equals(before)) {
             changed();
@@ -171,18 +174,19 @@ final class SettingStore {
         return newer;
     }
 
-    private void keepNewest(boolean on, int count) {
+    /** Removes all but the newest of the selected settings, and returns the removed ones. */
+    private List<AdminSetting> keepNewest(Predicate<AdminSetting> selected, int count) {
         List<AdminSetting> dropped =
                 entries.values().stream()
                         .map(Entry::setting)
-                        .filter(it -> it.on() == on)
+                        .filter(selected)
                         .sorted(AdminSetting.BY_AGE.reversed())
                         .skip(count)
                         .toList();
         for (AdminSetting setting : dropped) {
             entries.remove(setting.key());
-            history = on ? history : history.withForgotten(setting.version());
         }
+        return dropped;
     }
 
     private void changed() {

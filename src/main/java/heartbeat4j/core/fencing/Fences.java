@@ -285,7 +285,8 @@ public final class Fences {
             outbox.decide(
                     INFO, "Node %s is off".formatted(member.name()), "another node has fenced it");
             if (!member.peer().departed()) {
-                outbox.record(new StateChange.FenceConfirmed(member.name(), false));
+                outbox.record(
+                        new StateChange.FenceConfirmed(member.name(), /* byOperator= */ false));
             }
         }
     }

@@ -94,9 +94,9 @@ public final class ConfigConsistency {
 
     /** Applies a reload. A peer without checksums may still run resources that were its own. */
     public void setPolicy(Policy changed) {
-        Set<String> ownNow = sums(changed, true);
+        Set<String> ownNow = localChecksums(changed);
         formerlyForeign.retainAll(ownNow);
-        sums(policy, false).stream()
+        foreignChecksums(policy).stream()
                 .filter(sum -> changed.nodes().size() <= 2 && ownNow.contains(sum))
                 .forEach(formerlyForeign::add);
         changedAfter = lastBeat;
@@ -117,10 +117,18 @@ public final class ConfigConsistency {
                 .forEach(line -> lines.put(line.name(), ConfigChecksums.line(changed, line)));
     }
 
-    private SortedSet<String> sums(Policy policy, boolean own) {
+    private SortedSet<String> localChecksums(Policy policy) {
+        return sums(policy, group -> group.preferred().equals(policy.self()));
+    }
+
+    private SortedSet<String> foreignChecksums(Policy policy) {
+        return sums(policy, group -> !group.preferred().equals(policy.self()));
+    }
+
+    private SortedSet<String> sums(Policy policy, Predicate<Group> selected) {
         return sums(
                 policy.groups().stream()
-                        .filter(group -> group.preferred().equals(policy.self()) == own)
+                        .filter(selected)
                         .flatMap(group -> group.resources().stream())
                         .toList());
     }
@@ -138,7 +146,7 @@ public final class ConfigConsistency {
                                     status.files(),
                                     echo(status),
                                     status.ownership(),
-                                    false)
+                                    /* identical= */ false)
                             .comparedWith(sums));
         }
     }

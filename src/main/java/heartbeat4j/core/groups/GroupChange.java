@@ -41,7 +41,11 @@ final class GroupChange {
         if (!changed.equals(line.wanted())) {
             runState.retryNow();
         }
-        line.want(changed, !holds() && !scripts.busy());
+        if (holds() || scripts.busy()) {
+            line.want(changed);
+        } else {
+            line.replace(changed);
+        }
         alignMonitors();
     }
 
@@ -81,44 +85,55 @@ final class GroupChange {
 
     /** Removes running resources that now belong to another group. */
     void give(List<Resource> moved) {
-        remain(line.drop(moved, List.of()), "its resources now belong to another group");
+        drop(moved, List.of(), "its resources now belong to another group");
     }
 
     /** Records which resources have stopped and which have failed to. */
     void stopped(List<Resource> stopped, List<Resource> stuck) {
-        remain(
-                line.drop(stopped, stuck),
-                "none of its running resources remains in its haresources line");
+        drop(stopped, stuck, "none of its running resources remains in its haresources line");
     }
 
     /** Adopts a running resource from another group. */
     void receive(Resource resource, GroupChange from) {
         boolean alone = !runState.mayRun();
         scripts.states().assumeActive(resource);
-        line.receive(resource, from.line.current().order(), alone);
+        if (alone) {
+            line.receiveAsOnlyMember(resource, from.line.current().order());
+        } else {
+            line.receive(resource);
+        }
         boolean started = from.runState.complete() && !from.line.unstarted(resource);
         runState.complete(started && (runState.complete() || alone));
         if (alone) {
             runState.enter(
                     GroupState.RUNNING, "its resources were already running here in another group");
         }
-        remain(true, "");
+        recordHeld();
     }
 
     /** Adopts a resource of the line that an operator has started, so that a stop includes it. */
     void adopt(Resource resource) {
         scripts.states().assumeActive(resource);
-        line.receive(resource, line.current().order(), false);
+        line.receive(resource);
         runState.complete(false);
-        remain(true, "");
+        recordHeld();
     }
 
-    private void remain(boolean something, String because) {
-        if (something) {
-            outbox.add(new Action.GroupHeld(line.current()));
+    private void drop(List<Resource> gone, List<Resource> stuck, String reasonIfEmpty) {
+        if (line.drop(gone, stuck)) {
+            recordHeld();
         } else {
-            runState.enter(GroupState.STOPPED, because);
+            runState.enter(GroupState.STOPPED, reasonIfEmpty);
+            alignWithLine();
         }
+    }
+
+    private void recordHeld() {
+        outbox.add(new Action.GroupHeld(line.current()));
+        alignWithLine();
+    }
+
+    private void alignWithLine() {
         scripts.keep(line.current().resources());
         alignMonitors();
     }

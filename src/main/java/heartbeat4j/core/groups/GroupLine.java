@@ -52,26 +52,31 @@ final class GroupLine {
         return wanted;
     }
 
-    /**
-     * Sets the wanted line.
-     *
-     * @param free none of the group's resources runs here, so the new line applies immediately
-     */
-    void want(Group line, boolean free) {
+    /** Sets the wanted line while resources of the current one may run here. */
+    void want(Group line) {
+        recordWanted(line);
+        if (!current.order().equals(line.order())) {
+            // The group's nodes may change while it runs.
+            current = new Group(current.name(), line.order(), current.resources());
+        }
+        compare();
+    }
+
+    /** Applies the line immediately; none of the group's resources runs here. */
+    void replace(Group line) {
+        recordWanted(line);
+        current = line;
+        added = List.of();
+        unstarted.clear();
+        compare();
+    }
+
+    private void recordWanted(Group line) {
         if (!line.equals(wanted)) {
             stopFrom = Moment.LONG_AGO;
             startFrom = Moment.LONG_AGO;
         }
         wanted = line;
-        if (free) {
-            current = line;
-            added = List.of();
-            unstarted.clear();
-        } else if (!current.order().equals(line.order())) {
-            // The group's nodes may change while it runs.
-            current = new Group(current.name(), line.order(), current.resources());
-        }
-        compare();
     }
 
     private void compare() {
@@ -260,15 +265,24 @@ final class GroupLine {
         return !rest.isEmpty();
     }
 
-    /** Adopts a running resource from another line, as the only member or as a further one. */
-    void receive(Resource resource, List<NodeName> order, boolean alone) {
-        List<Resource> all = new ArrayList<>(alone ? List.of() : current.resources());
+    /** Adopts a running resource from another line, as a further member. */
+    void receive(Resource resource) {
+        List<Resource> all = new ArrayList<>(current.resources());
         if (all.stream().noneMatch(resource::same)) {
             all.add(resource);
         }
+        applyReceived(all, current.order());
+    }
+
+    /** Adopts a running resource from another line, with that line's nodes. */
+    void receiveAsOnlyMember(Resource resource, List<NodeName> order) {
+        applyReceived(List.of(resource), order);
+    }
+
+    private void applyReceived(List<Resource> all, List<NodeName> order) {
         // A changed address in first position renames the group, and stops with the old one.
         addressRemoved = true;
-        current = new Group(current.name(), alone ? order : current.order(), all);
+        current = new Group(current.name(), order, all);
         compare();
     }
 }

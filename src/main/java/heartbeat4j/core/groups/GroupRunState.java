@@ -85,7 +85,7 @@ final class GroupRunState {
             case STOPPED, FAILED -> {
                 knownToRun = false;
                 outbox.add(new Action.GroupReleased(line.current().name()));
-                line.want(line.wanted(), true);
+                line.replace(line.wanted());
             }
             case UNKNOWN, STARTING, STOPPING -> {}
         }

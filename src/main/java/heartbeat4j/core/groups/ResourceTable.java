@@ -60,7 +60,7 @@ public final class ResourceTable {
         this.strayChecks = new StrayChecks(outbox, shared::submit);
         this.regrouping = new Regrouping(policy, runners, consistency, shared);
         for (Group group : leftRunning) {
-            add(group, true);
+            add(group, /* leftRunning= */ true);
             // A reload may have put it there. Ownership reports are relayed only with fencing.
             if (policy.quorum().selfFence()) {
                 regrouping.inherit(group.name());
@@ -122,7 +122,7 @@ public final class ResourceTable {
         changed.groups().forEach(group -> removedGroups.remove(group.name()));
         changed.groups().stream()
                 .filter(group -> !runners.containsKey(group.name()))
-                .forEach(group -> add(group, false));
+                .forEach(group -> add(group, /* leftRunning= */ false));
         regrouping.setPolicy(changed);
         strayChecks.setPolicy(changed);
         failedStarts.retain(changed.groups());
@@ -355,7 +355,7 @@ public final class ResourceTable {
 
     private void finishSkippedStops(Moment now) {
         for (var job = shared.nextSkipped(); job.isPresent(); job = shared.nextSkipped()) {
-            deliver(now, job.get(), new ScriptResult(0, false, "", ""));
+            deliver(now, job.get(), new ScriptResult(0, /* timedOut= */ false, "", ""));
         }
     }
 

@@ -79,7 +79,7 @@ final class Heartbeat3Quirks {
     /** Heartbeat 3 reports which node it has declared dead in its fencing result. */
     void fenced(Moment now, String node) {
         if (other.isHeartbeat3() && policy.self().text().equals(node)) {
-            query.takenForDead(now, other, legacy());
+            query.takenForDead(now, other, policy.failback());
         }
     }
 
@@ -155,7 +155,7 @@ final class Heartbeat3Quirks {
             query.suspend();
             return Optional.empty();
         }
-        return query.settle(now, other, mine, !legacy());
+        return query.settle(now, other, mine, policy.failback());
     }
 
     Moment wakeAt() {

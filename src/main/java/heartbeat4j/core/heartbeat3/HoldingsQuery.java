@@ -4,6 +4,7 @@ import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
+import heartbeat4j.core.policy.Failback;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -63,7 +64,8 @@ final class HoldingsQuery {
     }
 
     /** The peer has reported that it declared this node dead. */
-    void takenForDead(Moment now, LegacyPeerState other, boolean legacy) {
+    void takenForDead(Moment now, LegacyPeerState other, Failback failback) {
+        boolean legacy = failback == Failback.LEGACY;
         takenForDead = true;
         if (legacy || doubtUntil.equals(Moment.NEVER)) {
             doubt(now, other, legacy ? LEGACY_RESTART_WAIT : RESTART_WAIT);
@@ -100,10 +102,11 @@ final class HoldingsQuery {
     /**
      * Sends the query that is due.
      *
-     * @param asks false in legacy mode, which has no queries
+     * @param failback legacy mode has no queries
      * @return the reason if this node must release everything and rejoin
      */
-    Optional<String> settle(Moment now, LegacyPeerState other, Holdings mine, boolean asks) {
+    Optional<String> settle(Moment now, LegacyPeerState other, Holdings mine, Failback failback) {
+        boolean asks = failback != Failback.LEGACY;
         wake = Moment.NEVER;
         if (!other.isHeartbeat3() || other.absent() || other.leaving()) {
             return Optional.empty();

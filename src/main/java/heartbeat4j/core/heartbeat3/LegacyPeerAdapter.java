@@ -437,7 +437,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         return new Body.Status(
                 state,
                 OptionalLong.of(deadtime.toMillis()),
-                true,
+                /* protocol= */ true,
                 reports.claim(claimed, phase(), standby.idle()));
     }
 

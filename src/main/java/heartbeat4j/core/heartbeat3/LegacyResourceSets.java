@@ -97,15 +97,18 @@ final class LegacyResourceSets {
         return sets.peer().gone(now);
     }
 
-    /**
-     * Releases these sets to the peer.
-     *
-     * @param waits the peer waits until they have stopped, so a group that fails to stop is kept
-     */
-    void cede(Moment now, Holdings scope, boolean waits, String because) {
-        Optional<Handover> to =
-                Optional.of(new Handover(sets.peer().name(), true, Duration.ZERO))
-                        .filter(_ -> waits);
+    /** Releases these sets to a peer that does not wait until they have stopped. */
+    void cede(Moment now, Holdings scope, String because) {
+        releaseKept(now, scope, Optional.empty(), because);
+    }
+
+    /** Releases these sets to a peer that waits for them; a group that fails to stop is kept. */
+    void handOver(Moment now, Holdings scope, String because) {
+        Handover to = new Handover(sets.peer().name(), /* manual= */ true, Duration.ZERO);
+        releaseKept(now, scope, Optional.of(to), because);
+    }
+
+    private void releaseKept(Moment now, Holdings scope, Optional<Handover> to, String because) {
         sets.within(scope).stream()
                 .filter(LegacyResourceSets::kept)
                 .forEach(each -> each.release(now, to, releaseReason(each), because));

@@ -122,7 +122,8 @@ final class LegacyVotes implements Standby.OwnershipOps {
         boolean idle = standby.idle();
         given = given.minus(sides.kept());
         if (other.absent()) {
-            return new LegacyPeerReport(false, false, other.gone(), List.of(), _ -> true);
+            return new LegacyPeerReport(
+                    /* informed= */ false, /* ready= */ false, other.gone(), List.of(), _ -> true);
         }
         if (quirks.groupwise()) {
             return groupwise(phase);
@@ -142,9 +143,9 @@ final class LegacyVotes implements Standby.OwnershipOps {
         boolean starts = phase.stable() && current() && (standby.moves() || !other.outdated());
         peerJoined |= other.ready() || !idle;
         return new LegacyPeerReport(
-                true,
+                /* informed= */ true,
                 peerJoined && !other.leaving(),
-                false,
+                /* left= */ false,
                 entries(theirs, has, free.plus(given).minus(theirs)),
                 _ -> starts);
     }
@@ -156,9 +157,9 @@ final class LegacyVotes implements Standby.OwnershipOps {
                         .swapped();
         boolean doubled = phase.stable() && !taken.disjoint(sides.kept());
         return new LegacyPeerReport(
-                false,
-                false,
-                false,
+                /* informed= */ false,
+                /* ready= */ false,
+                /* left= */ false,
                 doubled ? entries(taken, Stance.OWNING, Holdings.NONE) : List.of(),
                 _ -> false);
     }
@@ -173,9 +174,9 @@ final class LegacyVotes implements Standby.OwnershipOps {
         boolean known = stallFree && !other.doubted();
         Set<GroupName> awaited = quirks.awaited();
         return new LegacyPeerReport(
-                true,
-                true,
-                false,
+                /* informed= */ true,
+                /* ready= */ true,
+                /* left= */ false,
                 entries(theirs, Stance.OWNING, sides.kept().plus(Holdings.LOCAL)),
                 group -> known && !awaited.contains(group));
     }
@@ -185,7 +186,6 @@ final class LegacyVotes implements Standby.OwnershipOps {
         sides.cede(
                 now,
                 Holdings.ALL.minus(kept),
-                false,
                 other.name() + " has returned and takes back its local groups");
     }
 
@@ -198,7 +198,6 @@ final class LegacyVotes implements Standby.OwnershipOps {
             sides.cede(
                     now,
                     Holdings.LOCAL,
-                    false,
                     other.name() + " took over first, and nothing has been started on this node");
         }
     }
@@ -239,7 +238,7 @@ final class LegacyVotes implements Standby.OwnershipOps {
         Holdings held = mine().common(ofMine);
         given = given.minus(ofMine);
         manual = Holdings.NONE;
-        sides.cede(now, ofMine, true, other.name() + " has agreed to take over");
+        sides.handOver(now, ofMine, other.name() + " has agreed to take over");
         return held;
     }
 

@@ -81,7 +81,7 @@ final class Reports {
             again();
             repeatAt = Moment.NEVER;
         }
-        report(mine, phase, true, "");
+        report(mine, phase, /* idle= */ true, "");
         if (reports != reportsSeen && !again) {
             repeated(now);
         }
@@ -101,7 +101,7 @@ final class Reports {
             return;
         }
         Body.ResourceReport report =
-                new Body.ResourceReport(said, true, Optional.of(stable), info, claim);
+                new Body.ResourceReport(said, /* full= */ true, Optional.of(stable), info, claim);
         last = Optional.of(report);
         reports++;
         transmitter.send(report);

@@ -361,7 +361,9 @@ public final class Standby {
 
     private void settleAgreed(Moment now, LegacyPeerState other, State.Agreed at) {
         if (other.releasing() && !at.announced()) {
-            enter(new State.Agreed(at.scope(), now.plus(STEP_LIMIT), at.since(), true));
+            enter(
+                    new State.Agreed(
+                            at.scope(), now.plus(STEP_LIMIT), at.since(), /* announced= */ true));
         } else {
             closedByOther(now, other, at.deadline(), at.since());
         }

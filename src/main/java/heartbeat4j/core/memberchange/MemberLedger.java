@@ -188,7 +188,8 @@ final class MemberLedger {
         boolean mayOwn =
                 (formerLists().isEmpty() ? lists : formerLists())
                         .stream().anyMatch(list -> list.mayOwn(node));
-        return new PeerRecord(mayOwn ? Activity.ACTIVE : Activity.IDLE, Generation.UNKNOWN, false);
+        return new PeerRecord(
+                mayOwn ? Activity.ACTIVE : Activity.IDLE, Generation.UNKNOWN, /* guarded= */ false);
     }
 
     void record(NodeName node, PeerRecord changed) {

@@ -218,7 +218,7 @@ public final class Membership {
         }
         if (heard.linkCameUp()) {
             outbox.announce(INFO, "Link %s:%s up.".formatted(peer.name(), link));
-            outbox.add(new Action.NotifyLink(peer.name(), link, true));
+            outbox.add(new Action.NotifyLink(peer.name(), link, /* up= */ true));
         }
         if (heard.classification() == Peer.Classification.HEARTBEAT) {
             logSilence(peer, silence, heard.change());
@@ -346,7 +346,9 @@ public final class Membership {
 
     /** Runs rc.d/status once per departure; a clean shutdown is followed by a timeout too. */
     private void reportGone(Peer peer) {
-        Body dead = new Body.Status(Peer.DEAD, OptionalLong.empty(), false, Optional.empty());
+        Body dead =
+                new Body.Status(
+                        Peer.DEAD, OptionalLong.empty(), /* protocol= */ false, Optional.empty());
         outbox.add(new Action.RunHandler("status", Transmitter.synthetic(peer.name(), dead)));
     }
 
@@ -359,7 +361,7 @@ public final class Membership {
             if (reception.up() && reception.silentFor(now, limitFor(peer))) {
                 reception.lost();
                 outbox.announce(WARN, "Link %s:%s dead.".formatted(peer.name(), link.getKey()));
-                outbox.add(new Action.NotifyLink(peer.name(), link.getKey(), false));
+                outbox.add(new Action.NotifyLink(peer.name(), link.getKey(), /* up= */ false));
             }
         }
     }

@@ -336,7 +336,7 @@ public final class Peer {
             return new Receipt(
                     life < 0 ? Classification.OLD_GENERATION : Classification.BEFORE_A_HEARTBEAT,
                     PeerChange.NONE,
-                    false);
+                    /* linkCameUp= */ false);
         }
         PeerChange change = PeerChange.NONE;
         if (life > 0) {
@@ -347,7 +347,7 @@ public final class Peer {
         }
         ReceiveWindow.Verdict verdict = window.accept(now, header.sequence(), retransmitDelay);
         if (verdict == ReceiveWindow.Verdict.OLD) {
-            return new Receipt(Classification.ARRIVED_BEFORE, change, false);
+            return new Receipt(Classification.ARRIVED_BEFORE, change, /* linkCameUp= */ false);
         }
         boolean linkCameUp = receivedOn(link, now);
         if (verdict == ReceiveWindow.Verdict.DUPLICATE) {

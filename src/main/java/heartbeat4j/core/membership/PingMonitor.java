@@ -126,14 +126,15 @@ public final class PingMonitor {
         boolean first = node.state.equals(Peer.INIT);
         node.state = PING;
         outbox.announce(INFO, "Link %s:%s up.".formatted(name, name));
-        outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), true));
+        outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), /* up= */ true));
         outbox.decide(
                 INFO,
                 "Status update for node %s: status ping".formatted(name),
                 first ? "it replies to ping" : "it replies to ping again");
         Body body = new Body.PingStatus(PING, node.node.kind());
         outbox.add(new Action.RunHandler("NS_st", Transmitter.synthetic(name, body)));
-        notifyClients(new ClientEvent.Received(Transmitter.unsequenced(name, body), true));
+        notifyClients(
+                new ClientEvent.Received(Transmitter.unsequenced(name, body), /* changed= */ true));
     }
 
     /** Declares ping nodes dead whose timeout has expired; called when no input is waiting. */
@@ -176,9 +177,11 @@ public final class PingMonitor {
                                 Formats.seconds(stalls.health().extended(limit()))));
         if (answeredBefore) {
             outbox.announce(INFO, "Link %s:%s dead.".formatted(name, name));
-            outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), false));
+            outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), /* up= */ false));
         }
-        Body dead = new Body.Status(Peer.DEAD, OptionalLong.empty(), false, Optional.empty());
+        Body dead =
+                new Body.Status(
+                        Peer.DEAD, OptionalLong.empty(), /* protocol= */ false, Optional.empty());
         Message.Text kind = new Message.Text("info", node.node.kind());
         Message message =
                 new Message(Transmitter.synthetic(name, dead).header(), dead, List.of(kind));
@@ -214,7 +217,7 @@ public final class PingMonitor {
         return new Status.Node(
                 name,
                 Status.Kind.PING,
-                false,
+                /* self= */ false,
                 node.state,
                 Generation.UNKNOWN,
                 answers

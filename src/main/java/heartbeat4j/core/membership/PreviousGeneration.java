@@ -34,6 +34,6 @@ public record PreviousGeneration(
 
     /** The daemon has just started, and has read this wait from the disk. */
     public static PreviousGeneration stored(Duration takeoverWait) {
-        return new PreviousGeneration(false, new TreeMap<>(), takeoverWait);
+        return new PreviousGeneration(/* joined= */ false, new TreeMap<>(), takeoverWait);
     }
 }

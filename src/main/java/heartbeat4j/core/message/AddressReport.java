@@ -11,5 +11,6 @@ import java.util.OptionalInt;
  */
 public record AddressReport(OptionalInt lease, boolean probes) {
     /** The value for a node that sends no such report. */
-    public static final AddressReport NONE = new AddressReport(OptionalInt.empty(), false);
+    public static final AddressReport NONE =
+            new AddressReport(OptionalInt.empty(), /* probes= */ false);
 }

@@ -75,6 +75,6 @@ public record Connectivity(
                                                         it.haresources(),
                                                         it.claims()))
                                 .toList();
-        return new Connectivity(false, List.of(), holders, reports);
+        return new Connectivity(/* renewing= */ false, List.of(), holders, reports);
     }
 }

@@ -15,7 +15,8 @@ import java.util.List;
  */
 public record FencingState(
         boolean hasDevice, boolean requestsFencing, List<Silent> silent, SelfFenceState selfFence) {
-    public static final FencingState NONE = new FencingState(false, false, List.of());
+    public static final FencingState NONE =
+            new FencingState(/* hasDevice= */ false, /* requestsFencing= */ false, List.of());
 
     public FencingState {
         silent = List.copyOf(silent);

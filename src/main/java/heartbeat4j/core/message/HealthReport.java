@@ -27,7 +27,8 @@ public record HealthReport(
         boolean undecided) {
     /** A healthy node; also the value for a node that sends no report. */
     public static final HealthReport HEALTHY =
-            new HealthReport(0, Holdings.NONE, Optional.empty(), HealthPenalty.NONE, false);
+            new HealthReport(
+                    0, Holdings.NONE, Optional.empty(), HealthPenalty.NONE, /* undecided= */ false);
 
     /** The worst local health score. */
     public static final int HEALTH_MAX = 4;

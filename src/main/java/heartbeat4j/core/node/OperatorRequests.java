@@ -56,7 +56,7 @@ record OperatorRequests(
         Answer answer =
                 moves && members.holdsStarts()
                         ? new Answer(
-                                false,
+                                /* accepted= */ false,
                                 "no group can start elsewhere while the cluster settings"
                                         + " change; see ha status")
                         : dispatch(now, policy, operatorCommand);
@@ -109,17 +109,19 @@ record OperatorRequests(
 
     private static Answer answer(CommandResult result) {
         return switch (result) {
-            case CommandResult.Accepted _ -> new Answer(true, "request accepted");
-            case CommandResult.Refused(String reason) -> new Answer(false, reason);
+            case CommandResult.Accepted _ -> new Answer(/* accepted= */ true, "request accepted");
+            case CommandResult.Refused(String reason) -> new Answer(/* accepted= */ false, reason);
         };
     }
 
     private Answer administer(Moment now, Policy policy, OperatorCommand.Administer command) {
         if (!ownership.phase().stable()) {
-            return new Answer(false, "this node is " + ownership.phase().label());
+            return new Answer(/* accepted= */ false, "this node is " + ownership.phase().label());
         }
         if (ownership.quorum().filter(it -> !it.present()).isPresent()) {
-            return new Answer(false, "this node has no quorum; run the command on one that has");
+            return new Answer(
+                    /* accepted= */ false,
+                    "this node has no quorum; run the command on one that has");
         }
         return new AdminCommands(policy, consistency.agreed(), admin)
                 .run(now, command, ownership.usesLegacyProtocol());

@@ -124,7 +124,7 @@ final class Snapshot {
         return new Status.Node(
                 policy.self(),
                 Status.Kind.NORMAL,
-                true,
+                /* self= */ true,
                 state,
                 transmitter.generation(),
                 OptionalLong.empty(),
@@ -146,7 +146,7 @@ final class Snapshot {
         return new Status.Node(
                 peer.name(),
                 Status.Kind.NORMAL,
-                false,
+                /* self= */ false,
                 peer.state(),
                 peer.generation(),
                 silent,

@@ -57,7 +57,7 @@ final class ObservedHandover {
     Optional<Ended> received(Moment now, NodeName sender, Body.AskResources words) {
         if (words.step() == Step.ME) {
             if (running.isEmpty()) {
-                running = Optional.of(new Running(sender, words.scope(), now, false));
+                running = Optional.of(new Running(sender, words.scope(), now, /* agreed= */ false));
                 stableAgain.clear();
                 released = false;
             }

@@ -60,7 +60,7 @@ final class ObserverSnapshot {
         return new Status.Node(
                 node.name(),
                 Status.Kind.NORMAL,
-                false,
+                /* self= */ false,
                 node.word(),
                 node.peer().generation(),
                 silent,

@@ -38,11 +38,11 @@ final class DirtyGroups {
     private GlobalInputs last =
             new GlobalInputs(
                     new Phase.Init(),
-                    false,
-                    false,
-                    false,
-                    false,
-                    false,
+                    /* willing= */ false,
+                    /* quorate= */ false,
+                    /* chooses= */ false,
+                    /* holdsStarts= */ false,
+                    /* evictsGroups= */ false,
                     HealthPenalty.NONE,
                     List.of());
 

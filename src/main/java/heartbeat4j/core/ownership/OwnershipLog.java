@@ -65,7 +65,11 @@ final class OwnershipLog implements ClaimListener {
                         ? "handed over to this node" + voters()
                         : describe(now, transition);
         logDecision("Taking " + claim.bundle(), detail);
-        record(true, previous.map(PeerOwnershipState::name), whyAcquired(now, given), detail);
+        record(
+                /* acquired= */ true,
+                previous.map(PeerOwnershipState::name),
+                whyAcquired(now, given),
+                detail);
         previous = Optional.empty();
     }
 
@@ -126,7 +130,7 @@ final class OwnershipLog implements ClaimListener {
     public void onReleasing(Optional<Handover> to, OwnershipReason reason, String because) {
         String target = to.map(it -> " to " + it.to()).orElse("");
         logDecision("Giving up " + claim.bundle() + target, because);
-        record(false, to.map(Handover::to), reason, because);
+        record(/* acquired= */ false, to.map(Handover::to), reason, because);
     }
 
     @Override
@@ -135,7 +139,7 @@ final class OwnershipLog implements ClaimListener {
         Bundle bundle = claim.bundle();
         String because = (bundle.groups().size() == 1 ? "it" : failed) + " failed to start here";
         outbox.decide(WARN, bundle.asSubject() + " left to another node", because);
-        record(false, Optional.empty(), OwnershipReason.FAILED_START, because);
+        record(/* acquired= */ false, Optional.empty(), OwnershipReason.FAILED_START, because);
     }
 
     /** A pair uses Heartbeat's text, which log monitors match. */

@@ -224,7 +224,7 @@ public final class OwnershipState {
 
     /** For a model node: it owns the bundle through a manual move. */
     public void restoreManualMove(Moment now, GroupName bundle) {
-        Handover move = new Handover(policy.self(), true, Duration.ZERO);
+        Handover move = new Handover(policy.self(), /* manual= */ true, Duration.ZERO);
         table.placementOf(candidacies.byName().get(bundle))
                 .preemption()
                 .begin(now, Optional.of(move));

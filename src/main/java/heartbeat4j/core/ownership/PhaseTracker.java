@@ -106,14 +106,17 @@ public final class PhaseTracker {
         if (leaving.rejoin()) {
             if (resources.settled(Holdings.ALL)) {
                 enter(
-                        new Phase.Left(Moment.NEVER, true, leaving.why()),
+                        new Phase.Left(Moment.NEVER, /* rejoin= */ true, leaving.why()),
                         "all resources that can be stopped are stopped");
                 outbox.add(new Action.Rejoin(leaving.joined(), leaving.why()));
             }
         } else if (resources.released(Holdings.ALL)) {
             transmitter.send(new Body.ShutdownDone());
             enter(
-                    new Phase.Left(peersAlive ? now.plus(LINGER) : now, false, leaving.why()),
+                    new Phase.Left(
+                            peersAlive ? now.plus(LINGER) : now,
+                            /* rejoin= */ false,
+                            leaving.why()),
                     "all resources are stopped");
         }
     }

@@ -230,7 +230,7 @@ public final class RestartRules {
         boolean ended = absent.reason() == Reason.SHUT_DOWN || absent.reason() == Reason.OFF;
         if (!ended && !idle && !(sameRules && policy.quorum().selfFence())) {
             // Nothing has stopped it: it may run groups behind a partition that has just healed.
-            member.assume(member.peer().deadtime(), false);
+            member.assume(member.peer().deadtime());
             member.peer().limitStartupWait(member.peer().deadtime());
             return;
         }
@@ -238,7 +238,10 @@ public final class RestartRules {
         if (absent.upTo().compareTo(member.generation()) > 0) {
             member.restore(absent.upTo());
         }
-        member.assume(absent.voteTimeout(), idle);
+        member.assume(absent.voteTimeout());
+        if (idle) {
+            member.assumeIdle();
+        }
         String because =
                 switch (absent.reason()) {
                     case SHUT_DOWN -> {

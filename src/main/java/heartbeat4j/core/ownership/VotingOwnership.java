@@ -342,7 +342,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         if (stage.shuttingDown()) {
             return;
         }
-        stage.enter(new Phase.Leaving(false, phase().joined(), why), why);
+        stage.enter(new Phase.Leaving(/* rejoin= */ false, phase().joined(), why), why);
     }
 
     @Override
@@ -351,10 +351,10 @@ public final class VotingOwnership implements OwnershipProtocol {
         if (leaving()) {
             return;
         }
-        stage.enter(new Phase.Leaving(true, phase().joined(), why), why);
+        stage.enter(new Phase.Leaving(/* rejoin= */ true, phase().joined(), why), why);
         outbox.add(new Action.DropAddresses());
         fences.stopReporting();
-        electorate.updateSelf(false, checks.points());
+        electorate.updateSelf(/* willing= */ false, checks.points());
         election.releaseAll(now);
         applyTargets();
     }
@@ -565,7 +565,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         return new Body.Status(
                 state,
                 OptionalLong.of(deadtime.toMillis()),
-                true,
+                /* protocol= */ true,
                 reportablePhase().flatMap(_ -> sides.claim(settledHere())),
                 reportablePhase().map(_ -> voting.ownReport(now, entries)));
     }

@@ -286,7 +286,10 @@ public final class Moves {
             Moment now, Candidacy candidacy, NodeName to, Duration left, String reason) {
         String because = "moved by an operator" + (reason.isEmpty() ? "" : ": " + reason);
         candidacy.release(
-                now, Optional.of(new Handover(to, true, left)), OwnershipReason.OPERATOR, because);
+                now,
+                Optional.of(new Handover(to, /* manual= */ true, left)),
+                OwnershipReason.OPERATOR,
+                because);
     }
 
     /** Sends hb_takeover to the peer and to the local handlers. */

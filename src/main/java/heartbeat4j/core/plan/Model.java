@@ -197,7 +197,7 @@ final class Model {
                             new OperatorCommand.Administer(
                                     AdminSetting.Kind.STANDBY,
                                     node.text(),
-                                    true,
+                                    /* on= */ true,
                                     Optional.empty(),
                                     "plan",
                                     0));
@@ -226,7 +226,10 @@ final class Model {
     private Duration longestWait(Policy policy) {
         Timing timing = policy.timing();
         Duration wait = timing.deadtime().plus(Durations.times(VoteLease.waitOf(policy), 2));
-        wait = wait.plus(AddressLease.expiredAfter(policy.lease().seconds(timing, true).orElse(0)));
+        wait =
+                wait.plus(
+                        AddressLease.expiredAfter(
+                                policy.lease().seconds(timing, /* peersProbe= */ true).orElse(0)));
         wait = wait.plus(policy.fence().map(FenceDevice::delay).orElse(Duration.ZERO));
         if (policy.quorum().selfFence()) {
             wait = wait.plus(WatchdogTiming.of(timing).takeoverWait());

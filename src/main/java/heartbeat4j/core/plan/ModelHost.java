@@ -27,8 +27,10 @@ import java.util.TreeSet;
 
 /** One host of the model: a real {@link Node} whose scripts and devices succeed immediately. */
 final class ModelHost {
-    private static final ScriptResult RUNNING = new ScriptResult(0, false, "running", "");
-    private static final ScriptResult STOPPED = new ScriptResult(0, false, "stopped", "");
+    private static final ScriptResult RUNNING =
+            new ScriptResult(0, /* timedOut= */ false, "running", "");
+    private static final ScriptResult STOPPED =
+            new ScriptResult(0, /* timedOut= */ false, "stopped", "");
 
     private final ModelCluster cluster;
     private final List<NodeName> unreachable;

@@ -34,8 +34,10 @@ final class ModelPolicy {
     private static final Check HOLD =
             new Check(new CheckName("hold"), Check.STREAK_MAX, 1, OptionalInt.empty(), List.of());
 
-    static final Event.CheckFinished BEGIN_HOLD = new Event.CheckFinished(HOLD.name(), false, "");
-    static final Event.CheckFinished END_HOLD = new Event.CheckFinished(HOLD.name(), true, "");
+    static final Event.CheckFinished BEGIN_HOLD =
+            new Event.CheckFinished(HOLD.name(), /* good= */ false, "");
+    static final Event.CheckFinished END_HOLD =
+            new Event.CheckFinished(HOLD.name(), /* good= */ true, "");
 
     private static final FenceDevice PEER_DEVICE =
             new FenceDevice("peer", Duration.ofMinutes(1), Duration.ZERO);
@@ -83,7 +85,10 @@ final class ModelPolicy {
     static List<Event.CheckFinished> checkResults(Member member) {
         return Stream.concat(
                         failingChecks(member.penalty()).stream()
-                                .map(it -> new Event.CheckFinished(it.name(), false, "")),
+                                .map(
+                                        it ->
+                                                new Event.CheckFinished(
+                                                        it.name(), /* good= */ false, "")),
                         Stream.of(END_HOLD))
                 .toList();
     }

@@ -8,7 +8,7 @@ public final class NoPlanException extends Exception {
 
     /** The state of the cluster, or the change itself, allows no plan. */
     NoPlanException(String reason) {
-        this(reason, false);
+        this(reason, /* modelFailed= */ false);
     }
 
     private NoPlanException(String reason, boolean modelFailed) {
@@ -17,7 +17,7 @@ public final class NoPlanException extends Exception {
     }
 
     static NoPlanException ofModel(String reason) {
-        return new NoPlanException(reason, true);
+        return new NoPlanException(reason, /* modelFailed= */ true);
     }
 
     /** Whether the cause is a limit of the model, although the cluster is in a steady state. */

@@ -50,7 +50,7 @@ public sealed interface AddressLease {
 
     /** The effective lease if peers acquire addresses without probing. */
     default OptionalInt seconds(Timing timing) {
-        return seconds(timing, false);
+        return seconds(timing, /* peersProbe= */ false);
     }
 
     /**

@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param ipfail groups move to the node that reaches more of them
  */
 public record PingNodes(List<PingNode> nodes, Duration deadping, boolean ipfail) {
-    public static final PingNodes NONE = new PingNodes(List.of(), Duration.ofSeconds(30), false);
+    public static final PingNodes NONE =
+            new PingNodes(List.of(), Duration.ofSeconds(30), /* ipfail= */ false);
 
     /** The kind of a ping node, as named in Heartbeat's status messages. */
     public static final String HOST = "ping";

@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record Quorum(boolean required, List<NodeName> witnesses, boolean selfFence) {
     /** A majority is required, and every member may own something. */
-    public static final Quorum OF_ALL = new Quorum(true, List.of());
+    public static final Quorum OF_ALL = new Quorum(/* required= */ true, List.of());
 
     public Quorum {
         witnesses = List.copyOf(witnesses);
@@ -22,7 +22,7 @@ public record Quorum(boolean required, List<NodeName> witnesses, boolean selfFen
 
     /** Without self-fencing. */
     public Quorum(boolean required, List<NodeName> witnesses) {
-        this(required, witnesses, false);
+        this(required, witnesses, /* selfFence= */ false);
     }
 
     /** The smallest number that is more than half of the members. */

@@ -39,7 +39,7 @@ public record AddressArgument(
         }
         // haresources splits "2001:db8::10" into two arguments at the "::".
         boolean v6 = !v4Script || SLASHES.split(arguments.getFirst(), 2)[0].contains(":");
-        return v6 ? Optional.of(read(String.join("::", arguments), true)) : v4(arguments);
+        return v6 ? Optional.of(readV6(String.join("::", arguments))) : v4(arguments);
     }
 
     /** Returns a copy with another interface. */
@@ -54,21 +54,33 @@ public record AddressArgument(
         boolean valid =
                 parts.size() == 1
                         || (parts.size() == 2 && DOTTED.matcher(parts.getLast()).matches());
-        return valid ? Optional.of(read(String.join("/", parts), false)) : Optional.empty();
+        return valid ? Optional.of(readV4(String.join("/", parts))) : Optional.empty();
     }
 
-    private static AddressArgument read(String text, boolean v6) {
+    private static AddressArgument readV4(String text) {
         Deque<String> parts = new ArrayDeque<>(List.of(SLASHES.split(text)));
         String address = next(parts);
-        Pattern masks = v6 ? MASK_V6 : MASK_V4;
-        // "address/eth0": the mask may be left out altogether.
-        boolean masked = !parts.isEmpty() && masks.matcher(parts.getFirst()).matches();
-        String mask = masked ? next(parts) : "";
+        String mask = nextMask(parts, MASK_V4);
         // A broadcast address may take the place of the interface; it is then the last part.
-        boolean device = parts.isEmpty() || v6 || !DOTTED.matcher(parts.getFirst()).matches();
+        boolean device = parts.isEmpty() || !DOTTED.matcher(parts.getFirst()).matches();
         String[] on = (device ? next(parts) : "").split(":", 2);
         return new AddressArgument(
-                v6, address, mask, on[0], on.length > 1 ? on[1] : "", v6 ? "" : next(parts));
+                /* v6= */ false, address, mask, on[0], on.length > 1 ? on[1] : "", next(parts));
+    }
+
+    private static AddressArgument readV6(String text) {
+        Deque<String> parts = new ArrayDeque<>(List.of(SLASHES.split(text)));
+        String address = next(parts);
+        String mask = nextMask(parts, MASK_V6);
+        String[] on = next(parts).split(":", 2);
+        return new AddressArgument(
+                /* v6= */ true, address, mask, on[0], on.length > 1 ? on[1] : "", "");
+    }
+
+    private static String nextMask(Deque<String> parts, Pattern masks) {
+        // "address/eth0": the mask may be left out altogether.
+        boolean masked = !parts.isEmpty() && masks.matcher(parts.getFirst()).matches();
+        return masked ? next(parts) : "";
     }
 
     private static String next(Deque<String> parts) {

@@ -29,7 +29,14 @@ public record AdminStatus(
         boolean transitionsComplete) {
     public static final AdminStatus NONE =
             new AdminStatus(
-                    List.of(), List.of(), List.of(), List.of(), List.of(), false, List.of(), true);
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    /* probing= */ false,
+                    List.of(),
+                    /* transitionsComplete= */ true);
 
     /**
      * A setting that is on.

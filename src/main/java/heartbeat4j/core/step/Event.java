@@ -109,7 +109,7 @@ public sealed interface Event {
      */
     record ScriptFinished(JobId job, ScriptResult result, boolean refused) implements ScriptEnds {
         public ScriptFinished(JobId job, ScriptResult result) {
-            this(job, result, false);
+            this(job, result, /* refused= */ false);
         }
 
         @Override

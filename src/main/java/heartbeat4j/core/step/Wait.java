@@ -13,11 +13,11 @@ import heartbeat4j.core.Moment;
  */
 public record Wait(String what, String because, Moment until, boolean certain) {
     public static Wait until(Moment end, String what, String because) {
-        return new Wait(what, because, end, true);
+        return new Wait(what, because, end, /* certain= */ true);
     }
 
     public static Wait atMostUntil(Moment end, String what, String because) {
-        return new Wait(what, because, end, false);
+        return new Wait(what, because, end, /* certain= */ false);
     }
 
     /** The reason, with the remaining time. */

@@ -47,7 +47,7 @@ public final class Election {
 
     /** Releases every bundle, without moving any vote. */
     public void releaseAll(Moment now) {
-        candidacies.all().forEach(each -> each.settle(now, hasOwnVote(each), true));
+        candidacies.all().forEach(each -> each.settle(now, hasOwnVote(each), /* ends= */ true));
     }
 
     /** Whether this node may vote for a candidate that is not yet an owner. */

@@ -33,7 +33,12 @@ public final class Electorate {
     private final VoteLease term;
     private final Majority majority;
     private Policy policy;
-    private LocalView local = new LocalView(false, HealthPenalty.NONE, false, false);
+    private LocalView local =
+            new LocalView(
+                    /* willing= */ false,
+                    HealthPenalty.NONE,
+                    /* identicalFiles= */ false,
+                    /* sameFiles= */ false);
 
     /** What {@link #updateSelf} computes once in each step, because every group needs it. */
     private record LocalView(

@@ -286,10 +286,14 @@ public final class PeerOwnershipState implements OnlyPeer {
         return voteTimeoutAdvertised;
     }
 
-    /** For a peer without a report: sets its vote timeout, and whether it holds nothing. */
-    public void assume(Duration timeout, boolean idle) {
+    /** For a peer without a report: sets its vote timeout. */
+    public void assume(Duration timeout) {
         voteTimeout = timeout;
-        believed |= idle;
+    }
+
+    /** For a peer without a report: records that it holds nothing. */
+    public void assumeIdle() {
+        believed = true;
     }
 
     /** The peer's newest known generation. */
@@ -539,7 +543,7 @@ public final class PeerOwnershipState implements OnlyPeer {
                 Optional.of(
                         new OwnershipReport(
                                 incoming.ready(),
-                                true,
+                                /* quorate= */ true,
                                 voteTimeout,
                                 List.of(),
                                 incoming.entries()));

@@ -37,7 +37,7 @@ final class StartupWait {
                     && !peer.startupWaitLimited()
                     && electorate.any(other -> joined(other) && other.misses(peer.name()))) {
                 Duration wait = minimum(peer, policy, watchdog);
-                member.assume(wait, false);
+                member.assume(wait);
                 peer.limitStartupWait(wait);
             }
         }
