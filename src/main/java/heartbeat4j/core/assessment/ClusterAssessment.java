@@ -9,7 +9,7 @@ import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.message.ServiceReport;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.OwnershipView;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
@@ -38,7 +38,7 @@ public final class ClusterAssessment {
 
     private final Outbox outbox;
     private final Membership membership;
-    private final OwnershipProtocol ownership;
+    private final OwnershipView ownership;
     private final Administration admin;
     private final ConfigConsistency consistency;
     private final LocalServices services;
@@ -56,7 +56,7 @@ public final class ClusterAssessment {
             Policy policy,
             Membership membership,
             PingMonitor pings,
-            OwnershipProtocol ownership,
+            OwnershipView ownership,
             RuleContext context) {
         this.outbox = context.outbox();
         this.membership = membership;

@@ -7,7 +7,7 @@ import heartbeat4j.core.admin.Restrictions;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.message.ServiceReport;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.OwnershipView;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.AdminStatus;
@@ -28,7 +28,7 @@ final class InferredReports {
     private final List<AdminStatus.Transition> transitions;
     private final Restrictions restrictions;
 
-    InferredReports(Moment now, OwnershipProtocol ownership, Administration admin) {
+    InferredReports(Moment now, OwnershipView ownership, Administration admin) {
         this.owners = ownership.ownersByGroup();
         this.transitions = admin.status(now).transitions();
         this.restrictions = admin.currentRestrictions();

@@ -7,7 +7,7 @@ import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.message.ServiceReport;
 import heartbeat4j.core.ownership.LocalCondition;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.PhaseView;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
@@ -24,7 +24,7 @@ import java.util.Optional;
 final class LocalReporter {
     private final LocalServices services;
     private final LocalCondition condition;
-    private final OwnershipProtocol ownership;
+    private final PhaseView ownership;
     private final PingMonitor pings;
     private Event.HostExamined host = Event.HostExamined.HEALTHY;
 
@@ -34,7 +34,7 @@ final class LocalReporter {
     LocalReporter(
             LocalServices services,
             LocalCondition condition,
-            OwnershipProtocol ownership,
+            PhaseView ownership,
             PingMonitor pings) {
         this.pings = pings;
         this.services = services;

@@ -15,7 +15,7 @@ import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.MoveCommands;
 import heartbeat4j.core.placement.MoveReason;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.Policy;
@@ -56,7 +56,7 @@ public final class Ipfail {
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final PingMonitor pings;
-    private final OwnershipProtocol takeover;
+    private final MoveCommands takeover;
     private final Optional<Peer> other;
     private Policy policy;
     private Moment now = new Moment(0);
@@ -78,7 +78,7 @@ public final class Ipfail {
             Transmitter transmitter,
             Outbox outbox,
             PingMonitor pings,
-            OwnershipProtocol takeover) {
+            MoveCommands takeover) {
         this.policy = policy;
         this.transmitter = transmitter;
         this.outbox = outbox;

@@ -12,8 +12,8 @@ import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.ConfigDigest;
 import heartbeat4j.core.message.FencingState;
 import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.ownership.HeartbeatSource;
 import heartbeat4j.core.ownership.LocalCondition;
-import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.policy.Policy;
 
 import java.time.Duration;
@@ -23,7 +23,7 @@ import java.util.OptionalInt;
 /** Builds the content of this node's heartbeats. */
 final class HeartbeatBuilder {
     private final Membership membership;
-    private final OwnershipProtocol ownership;
+    private final HeartbeatSource ownership;
     private final LocalCondition condition;
     private final StopFailures stopFailures;
     private final PlannedRestart restart;
@@ -33,7 +33,7 @@ final class HeartbeatBuilder {
 
     HeartbeatBuilder(
             Membership membership,
-            OwnershipProtocol ownership,
+            HeartbeatSource ownership,
             LocalCondition condition,
             StopFailures stopFailures,
             PlannedRestart restart,

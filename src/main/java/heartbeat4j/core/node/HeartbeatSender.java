@@ -11,8 +11,8 @@ import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.MemberReport;
 import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.ownership.HeartbeatSource;
 import heartbeat4j.core.ownership.LocalCondition;
-import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.ReportCompactor;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.policy.Policy;
@@ -24,7 +24,7 @@ import java.util.Optional;
 /** Sends this node's heartbeats: one per keepalive, and others early when their content changes. */
 final class HeartbeatSender {
     private final HeartbeatBuilder builder;
-    private final OwnershipProtocol ownership;
+    private final HeartbeatSource ownership;
     private final RuleContext context;
     private final Membership membership;
     private final RollbackDetector rollback;
@@ -39,7 +39,7 @@ final class HeartbeatSender {
     HeartbeatSender(
             Moment now,
             HeartbeatBuilder builder,
-            OwnershipProtocol ownership,
+            HeartbeatSource ownership,
             RuleContext context,
             Membership membership,
             RollbackDetector rollback,

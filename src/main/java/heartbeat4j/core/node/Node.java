@@ -172,7 +172,7 @@ public final class Node implements ClusterView {
         this.assessment = new ClusterAssessment(policy, membership, pings, ownership, context);
         this.sender = newSender(now);
         this.scripts = scriptMessages();
-        this.commands = new OperatorRequests(ownership, context, ipfail);
+        this.commands = new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
         this.predictor = new TakeoverPredictor(membership, outbox);
         this.roles = new RoleNotifier(policy, resources, condition.checks()::unhealthy, outbox);
 

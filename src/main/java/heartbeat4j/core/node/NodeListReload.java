@@ -2,7 +2,7 @@ package heartbeat4j.core.node;
 
 import heartbeat4j.core.fencing.SelfFence;
 import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.PhaseView;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.status.Status.GroupState;
@@ -27,7 +27,7 @@ final class NodeListReload {
     static Optional<String> obstacle(
             Policy before,
             Policy after,
-            OwnershipProtocol ownership,
+            PhaseView ownership,
             ResourceTable resources,
             SelfFence selfFence) {
         if (ownership.leaving()) {

@@ -11,7 +11,8 @@ import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.heartbeat3.Ipfail;
 import heartbeat4j.core.memberchange.MemberChange;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.FenceSource;
+import heartbeat4j.core.ownership.MoveCommands;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.placement.MoveReason;
 import heartbeat4j.core.policy.Policy;
@@ -29,7 +30,8 @@ import java.util.function.Function;
 
 /** Dispatches an operator's command and replies to it. */
 record OperatorRequests(
-        OwnershipProtocol ownership,
+        MoveCommands ownership,
+        FenceSource fencing,
         ResourceTable resources,
         ConfigConsistency consistency,
         Administration admin,
@@ -37,9 +39,11 @@ record OperatorRequests(
         Ipfail ipfail,
         Outbox outbox) {
 
-    OperatorRequests(OwnershipProtocol ownership, RuleContext context, Ipfail ipfail) {
+    OperatorRequests(
+            MoveCommands ownership, FenceSource fencing, RuleContext context, Ipfail ipfail) {
         this(
                 ownership,
+                fencing,
                 context.resources(),
                 context.consistency(),
                 context.condition().admin(),
@@ -82,10 +86,10 @@ record OperatorRequests(
             case OperatorCommand.ConfirmFence(NodeName node) ->
                     members.awaitsRemovedNode(node)
                             ? answer(members.confirmRemovedNode(node))
-                            : moved(ownership.fences().confirm(node));
+                            : moved(fencing.fences().confirm(node));
             case OperatorCommand.AcceptMembers _ -> answer(members.acceptByOperator());
             case OperatorCommand.Fence(NodeName node) ->
-                    moved(ownership.fences().requestByOperator(now, node));
+                    moved(fencing.fences().requestByOperator(now, node));
             case OperatorCommand.Administer command -> administer(now, policy, command);
         };
     }

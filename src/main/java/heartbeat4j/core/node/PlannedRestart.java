@@ -12,9 +12,9 @@ import heartbeat4j.core.fencing.SelfFence;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.AddressReport;
 import heartbeat4j.core.message.Body;
-import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.PeerAcknowledgements;
 import heartbeat4j.core.ownership.RestartRules;
+import heartbeat4j.core.ownership.RestartView;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Action;
@@ -42,7 +42,7 @@ final class PlannedRestart {
 
     private static final String LEFT = "its resources stay running";
 
-    private final OwnershipProtocol ownership;
+    private final RestartView ownership;
     private final SelfFence selfFence;
     private final Transmitter transmitter;
     private final Outbox outbox;
@@ -64,7 +64,7 @@ final class PlannedRestart {
 
     PlannedRestart(
             Policy policy,
-            OwnershipProtocol ownership,
+            RestartView ownership,
             SelfFence selfFence,
             Transmitter transmitter,
             Outbox outbox) {

@@ -15,7 +15,7 @@ import heartbeat4j.core.membership.Roster;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.MoveCommands;
 import heartbeat4j.core.placement.MoveReason;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
@@ -36,7 +36,7 @@ final class ScriptMessages {
     private final Membership membership;
     private final Roster roster;
     private final ResourceTable resources;
-    private final OwnershipProtocol ownership;
+    private final MoveCommands ownership;
     private final Ipfail ipfail;
 
     ScriptMessages(
@@ -46,7 +46,7 @@ final class ScriptMessages {
             Membership membership,
             Roster roster,
             ResourceTable resources,
-            OwnershipProtocol ownership,
+            MoveCommands ownership,
             Ipfail ipfail) {
         this.self = self;
         this.transmitter = transmitter;

@@ -13,7 +13,7 @@ import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.membership.SilentNodes;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.ownership.LocalCondition;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.OwnershipStatus;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.policy.PingNodes;
 import heartbeat4j.core.policy.Policy;
@@ -37,7 +37,7 @@ final class Snapshot {
             PingMonitor pings,
             Ipfail ipfail,
             StopFailures stopFailures,
-            OwnershipProtocol ownership,
+            OwnershipStatus ownership,
             RuleContext context,
             List<String> waits,
             SilentNodes silentNodes,
@@ -86,7 +86,7 @@ final class Snapshot {
             Status.Node self,
             Membership membership,
             PingMonitor pings,
-            OwnershipProtocol ownership) {
+            OwnershipStatus ownership) {
         List<Status.Node> nodes = new ArrayList<>();
         addPings(now, policy, pings, nodes, 0);
         for (NodeName name : policy.nodes()) {
@@ -120,7 +120,7 @@ final class Snapshot {
     }
 
     private static Status.Node self(
-            Policy policy, String state, OwnershipProtocol ownership, Transmitter transmitter) {
+            Policy policy, String state, OwnershipStatus ownership, Transmitter transmitter) {
         return new Status.Node(
                 policy.self(),
                 Status.Kind.NORMAL,
@@ -133,7 +133,7 @@ final class Snapshot {
     }
 
     private static Status.Node peer(
-            Moment now, Policy policy, Peer peer, OwnershipProtocol ownership) {
+            Moment now, Policy policy, Peer peer, OwnershipStatus ownership) {
         List<Status.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
             Peer.LinkState hearing = peer.links().get(link);

@@ -8,12 +8,12 @@ import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.StallDetector;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.LeaveCommands;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Outbox;
 
 /** Responds to this node's own stalls: it reports them, and rejoins after a long one. */
-record StallResponse(StallDetector stalls, OwnershipProtocol ownership, Outbox outbox) {
+record StallResponse(StallDetector stalls, LeaveCommands ownership, Outbox outbox) {
     /**
      * Called first in every step.
      *

@@ -6,7 +6,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.StallDetector;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.TakeoverForecast;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Action;
@@ -36,7 +36,7 @@ final class TakeoverPredictor {
     }
 
     /** Called when no input is waiting. */
-    void predict(Moment now, Policy policy, StallDetector stalls, OwnershipProtocol ownership) {
+    void predict(Moment now, Policy policy, StallDetector stalls, TakeoverForecast ownership) {
         for (Peer peer : membership.peers()) {
             if (awaited(peer) && now.reached(suspectFrom(peer, policy))) {
                 predicted.put(peer.name(), peer.lastStatus());
@@ -50,7 +50,7 @@ final class TakeoverPredictor {
     }
 
     /** Checks after each message whether a handover to this node has begun. */
-    void checkHandover(OwnershipProtocol ownership) {
+    void checkHandover(TakeoverForecast ownership) {
         List<GroupName> coming = ownership.incomingGroups();
         if (!coming.isEmpty() && !given.containsAll(coming)) {
             outbox.add(new Action.AwaitHandOver(coming));

@@ -4,7 +4,7 @@ import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.OwnershipStatus;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.Wait;
 
@@ -30,7 +30,7 @@ final class Waits {
     }
 
     /** The current waits. Nothing is decided until every peer has sent a heartbeat or is dead. */
-    static List<Wait> open(Membership membership, OwnershipProtocol ownership) {
+    static List<Wait> open(Membership membership, OwnershipStatus ownership) {
         if (membership.communicationUp()) {
             return ownership.waits();
         }

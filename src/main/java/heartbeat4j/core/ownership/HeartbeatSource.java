@@ -1,0 +1,26 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.HealthReport;
+
+import java.time.Duration;
+
+/** Provides the content and the timing of this node's heartbeats. */
+public interface HeartbeatSource extends PhaseView, FenceSource {
+    /** Builds the heartbeat that reports what this node holds now. */
+    Body.Status heartbeat(String state, Duration deadtime);
+
+    /** Adds this protocol's fields to the node's health report. */
+    default HealthReport healthReport(HealthReport alone) {
+        return alone;
+    }
+
+    /** How long changes are batched after a heartbeat, since every node answers each heartbeat. */
+    default Duration batchDelay() {
+        return Duration.ZERO;
+    }
+
+    /** When a heartbeat is due ahead of schedule, to renew votes; usually never. */
+    Moment extraBeatAt(Moment lastBeat);
+}

@@ -1,0 +1,26 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Wait;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Explains the ownership decisions, for status output and plans. */
+public interface OwnershipStatus extends OwnershipView, FenceSource {
+    /** Adds each group's owner, its target node and the reason to the status. */
+    List<Status.GroupView> explained(List<Status.GroupView> views);
+
+    /** What prevents this node from taking the groups that it should own. */
+    List<Wait> waits();
+
+    /** The state of the tie-breakers, for status output; may be empty. */
+    default String tiebreakers() {
+        return "";
+    }
+
+    /** Absent with a peer that uses Heartbeat 3's protocol. */
+    default Optional<OwnershipState> state() {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,36 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.voting.OnlyPeer;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Which nodes take part in ownership, and what they hold. */
+public interface OwnershipView extends PhaseView {
+    Holdings mine();
+
+    boolean handOverIdle();
+
+    /** Whether the peer takes part in ownership; only the nodes in ha.cf do. */
+    boolean concerns(Peer peer);
+
+    /** The peer, in a two-node cluster. */
+    Optional<OnlyPeer> other();
+
+    /** The resource sets that the peer reports holding, in a two-node cluster. */
+    Optional<Holdings> heldBy(Peer peer);
+
+    /** The owners of each group, according to the nodes' reports. */
+    Map<GroupName, List<NodeName>> ownersByGroup();
+
+    /** The quorum status; present only with more than two nodes. */
+    default Optional<Status.Quorate> quorum() {
+        return Optional.empty();
+    }
+}

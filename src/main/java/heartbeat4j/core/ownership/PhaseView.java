@@ -1,0 +1,32 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.voting.Phase;
+
+/** How far this node takes part in the ownership protocol. */
+public interface PhaseView {
+    Phase phase();
+
+    default boolean active() {
+        return phase().joined();
+    }
+
+    default boolean leaving() {
+        return phase().isLeaving();
+    }
+
+    /**
+     * Whether no heartbeats are sent or read. Heartbeat 3's protocol cannot report "still stopping"
+     * to a peer that has taken over, and that peer would restart.
+     */
+    default boolean silent() {
+        return phase().rejoins() && usesLegacyProtocol();
+    }
+
+    /** No group is moving and nothing is being negotiated. */
+    boolean settled();
+
+    /** Whether the only peer knows only local and foreign resource sets. */
+    default boolean usesLegacyProtocol() {
+        return false;
+    }
+}

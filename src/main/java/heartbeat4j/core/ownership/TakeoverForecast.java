@@ -1,0 +1,23 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.resource.GroupName;
+
+import java.util.List;
+
+/** Predicts which groups this node is about to take over, and when. */
+public interface TakeoverForecast {
+    /** The groups that peers are about to hand over to this node. */
+    List<GroupName> incomingGroups();
+
+    /** The groups that this node would take over if the peer were dead. */
+    List<GroupName> takeoverGroups(Peer silent);
+
+    /**
+     * The earliest time at which this node may take over from the peer.
+     *
+     * @param death when the peer will be declared dead
+     */
+    Moment takeoverAt(Peer silent, Moment death);
+}
