@@ -61,7 +61,7 @@ final class ConnectivityFields {
         append(text, Integer.toHexString(report.claims().size()));
         for (OwnershipReport.Entry claim : report.claims()) {
             append(text, claim.group().text());
-            append(text, OwnershipFields.word(claim.stance()));
+            append(text, OwnershipFields.wireName(claim.stance()));
         }
     }
 

@@ -74,7 +74,7 @@ final class OwnershipFields {
             Optional<NodeName> vote,
             Optional<OwnershipReport.Handover> handing) {
         append(text, which);
-        append(text, word(stance));
+        append(text, wireName(stance));
         append(text, vote.map(NodeName::text).orElse(NONE));
         append(text, handing.map(it -> it.to().text()).orElse(NONE));
         append(text, handing.map(OwnershipFields::moved).orElse(NONE));
@@ -135,7 +135,7 @@ final class OwnershipFields {
     }
 
     private static Optional<List<OwnershipReport.Entry>> parseGroups(String text) {
-        return rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::word);
+        return rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::parseEntry);
     }
 
     private static Optional<List<OwnershipReport.Run>> parseRuns(String text) {
@@ -144,7 +144,7 @@ final class OwnershipFields {
 
     private static Optional<OwnershipReport.Run> run(List<String> words) {
         long count = isHex(words.getFirst()) ? hex(words.getFirst()) : 0;
-        return word(words)
+        return parseEntry(words)
                 .filter(_ -> 0 < count && count <= OwnershipReport.ENTRIES_MAX)
                 .map(
                         it ->
@@ -183,7 +183,7 @@ final class OwnershipFields {
                 : Optional.empty();
     }
 
-    private static Optional<OwnershipReport.Entry> word(List<String> words) {
+    private static Optional<OwnershipReport.Entry> parseEntry(List<String> words) {
         String vote = words.get(2);
         String to = words.get(3);
         String moved = words.get(4);
@@ -208,10 +208,10 @@ final class OwnershipFields {
     }
 
     static Optional<Stance> stance(String word) {
-        return Arrays.stream(Stance.values()).filter(s -> word(s).equals(word)).findFirst();
+        return Arrays.stream(Stance.values()).filter(s -> wireName(s).equals(word)).findFirst();
     }
 
-    static String word(Stance stance) {
+    static String wireName(Stance stance) {
         return stance.name().toLowerCase(Locale.ROOT);
     }
 

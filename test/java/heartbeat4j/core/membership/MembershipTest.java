@@ -60,14 +60,17 @@ class MembershipTest {
 
     private void active() {
         hear(START, THEIRS, 1, status("active"));
+        membership.updateCommunicationUp();
         assertTrue(membership.communicationUp());
     }
 
     @Test
     void communicationIsUpOnceEveryNodeIsHeard() {
+        membership.updateCommunicationUp();
         assertFalse(membership.communicationUp());
         assertEquals(PeerChange.FIRST_SEEN, hear(START, THEIRS, 1, status("init")));
         assertEquals("init", bob.state());
+        membership.updateCommunicationUp();
         assertTrue(membership.communicationUp());
         hear(START, THEIRS, 2, status("active"));
         assertEquals("active", bob.state());
@@ -77,6 +80,7 @@ class MembershipTest {
     void aNodeNeverHeardIsDeadAfterInitdead() {
         assertEquals(List.of(), membership.evaluate(after(millis(9999)), pulse));
         assertEquals(List.of(bob), membership.evaluate(after(seconds(10)), pulse));
+        membership.updateCommunicationUp();
         assertTrue(membership.communicationUp());
     }
 

@@ -432,6 +432,7 @@ public final class GroupRunner {
     private void monitor(Moment now) {
         services.broken(now).ifPresent(it -> restartFrom(it.index(), it.restart(now)));
         if (!busy()) {
+            services.scheduleFirstChecks(now);
             services.due(now)
                     .ifPresent(it -> scripts.run(group(), Work.MONITOR, it.index(), it.timeout()));
         }

@@ -99,9 +99,13 @@ final class MonitoredService {
 
     // ---- input ----
 
-    /** When the next status call is due; the first is one interval after the start. */
-    Moment due(Moment now) {
+    /** Schedules a status call one interval from now, unless one is scheduled. */
+    void scheduleFirstCheck(Moment now) {
         due = due.equals(Moment.NEVER) ? now.plus(monitor.interval()) : due;
+    }
+
+    /** When the next status call is due; never, until one is scheduled. */
+    Moment due() {
         return due;
     }
 

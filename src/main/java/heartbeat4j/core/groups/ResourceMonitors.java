@@ -69,11 +69,16 @@ final class ResourceMonitors {
                 .or(() -> ours.stream().filter(m -> m.resource().isEmpty()).findFirst());
     }
 
+    /** Schedules a check of each resource that has none scheduled. */
+    void scheduleFirstChecks(Moment now) {
+        services.forEach(service -> service.scheduleFirstCheck(now));
+    }
+
     /** The resource whose check is most overdue; the leftmost on a tie. */
     Optional<MonitoredService> due(Moment now) {
         return services.stream()
-                .filter(service -> now.reached(service.due(now)))
-                .min(Comparator.comparing(service -> service.due(now)));
+                .filter(service -> now.reached(service.due()))
+                .min(Comparator.comparing(MonitoredService::due));
     }
 
     boolean monitors(int index) {

@@ -515,7 +515,7 @@ public final class ResourceTable {
     }
 
     /** A group of these resource sets that failed to stop. */
-    public Optional<GroupName> blocked(Holdings scope) {
+    public Optional<GroupName> firstBlocked(Holdings scope) {
         return first(scope, GroupState.BLOCKED);
     }
 
@@ -524,7 +524,7 @@ public final class ResourceTable {
         return first(scope, GroupState.FAILED);
     }
 
-    public boolean blocked(GroupName name) {
+    public boolean isBlocked(GroupName name) {
         return in(name, GroupState.BLOCKED);
     }
 

@@ -13,7 +13,8 @@ import heartbeat4j.core.step.Outbox;
  * message: the peer would wait for an hour, and neither shut down nor start another handover.
  *
  * <pre>
- * NONE --cancelled--> OPEN --acked, send done--> CLOSED --acked--> HEARD --next handover--> NONE
+ * NONE --cancelled--> OPEN --acked, send done--> CLOSED --acked--> ACKNOWLEDGED
+ * ACKNOWLEDGED --next handover--> NONE
  * </pre>
  */
 final class CancelledHandover {
@@ -22,7 +23,7 @@ final class CancelledHandover {
      */
     private static final int UNACKNOWLEDGED_MAX = 50;
 
-    /** The peer may be waiting (OPEN), was sent "done" (CLOSED), or has acknowledged it (HEARD). */
+    /** The peer may be waiting (OPEN), was sent "done" (CLOSED), or has ACKNOWLEDGED it. */
     private enum State {
         NONE,
         OPEN,

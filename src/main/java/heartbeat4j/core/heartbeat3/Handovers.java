@@ -208,7 +208,7 @@ final class Handovers {
                                 .getOrDefault(offer.scope(), Moment.LONG_AGO)
                                 .plus(HealthReport.FAILED_START_TIMEOUT)
                         : offerFrom;
-        return now.reached(from) && context.resources().blocked(offer.scope()).isEmpty();
+        return now.reached(from) && context.resources().firstBlocked(offer.scope()).isEmpty();
     }
 
     /** Both sets move in one handover if this node is less healthy for both. */

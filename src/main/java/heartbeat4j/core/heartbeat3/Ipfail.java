@@ -60,14 +60,34 @@ public final class Ipfail {
     private final Optional<Peer> other;
     private Policy policy;
     private Moment now = new Moment(0);
+
+    /**
+     * Whether ipfail has signed on. Set in the first step in which ipfail is enabled and the node
+     * is active; cleared when the daemon stops or a reload disables ipfail.
+     */
     private boolean joined;
+
     private int counted;
     private Moment roseAt = new Moment(0);
     private Moment failbackFrom = Moment.NEVER;
+
+    /**
+     * Whether the peer has to be sent this node's count. Set on signing on, when the count changes,
+     * and when the peer's count is reset or contradicts its verdict; cleared when the count is sent
+     * or the peer's ipfail signs off.
+     */
     private boolean resendCount;
+
     private long lastSequence;
     private PingBalance balance = PingBalance.UNKNOWN;
+
+    /**
+     * Whether the counts are equal only because this node lost ping nodes, which prevents failback.
+     * Set when this node's lead ends without a rise of the peer's count; cleared when that count
+     * rises, when either ipfail signs off, and when the peer signs on, dies or returns.
+     */
     private boolean fellToBalance;
+
     private int countedWhenMore;
     private OptionalInt otherCount = OptionalInt.empty();
     private Optional<GiveUp> giveUp = Optional.empty();

@@ -260,7 +260,7 @@ final class LegacyVotes implements Standby.OwnershipOps {
 
     @Override
     public boolean blocked(Holdings ofMine) {
-        return resources.blocked(ofMine).isPresent();
+        return resources.firstBlocked(ofMine).isPresent();
     }
 
     @Override

@@ -381,11 +381,15 @@ public final class Membership {
         }
     }
 
-    /** True once every configured node has sent a heartbeat or is dead; stays true. */
-    public boolean communicationUp() {
+    /** Records when every configured node has sent a heartbeat or is dead. */
+    public void updateCommunicationUp() {
         if (!communicationUp) {
             communicationUp = peers.values().stream().allMatch(p -> p.heard() || p.dead());
         }
+    }
+
+    /** True once {@link #updateCommunicationUp} has found every node known; stays true. */
+    public boolean communicationUp() {
         return communicationUp;
     }
 

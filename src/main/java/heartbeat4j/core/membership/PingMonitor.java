@@ -193,13 +193,17 @@ public final class PingMonitor {
         outbox.add(new Action.NotifyClients(news));
     }
 
-    /**
-     * True once each ping node has replied or is dead, and the members are known too; stays true.
-     * As in Heartbeat, a node does not join earlier.
-     */
-    public boolean allKnown(boolean membersKnown) {
+    /** Records when each ping node has replied or is dead. */
+    public void updateAllKnown() {
         allKnown |= watched.values().stream().noneMatch(n -> n.state.equals(Peer.INIT));
-        return allKnown && membersKnown;
+    }
+
+    /**
+     * True once {@link #updateAllKnown} has found every ping node known; stays true. As in
+     * Heartbeat, a node does not join earlier.
+     */
+    public boolean allKnown() {
+        return allKnown;
     }
 
     public int count() {

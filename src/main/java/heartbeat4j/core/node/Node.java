@@ -323,6 +323,8 @@ public final class Node implements ClusterView {
         // Before the ownership protocol, which may let a blocked group continue to run.
         stopFailures.settle();
         condition.members().settle(now, stalls.punctualSince(), localState());
+        membership.updateCommunicationUp();
+        pings.updateAllKnown();
         ownership.settle(mayJoin());
         roles.settle(ownership.leaving() && !ownership.phase().rejoins());
         restart.settle(now);
@@ -334,6 +336,7 @@ public final class Node implements ClusterView {
             silentNodes.settle(now, membership.peers(), policy.timing());
         }
         consistency.logMismatches(outbox);
+        membership.updateCommunicationUp();
         waits.settle(now, Waits.open(membership, ownership));
         assessment.settle(now);
         if (sender.settle(now, policy)) {
@@ -357,7 +360,7 @@ public final class Node implements ClusterView {
      */
     private boolean mayJoin() {
         boolean peersKnown = membership.communicationUp();
-        return pings.allKnown(peersKnown)
+        return (peersKnown && pings.allKnown())
                 || (peersKnown && policy.majorityDecides())
                 || condition.members().isChanging();
     }

@@ -451,7 +451,7 @@ public final class Candidacy {
                     claim.cause() == Cause.FAILED_START
                             ? Transition.FINISH_FAILED_RELEASE
                             : Transition.FINISH_RELEASE);
-        } else if (mayKeep && claim.handover().isPresent() && bundle().any(resources::blocked)) {
+        } else if (mayKeep && claim.handover().isPresent() && bundle().any(resources::isBlocked)) {
             listener.onKeptAfterFailedStop();
             claim.setHandover(Optional.empty());
             enter(now, Transition.KEEP_BLOCKED);
