@@ -27,9 +27,9 @@ class KeyringTest {
                             Key.of(4, Method.SHA1, "KeyFour")));
 
     private static Verdict verify(Keyring ring, String signature, byte[] text, Form form) {
-        int blank = signature.indexOf(' ');
-        int number = Integer.parseInt(signature.substring(0, blank));
-        return ring.verify(number, signature.substring(blank + 1), text, form);
+        int space = signature.indexOf(' ');
+        int number = Integer.parseInt(signature.substring(0, space));
+        return ring.verify(number, signature.substring(space + 1), text, form);
     }
 
     @Test
@@ -42,7 +42,10 @@ class KeyringTest {
         }
     }
 
-    /** The last column is what a C node does with the classic form; ours takes more netstrings. */
+    /**
+     * The last column matches Heartbeat 3 for the classic format. For netstrings, heartbeat4j also
+     * accepts a token made with the secret of the signing key.
+     */
     @ParameterizedTest
     @CsvSource({
         "1, SHA1, KeyOne, true, true",
@@ -56,17 +59,17 @@ class KeyringTest {
         "2, MD5, KeyFour, false, false",
         "5, SHA1, KeyOne, false, false",
     })
-    void acceptsByNumberAndWhatOnlyACNodeWouldSend(
+    void verifiesByKeyNumberAndAcceptsTheSigningSecretForNetstrings(
             int number, Method method, String secret, boolean netstring, boolean classic) {
         Keyring peer = Keyring.of(number, List.of(Key.of(number, method, secret)));
 
         String signature = peer.sign(TEXT);
 
-        assertEquals(netstring, valid(verify(RING, signature, TEXT, Form.NETSTRING)));
-        assertEquals(classic, valid(verify(RING, signature, TEXT, Form.CLASSIC)));
+        assertEquals(netstring, isValid(verify(RING, signature, TEXT, Form.NETSTRING)));
+        assertEquals(classic, isValid(verify(RING, signature, TEXT, Form.CLASSIC)));
     }
 
-    private static boolean valid(Verdict verdict) {
+    private static boolean isValid(Verdict verdict) {
         return switch (verdict) {
             case Verdict.Valid _ -> true;
             case Verdict.Invalid _ -> false;
@@ -80,7 +83,7 @@ class KeyringTest {
         // An HMAC with an empty secret, which no authkeys line can ask for.
         String token = Signer.of(Method.MD5, new byte[0]).token(TEXT);
 
-        assertFalse(valid(unsafe.verify(2, token, TEXT, Form.NETSTRING)));
+        assertFalse(isValid(unsafe.verify(2, token, TEXT, Form.NETSTRING)));
     }
 
     @Test
@@ -89,17 +92,17 @@ class KeyringTest {
         for (int i = 0; i < TEXT.length * 8; i++) {
             byte[] changed = TEXT.clone();
             changed[i / 8] ^= (byte) (1 << i % 8);
-            assertFalse(valid(RING.verify(1, token, changed, Form.NETSTRING)), "bit " + i);
+            assertFalse(isValid(RING.verify(1, token, changed, Form.NETSTRING)), "bit " + i);
         }
         for (int i = 0; i < token.length(); i++) {
             char other = token.charAt(i) == '0' ? '1' : '0';
             String changed = token.substring(0, i) + other + token.substring(i + 1);
-            assertFalse(valid(RING.verify(1, changed, TEXT, Form.CLASSIC)), changed);
+            assertFalse(isValid(RING.verify(1, changed, TEXT, Form.CLASSIC)), changed);
         }
-        assertFalse(valid(RING.verify(1, "", TEXT, Form.CLASSIC)));
-        assertFalse(valid(RING.verify(1, token.substring(1), TEXT, Form.CLASSIC)));
-        assertFalse(valid(RING.verify(1, token + "0", TEXT, Form.CLASSIC)));
-        assertFalse(valid(RING.verify(1, token.toUpperCase(Locale.ROOT), TEXT, Form.CLASSIC)));
+        assertFalse(isValid(RING.verify(1, "", TEXT, Form.CLASSIC)));
+        assertFalse(isValid(RING.verify(1, token.substring(1), TEXT, Form.CLASSIC)));
+        assertFalse(isValid(RING.verify(1, token + "0", TEXT, Form.CLASSIC)));
+        assertFalse(isValid(RING.verify(1, token.toUpperCase(Locale.ROOT), TEXT, Form.CLASSIC)));
     }
 
     @Test
@@ -146,8 +149,8 @@ class KeyringTest {
         for (Method method : Method.values()) {
             assertEquals(method, Method.parse(method.word()).orElseThrow());
             Keyring ring =
-                    Keyring.of(0, List.of(Key.of(0, method, method.keyed() ? "secret" : "")));
-            assertTrue(valid(verify(ring, ring.sign(TEXT), TEXT, Form.NETSTRING)));
+                    Keyring.of(0, List.of(Key.of(0, method, method.needsSecret() ? "secret" : "")));
+            assertTrue(isValid(verify(ring, ring.sign(TEXT), TEXT, Form.NETSTRING)));
         }
         assertTrue(Method.parse("SHA1").isEmpty());
     }

@@ -37,7 +37,7 @@ class SignerTest {
         "SHA1, 6, 80, aa4ae5e15272d00e95705637ce8a3b55ed402112",
         "SHA1, 7, 80, e8e99d0f45237d786d6bbaa7965c7808bbff1a91",
     })
-    void theCasesOfRfc2202(Method method, int number, int keyLength, String token) {
+    void matchesTheTestVectorsOfRfc2202(Method method, int number, int keyLength, String token) {
         Key key = Key.of(1, method, key(number, keyLength));
 
         assertEquals(token, key.signer().token(data(number, LONG_KEY_AND_DATA_TEXT)));
@@ -64,7 +64,7 @@ class SignerTest {
         "SHA512, 7, 131, e37b6a775dc87dbaa4dfa9f96e5e3ffddebd71f8867289865df5a32d20cdc944"
                 + "b6022cac3c4982b10d5eeb55c3e4de15134676fb6de0446065c97440fa8c6a58",
     })
-    void theCasesOfRfc4231(Method method, int number, int keyLength, String token) {
+    void matchesTheTestVectorsOfRfc4231(Method method, int number, int keyLength, String token) {
         Key key = Key.of(1, method, key(number, keyLength));
 
         assertEquals(token, key.signer().token(data(number, SHA2_LONG_TEXT)));

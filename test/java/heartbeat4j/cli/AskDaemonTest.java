@@ -32,14 +32,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** What the commands leave to a running daemon, and what to a Java of their own. */
+/** Tests which commands the running daemon executes, and which start their own JVM. */
 @Tag("slow")
 class AskDaemonTest extends LauncherLayout {
-    /** Ready to answer; Java would say its name instead. */
-    private Path daemonsSocket() throws IOException {
+    /** Installs a fake JVM that prints "java", and returns the path of the control socket. */
+    private Path prepareControlSocket() throws IOException {
         installJava("jvm/new", "25", "echo java");
         environment.put("LC_ALL", "C.UTF-8");
-        return folder.resolve("run/control");
+        return directory.resolve("run/control");
     }
 
     @ParameterizedTest
@@ -62,23 +62,23 @@ class AskDaemonTest extends LauncherLayout {
                 "ha fence bob --yes, 0, under way, fence bob yes",
                 "ha fence-confirm bob, 0, ``, fence-confirm bob"
             })
-    void runningDaemonDoesTheWorkWithoutJava(String call, int code, String text, String order)
-            throws Exception {
-        Path socket = daemonsSocket();
+    void runningDaemonDoesTheWorkWithoutJava(
+            String call, int code, String text, String expectedRequest) throws Exception {
+        Path socket = prepareControlSocket();
         List<String> words = List.of(call.split(" "));
         try (FakeDaemon daemon =
                 FakeDaemon.answering(socket, ControlAnswer.Ok.of("it is under way"))) {
             Outcome outcome =
                     run(
-                            link(words.getFirst()),
+                            createSymlink(words.getFirst()),
                             words.subList(1, words.size()).toArray(String[]::new));
 
             assertEquals(code, outcome.code(), outcome.output());
             assertTrue(outcome.output().contains(text), outcome.output());
             assertFalse(outcome.output().contains("java\n"), outcome.output());
             assertEquals(
-                    order == null ? List.of() : List.of(order),
-                    daemon.asked.stream().map(ControlRequest::line).toList());
+                    expectedRequest == null ? List.of() : List.of(expectedRequest),
+                    daemon.requests.stream().map(ControlRequest::line).toList());
         }
     }
 
@@ -102,28 +102,29 @@ class AskDaemonTest extends LauncherLayout {
                 "fence bob --yes --yes",
                 "fence --help"
             })
-    void whatIsNotPlainIsLeftToJavaAndNothingIsOrdered(String words) throws Exception {
-        try (FakeDaemon daemon = FakeDaemon.answering(daemonsSocket(), ControlAnswer.Ok.of())) {
+    void complexInvocationStartsAJvmAndSendsNoRequest(String words) throws Exception {
+        try (FakeDaemon daemon =
+                FakeDaemon.answering(prepareControlSocket(), ControlAnswer.Ok.of())) {
             String[] arguments = words.isEmpty() ? new String[0] : words.split(" ");
 
             assertEquals(new Outcome(0, "java\n"), run("ha", arguments));
-            assertEquals(List.of(), daemon.asked);
+            assertEquals(List.of(), daemon.requests);
         }
     }
 
     @Test
-    void statusIsLaidOutAsByAJavaOfOnesOwn() throws Exception {
+    void statusOutputEqualsThatOfASeparateJvm() throws Exception {
         StringWriter expected = new StringWriter();
-        try (FakeDaemon _ = FakeDaemon.showing(daemonsSocket(), StatusFixture.healthy())) {
+        try (FakeDaemon _ = FakeDaemon.showing(prepareControlSocket(), StatusFixture.healthy())) {
             PrintWriter out = new PrintWriter(expected);
             ExitCode code =
                     StatusQuery.show(
-                            ControlClient.at(daemonsSocket()),
+                            ControlClient.at(prepareControlSocket()),
                             out,
                             out,
                             new StatusOptions(StatusOptions.Format.SHORT, Optional.empty(), true));
 
-            String inTerminal = folder.resolve("home/bin/ha") + " status";
+            String inTerminal = directory.resolve("home/bin/ha") + " status";
             Outcome coloured = run(Path.of("/usr/bin/script"), "-qec", inTerminal, "/dev/null");
             assertEquals(code.number(), coloured.code());
             assertEquals(expected.toString(), coloured.output().replace("\r\n", "\n"));
@@ -135,10 +136,10 @@ class AskDaemonTest extends LauncherLayout {
     }
 
     @Test
-    void readerWhoHasGoneIsNoFault() throws Exception {
-        try (FakeDaemon _ = FakeDaemon.showing(daemonsSocket(), StatusFixture.healthy())) {
+    void closedOutputPipeIsNotAnError() throws Exception {
+        try (FakeDaemon _ = FakeDaemon.showing(prepareControlSocket(), StatusFixture.healthy())) {
             String call = "{ sleep 0.1; \"$0\" status; echo $? >&2; } | :";
-            Path command = folder.resolve("home/bin/ha");
+            Path command = directory.resolve("home/bin/ha");
 
             assertEquals("0\n", run(Path.of("/bin/sh"), "-c", call, command.toString()).output());
         }
@@ -147,23 +148,23 @@ class AskDaemonTest extends LauncherLayout {
     @Test
     void daemonThatRunsNoCommandsLeavesThemToJava() throws Exception {
         ControlHandler old = (_, reply) -> reply.accept(ControlAnswer.Ok.of("done"));
-        try (ControlServer _ = FakeDaemon.open(daemonsSocket(), old)) {
+        try (ControlServer _ = FakeDaemon.open(prepareControlSocket(), old)) {
             assertEquals(new Outcome(0, "java\n"), run("hb_standby"));
         }
     }
 
-    /** Its socket is still there; a process that stands still is one that accepts nobody. */
+    /** A killed daemon leaves its socket file behind. A hung daemon accepts no connections. */
     @Test
-    void killedDaemonIsLeftToJavaAndAStandingOneToldAsSuch() throws Exception {
-        Path socket = daemonsSocket();
+    void killedDaemonFallsBackToAJvmAndHungDaemonIsReported() throws Exception {
+        Path socket = prepareControlSocket();
         try (ServerSocketChannel daemon = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             daemon.bind(UnixDomainSocketAddress.of(socket));
             assertEquals(
                     new Outcome(12, "ha: the daemon did not respond within 5 s\n"),
                     run("ha", "status"));
 
-            for (String needsNone : List.of("ha check", "ha move --help", "cl_status -h")) {
-                String[] words = needsNone.split(" ", 2);
+            for (String offlineCommand : List.of("ha check", "ha move --help", "cl_status -h")) {
+                String[] words = offlineCommand.split(" ", 2);
                 assertEquals(new Outcome(0, "java\n"), run(words[0], words[1].split(" ")));
             }
         }
@@ -171,10 +172,10 @@ class AskDaemonTest extends LauncherLayout {
         assertEquals(new Outcome(0, "java\n"), run("ha", "status"));
     }
 
-    /** The two are a day apart. */
+    /** The two time zones are 24 hours apart. */
     @Test
-    void callersDateCounts() throws Exception {
-        try (FakeDaemon _ = FakeDaemon.answering(daemonsSocket(), ControlAnswer.Ok.of())) {
+    void timestampUsesTheCallersTimeZone() throws Exception {
+        try (FakeDaemon _ = FakeDaemon.answering(prepareControlSocket(), ControlAnswer.Ok.of())) {
             environment.put("TZ", "WEST12");
             String west = run("hb_standby").output();
             environment.put("TZ", "EAST-12");

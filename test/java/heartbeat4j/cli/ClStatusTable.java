@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Runs cl_status for each line of a file, all in one Java, and prints what came of each. */
+/** Runs cl_status for each line of standard input in one JVM, and prints each result. */
 public final class ClStatusTable {
     private static final int RETRIES_MAX = 100;
 
@@ -22,7 +22,7 @@ public final class ClStatusTable {
         try (BufferedReader rows =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String row = rows.readLine(); row != null; row = rows.readLine()) {
-                shown.print("### " + row + "\n" + untilFree(socket, row));
+                shown.print("### " + row + "\n" + runWithRetries(socket, row));
             }
         }
         shown.flush();
@@ -31,11 +31,11 @@ public final class ClStatusTable {
     /** Without an AOT cache and on a busy machine, this can exceed the command's timeout. */
     private static void loadClasses(Path absentSocket) {
         PrintStream unread = stream(new ByteArrayOutputStream());
-        new ClStatus(absentSocket, unread, unread).answer(List.of("rscstatus"));
+        new ClStatus(absentSocket, unread, unread).runWithoutTimeout(List.of("rscstatus"));
     }
 
     /** A daemon that has not seen this process sign off yet refuses it. */
-    private static String untilFree(Path socket, String row) {
+    private static String runWithRetries(Path socket, String row) {
         String answer = run(socket, row);
         for (int i = 0; i < RETRIES_MAX && answer.contains("duplicate add request"); i++) {
             answer = run(socket, row);

@@ -26,26 +26,29 @@ class ClStatusTest {
                     + "|secondary~active~(nodetype: normal)|~eth0~up|"
                     + "|primary~active~(nodetype: normal)|~eth0~up|";
 
-    @TempDir private Path folder;
-    private final Lines out = new Lines();
-    private final Lines err = new Lines();
+    @TempDir private Path directory;
+    private final OutputCapture out = new OutputCapture();
+    private final OutputCapture err = new OutputCapture();
 
     private int run(StatusDocument document, String command) throws IOException {
-        try (FakeClientDaemon _ = FakeClientDaemon.showing(folder.resolve("register"), document)) {
+        try (FakeClientDaemon _ =
+                FakeClientDaemon.showing(directory.resolve("register"), document)) {
             return run(command);
         }
     }
 
     private int run(String command) {
         List<String> words = command.isEmpty() ? List.of() : List.of(command.split(" "));
-        return new ClStatus(folder.resolve("register"), out.stream, err.stream).run(words).number();
+        return new ClStatus(directory.resolve("register"), out.stream, err.stream)
+                .run(words)
+                .number();
     }
 
-    private static String shown(String text) {
+    private static String escapeWhitespace(String text) {
         return text.replace('\t', '~').replace('\n', '|');
     }
 
-    private static String standing(String text) {
+    private static String nullToEmpty(String text) {
         return text == null ? "" : text;
     }
 
@@ -90,9 +93,9 @@ class ClStatusTest {
                 "hbparameter -p hbversion, 0, 4.0.0 (heartbeat4j)|",
                 "test, 0, `Dead time: 6000| keeplive time: 1000| mynodeid: primary| rsc: local|`",
             })
-    void answersAreHeartbeats(String command, int code, String printed) throws IOException {
+    void outputMatchesHeartbeat3(String command, int code, String printed) throws IOException {
         assertEquals(code, run(StatusFixture.healthy(), command));
-        assertEquals(printed, shown(out.text()));
+        assertEquals(printed, escapeWhitespace(out.text()));
         assertEquals("", err.text());
     }
 
@@ -133,10 +136,10 @@ class ClStatusTest {
                 "hbparameter -p, 11, hbparameter: option requires an argument --"
                         + " 'p'|cl_status: [pid]: ERROR: Error: getopt returnedcharacter code ?.|",
             })
-    void complaintsAreHeartbeats(String command, int code, String printed) throws IOException {
+    void errorMessagesMatchHeartbeat3(String command, int code, String printed) throws IOException {
         assertEquals(code, run(StatusFixture.healthy(), command));
         assertEquals("", out.text());
-        assertEquals(printed, shown(err.withoutDates()));
+        assertEquals(printed, escapeWhitespace(err.withoutDates()));
     }
 
     @Test
@@ -144,7 +147,7 @@ class ClStatusTest {
         assertEquals(0, run(StatusFixture.healthy(), "hbstatus -v"));
 
         String head = "version:~4.0.0 (heartbeat4j)|managed by:~\"haresources\"|";
-        assertEquals(head + BLOCKS, shown(out.text()));
+        assertEquals(head + BLOCKS, escapeWhitespace(out.text()));
     }
 
     @Test
@@ -155,14 +158,14 @@ class ClStatusTest {
                 "Heartbeat version 4.0.0 (heartbeat4j)|Resources controlled by \"haresources\"|"
                         + "The nodes are as follow:|";
         String blocks = BLOCKS.replace(")|~", ")|~this node has the following heartbeat links:|~");
-        assertEquals(head + blocks, shown(out.text()));
+        assertEquals(head + blocks, escapeWhitespace(out.text()));
     }
 
     @Test
     void verboseListShowsTheBlocks() throws IOException {
         assertEquals(0, run(StatusFixture.healthy(), "listnodes -v"));
 
-        assertEquals(BLOCKS, shown(out.text()));
+        assertEquals(BLOCKS, escapeWhitespace(out.text()));
     }
 
     @ParameterizedTest
@@ -175,7 +178,7 @@ class ClStatusTest {
     })
     void deadPeerIsAFailure(String command, int code, String printed) throws IOException {
         assertEquals(code, run(StatusFixture.peerDead(), command));
-        assertEquals(printed, shown(out.text()));
+        assertEquals(printed, escapeWhitespace(out.text()));
     }
 
     @ParameterizedTest
@@ -185,7 +188,7 @@ class ClStatusTest {
     })
     void movingGroupsAreATransition(String command, String printed) throws IOException {
         assertEquals(0, run(StatusFixture.handOver(), command));
-        assertEquals(printed, shown(out.text()));
+        assertEquals(printed, escapeWhitespace(out.text()));
     }
 
     @ParameterizedTest
@@ -200,14 +203,14 @@ class ClStatusTest {
                         + " heartbeat|cl_status: [pid]: ERROR: REASON: hb_api_signon: Can't"
                         + " initiate connection to heartbeat|",
             })
-    void stoppedDaemonIsAFailure(String command, String printed, String complaint) {
+    void stoppedDaemonIsAFailure(String command, String printed, String expectedError) {
         assertEquals(1, run(command));
-        assertEquals(standing(printed), shown(out.text()));
-        assertEquals(standing(complaint), shown(err.withoutDates()));
+        assertEquals(nullToEmpty(printed), escapeWhitespace(out.text()));
+        assertEquals(nullToEmpty(expectedError), escapeWhitespace(err.withoutDates()));
     }
 
     @Test
-    void unknownSubCommandIsSaidWithoutAskingTheDaemon() {
+    void unknownSubCommandIsRejectedWithoutContactingTheDaemon() {
         assertEquals(11, run("bogus"));
         assertEquals("cl_status: [pid]: ERROR: bogus: invalid sub-command.\n", err.withoutDates());
     }
@@ -221,12 +224,13 @@ class ClStatusTest {
     }
 
     @Test
-    void hungDaemonIsSilentlyTwelve() throws IOException {
+    void exitsWith12WhenTheDaemonHangs() throws IOException {
         try (FakeClientDaemon daemon =
-                FakeClientDaemon.showing(folder.resolve("register"), StatusFixture.healthy())) {
+                FakeClientDaemon.showing(directory.resolve("register"), StatusFixture.healthy())) {
             daemon.hung = true;
             assertEquals(12, run("rscstatus"));
-            // Before it hangs up: the question still waits, and would say so.
+            // Assert before the daemon closes the connection, which makes the pending query print
+            // an error.
             assertEquals("", out.text() + err.text());
         }
     }
@@ -239,21 +243,21 @@ class ClStatusTest {
                 "hbstatus -v, 0, (apiauth anon missing), -",
                 "rscstatus, 1, -, REASON: apiauth anon missing",
             })
-    void refusalIsToldWithItsReason(String command, int code, String printed, String complaint)
-            throws IOException {
+    void refusalIsPrintedWithItsReason(
+            String command, int code, String printed, String expectedError) throws IOException {
         try (FakeClientDaemon daemon =
-                FakeClientDaemon.showing(folder.resolve("register"), StatusFixture.healthy())) {
+                FakeClientDaemon.showing(directory.resolve("register"), StatusFixture.healthy())) {
             daemon.forbid("anon");
             assertEquals(code, run(command));
         }
-        assertTrue(out.text().contains(standing(printed)), out.text());
-        assertTrue(err.text().contains(standing(complaint)), err.text());
+        assertTrue(out.text().contains(nullToEmpty(printed)), out.text());
+        assertTrue(err.text().contains(nullToEmpty(expectedError)), err.text());
     }
 
     @Test
-    void anybodyMayAskSinceHeartbeatsCommandIsSetGroupId() throws IOException {
+    void anyUserMayQueryAsWithHeartbeat3sSetgidCommand() throws IOException {
         try (FakeClientDaemon daemon =
-                FakeClientDaemon.showing(folder.resolve("register"), StatusFixture.healthy())) {
+                FakeClientDaemon.showing(directory.resolve("register"), StatusFixture.healthy())) {
             daemon.permit(
                     "anon", new ApiPermissions.Permission(List.of("nobody"), List.of("haclient")));
             assertEquals(0, run("rscstatus"));
@@ -261,12 +265,12 @@ class ClStatusTest {
     }
 
     @Test
-    void clientOfAnotherNodeIsAskedAfterThere() throws IOException {
+    void remoteClientStatusIsQueriedOnItsNode() throws IOException {
         try (FakeClientDaemon daemon =
-                FakeClientDaemon.showing(folder.resolve("register"), StatusFixture.healthy())) {
+                FakeClientDaemon.showing(directory.resolve("register"), StatusFixture.healthy())) {
             daemon.clientsOnOtherNode = true;
             assertEquals(0, run("clientstatus secondary ipfail 4000"));
-            assertEquals(List.of("ipfail"), daemon.wanted);
+            assertEquals(List.of("ipfail"), daemon.queriedClients);
         }
         assertEquals("online\n", out.text());
     }
@@ -280,7 +284,7 @@ class ClStatusTest {
     @Test
     void resourcesOfPacemakerAreNotShown() throws IOException {
         try (FakeClientDaemon daemon =
-                FakeClientDaemon.showing(folder.resolve("register"), StatusFixture.healthy())) {
+                FakeClientDaemon.showing(directory.resolve("register"), StatusFixture.healthy())) {
             daemon.pacemaker = "on";
             assertEquals(1, run("rscstatus"));
             assertEquals(0, run("hbstatus -v"));

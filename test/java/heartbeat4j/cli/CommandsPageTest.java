@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The page on the commands names every command, switch and exit code that there is. */
+/** Tests that the commands page lists every command, option and exit code. */
 class CommandsPageTest {
     private static final Path PAGES = Path.of("src/site/markdown");
 
@@ -27,7 +27,7 @@ class CommandsPageTest {
     }
 
     @Test
-    void pageNamesEverySubCommandOfHaAndItsSwitches() throws IOException {
+    void pageNamesEverySubCommandOfHaAndItsOptions() throws IOException {
         String page = page();
         TreeSet<String> missing = new TreeSet<>();
 
@@ -74,7 +74,7 @@ class CommandsPageTest {
     }
 
     @Test
-    void helpOfHeartbeatNamesEverySwitchThatItTakes() {
+    void helpOfHeartbeatListsEveryOption() {
         String names = CommandSpecs.heartbeat().getCommandSpec().optionsMap().keySet().toString();
 
         Heartbeat.OPTIONS
@@ -85,7 +85,7 @@ class CommandsPageTest {
     }
 
     @Test
-    void helpOfClStatusHasTheSwitchesOfItsSubCommands() {
+    void helpOfClStatusListsTheOptionsOfItsSubCommands() {
         CommandLine command =
                 CommandSpecs.all().stream()
                         .filter(each -> each.getCommandName().equals("cl_status"))

@@ -34,9 +34,9 @@ class ContainerLauncherIT extends LauncherLayout {
 
     @Test
     void orphansAreReapedAndSignalsAndTheExitCodeArePassedOn() throws Exception {
-        ScriptCall.needs(Libc.userId() == 0, "root, to create a PID namespace,");
+        ScriptCall.assumeAvailable(Libc.userId() == 0, "root, to create a PID namespace,");
         installJava("jvm/new", "25", DAEMON);
-        String launcher = folder.resolve("home/bin/heartbeat").toString();
+        String launcher = directory.resolve("home/bin/heartbeat").toString();
 
         // A shell cannot trap a signal that the test's own caller ignores.
         Outcome outcome =

@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** A control socket that says what a test wants, and remembers what it was asked. */
+/** A control server that returns canned answers and records the requests. */
 public final class FakeDaemon implements AutoCloseable {
-    final List<ControlRequest> asked = new CopyOnWriteArrayList<>();
+    final List<ControlRequest> requests = new CopyOnWriteArrayList<>();
     private final ControlServer server;
 
     private FakeDaemon(Path socket, ControlHandler handler) {
@@ -34,7 +34,7 @@ public final class FakeDaemon implements AutoCloseable {
 
                     @Override
                     public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
-                        asked.add(request);
+                        requests.add(request);
                         handler.handle(request, reply);
                     }
 
@@ -47,7 +47,7 @@ public final class FakeDaemon implements AutoCloseable {
         server = open(socket, recording);
     }
 
-    /** One that cannot run commands, unless that handler can. */
+    /** Opens a server that runs commands in-process only if the handler supports that. */
     static ControlServer open(Path socket, ControlHandler handler) {
         return switch (ControlServer.open(socket, handler, _ -> 0)) {
             case OpenResult.Ready<ControlServer>(ControlServer ready) -> ready;
@@ -56,11 +56,11 @@ public final class FakeDaemon implements AutoCloseable {
         };
     }
 
-    /** Root, to whom client programs are not let in. */
-    private record Caller(DaemonEndpoint asked) implements InProcessCommands.Daemon {
+    /** A caller with root's credentials whose sign-on to the client API is refused. */
+    private record Caller(DaemonEndpoint endpoint) implements InProcessCommands.Daemon {
         @Override
-        public ControlResult ask(ControlRequest request) {
-            return asked.ask(request);
+        public ControlResult send(ControlRequest request) {
+            return endpoint.send(request);
         }
 
         @Override

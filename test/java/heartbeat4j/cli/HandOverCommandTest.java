@@ -20,12 +20,12 @@ import java.util.List;
 
 @Tag("slow")
 class HandOverCommandTest {
-    @TempDir private Path folder;
-    private final Lines out = new Lines();
-    private final Lines err = new Lines();
+    @TempDir private Path directory;
+    private final OutputCapture out = new OutputCapture();
+    private final OutputCapture err = new OutputCapture();
 
     private Path socket() {
-        return folder.resolve("control");
+        return directory.resolve("control");
     }
 
     private int standby(String... arguments) {
@@ -43,7 +43,7 @@ class HandOverCommandTest {
     }
 
     @Test
-    void standbyIsForAllUnlessSaid() throws IOException {
+    void standbyScopeDefaultsToAll() throws IOException {
         try (FakeDaemon daemon = FakeDaemon.answering(socket(), ControlAnswer.Ok.of())) {
             assertEquals(0, standby());
             assertEquals(0, standby("local"));
@@ -54,7 +54,7 @@ class HandOverCommandTest {
                             new ControlRequest.Standby(ResourceScope.ALL),
                             new ControlRequest.Standby(ResourceScope.LOCAL),
                             new ControlRequest.Standby(ResourceScope.FAILBACK)),
-                    daemon.asked);
+                    daemon.requests);
         }
         assertEquals(
                 "Going standby [all].\nGoing standby [local].\nGoing standby [foreign].\n",
@@ -67,7 +67,8 @@ class HandOverCommandTest {
         try (FakeDaemon daemon = FakeDaemon.answering(socket(), ControlAnswer.Ok.of("taking"))) {
             assertEquals(0, takeover("foreign"));
 
-            assertEquals(List.of(new ControlRequest.Takeover(ResourceScope.FOREIGN)), daemon.asked);
+            assertEquals(
+                    List.of(new ControlRequest.Takeover(ResourceScope.FOREIGN)), daemon.requests);
         }
         assertEquals("", out.text() + err.text());
     }
@@ -82,7 +83,7 @@ class HandOverCommandTest {
     }
 
     @Test
-    void standbyThatIsRefusedDoesNotSayThatItGoes() throws IOException {
+    void refusedStandbyDoesNotPrintGoingStandby() throws IOException {
         try (FakeDaemon _ =
                 FakeDaemon.answering(socket(), new ControlAnswer.Refused("the peer is dead"))) {
             assertEquals(1, standby());
@@ -91,7 +92,7 @@ class HandOverCommandTest {
     }
 
     @Test
-    void withoutDaemonBothFailAndSaySo() {
+    void bothCommandsFailWithAMessageWithoutADaemon() {
         assertEquals(1, standby("all"));
         assertEquals(1, takeover("all"));
 
@@ -112,14 +113,14 @@ class HandOverCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bogus", "-h", "ALL"})
-    void wrongScopeIsNamedBeforeTheUsage(String word) {
-        assertEquals(1, standby(word));
-        assertEquals("hb_standby: wrong resources(" + word + ").\nusage:\n", out.text());
+    void wrongScopeIsNamedBeforeTheUsage(String scope) {
+        assertEquals(1, standby(scope));
+        assertEquals("hb_standby: wrong resources(" + scope + ").\nusage:\n", out.text());
         assertEquals("hb_standby [all|foreign|local|failback]\n", err.text());
     }
 
     @Test
-    void helpSaysHowItIsCalledAndGivesNoOrder() {
+    void helpPrintsTheUsageAndSendsNoRequest() {
         assertEquals(0, takeover("--help"));
         assertTrue(
                 out.text().startsWith("Usage: hb_takeover [all|foreign|local|failback]\n"),

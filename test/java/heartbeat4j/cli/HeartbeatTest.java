@@ -38,26 +38,26 @@ class HeartbeatTest {
             \t-r is mutually exclusive with -R
             """;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private RuntimePaths paths;
-    private final Lines out = new Lines();
-    private final Lines err = new Lines();
+    private final OutputCapture out = new OutputCapture();
+    private final OutputCapture err = new OutputCapture();
     private final List<DaemonArguments> started = new ArrayList<>();
     private Process daemon;
 
     @BeforeEach
-    void paths() {
+    void setUpPaths() {
         paths =
                 RuntimePaths.of(
                         Map.of(
                                 "HA_RUN_DIR",
-                                folder.toString(),
+                                directory.toString(),
                                 "HA_LIB_DIR",
-                                folder.resolve("lib").toString()));
+                                directory.resolve("lib").toString()));
     }
 
     @AfterEach
-    void endDaemon() throws InterruptedException {
+    void killDaemon() throws InterruptedException {
         if (daemon != null) {
             daemon.destroyForcibly().waitFor();
         }
@@ -65,14 +65,14 @@ class HeartbeatTest {
 
     private int run(String... arguments) {
         DaemonStarter starter =
-                switches -> {
-                    started.add(switches);
+                daemonArguments -> {
+                    started.add(daemonArguments);
                     return 6;
                 };
         return new Heartbeat(paths, starter, out.stream, err.stream).run(List.of(arguments));
     }
 
-    /** A process with the daemon's command line, as far as the pid file looks at it. */
+    /** Starts a process whose command line passes the PID file's check for a daemon. */
     private long startDaemon() throws IOException {
         daemon =
                 new ProcessBuilder("sh", "-c", "sleep 600; :", "heartbeat4j.cli.Heartbeat").start();
@@ -94,7 +94,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void statusTellsNeverStartedFromStopped() throws IOException {
+    void statusDistinguishesAMissingFromAStalePidFile() throws IOException {
         assertEquals(3, run("-s"));
         Files.writeString(paths.pidFile(), "    999999999\n");
         assertEquals(1, run("-s"));
@@ -108,26 +108,26 @@ class HeartbeatTest {
 
         assertEquals(0, run("-k"));
 
-        // Gone, or a zombie until this test's own process has taken notice.
+        // The process has exited, but remains a zombie until this JVM reaps it.
         assertFalse(Daemon.isAlive(pid, "heartbeat4j.cli.Heartbeat"));
         assertEquals("", out.text() + err.text());
     }
 
     @Test
-    void stopOfAStoppedDaemonIsDone() {
+    void stoppingAStoppedDaemonSucceeds() {
         assertEquals(0, run("-k"));
         assertEquals("INFO: Heartbeat already stopped.\n", err.text());
     }
 
     @Test
-    void startPassesTheSwitchesAndTheExitCode() {
+    void startPassesOnTheOptionsAndTheExitCode() {
         assertEquals(6, run("-fdd", "-M", "-l", "-d"));
 
         assertEquals(List.of(new DaemonArguments(3, false, false, false, paths)), started);
     }
 
     @Test
-    void secondStartIsNone() throws IOException {
+    void startDoesNothingIfTheDaemonIsRunning() throws IOException {
         long pid = startDaemon();
 
         assertEquals(0, run());
@@ -143,7 +143,7 @@ class HeartbeatTest {
         long pid = startDaemon();
         try (FakeDaemon fake = FakeDaemon.answering(paths.controlSocket(), ControlAnswer.Ok.of())) {
             assertEquals(0, run("-r"));
-            assertEquals(List.of(new ControlRequest.Reload()), fake.asked);
+            assertEquals(List.of(new ControlRequest.Reload()), fake.requests);
         }
         assertTrue(
                 err.text()
@@ -155,7 +155,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void reloadOfABadConfigurationSaysThatTheDaemonGoesOn() throws IOException {
+    void reloadOfAnInvalidConfigurationReportsNotRestarted() throws IOException {
         long pid = startDaemon();
         try (FakeDaemon _ =
                 FakeDaemon.answering(
@@ -186,7 +186,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void restartByHandIsNoCommand() throws IOException {
+    void manualUseOfTheRestartOptionIsRefused() throws IOException {
         assertEquals(6, run("-R"));
         assertEquals("ERROR: heartbeat is not running.\n", err.text());
 
@@ -197,14 +197,14 @@ class HeartbeatTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-C", "-h", "-x"})
-    void wrongSwitchIsNamedAboveTheUsage(String wrong) {
+    void invalidOptionIsNamedAboveTheUsage(String wrong) {
         assertEquals(2, run(wrong));
         assertTrue(err.text().startsWith("heartbeat: "), err.text());
         assertTrue(err.text().endsWith("'\n" + USAGE), err.text());
     }
 
     @Test
-    void switchesThatExcludeEachOtherShowTheUsage() {
+    void invalidOptionCombinationsPrintTheUsage() {
         assertEquals(2, run("-C", "all"));
         assertEquals(2, run("-r", "-R"));
         assertEquals(USAGE + USAGE, err.text());

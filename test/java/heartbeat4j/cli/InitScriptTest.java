@@ -16,41 +16,44 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/** Runs the init script with commands in heartbeat's place that write down what they are asked. */
+/** Runs the init script against stub commands that record their arguments. */
 class InitScriptTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
-    record Outcome(int code, String output, List<String> asked) {}
+    record Outcome(int code, String output, List<String> calls) {}
 
     @BeforeEach
     void install() throws IOException {
-        // "heartbeat -s" answers what the file says.
-        program("heartbeat", "[ \"$1\" != -s ] || exit \"$(cat " + folder.resolve("state") + ")\"");
-        program("ha", "");
-        program("hb_standby", "");
-        Files.writeString(folder.resolve("state"), "0");
-        Files.writeString(folder.resolve("ha.cf"), "auto_failback on\n");
+        // "heartbeat -s" exits with the code in the file "state".
+        installStub(
+                "heartbeat",
+                "[ \"$1\" != -s ] || exit \"$(cat " + directory.resolve("state") + ")\"");
+        installStub("ha", "");
+        installStub("hb_standby", "");
+        Files.writeString(directory.resolve("state"), "0");
+        Files.writeString(directory.resolve("ha.cf"), "auto_failback on\n");
     }
 
-    private void program(String name, String then) throws IOException {
-        Path program = folder.resolve(name);
-        String note = "echo \"" + name + " $*\" >>" + folder.resolve("asked");
-        Files.writeString(program, "#!/bin/sh\n" + note + "\n" + then + "\n");
+    private void installStub(String name, String body) throws IOException {
+        Path program = directory.resolve(name);
+        String note = "echo \"" + name + " $*\" >>" + directory.resolve("asked");
+        Files.writeString(program, "#!/bin/sh\n" + note + "\n" + body + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    private Outcome run(String... words) throws IOException, InterruptedException {
+    private Outcome run(String... arguments) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder("sh", "src/main/deb/heartbeat.init");
-        builder.command().addAll(List.of(words));
-        builder.environment().put("HEARTBEAT", folder.resolve("heartbeat").toString());
-        builder.environment().put("HA_DIR", folder.toString());
+        builder.command().addAll(List.of(arguments));
+        builder.environment().put("HEARTBEAT", directory.resolve("heartbeat").toString());
+        builder.environment().put("HA_DIR", directory.toString());
         Process process = builder.redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String printed =
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int code = process.waitFor();
-        Path asked = folder.resolve("asked");
-        List<String> lines = Files.exists(asked) ? Files.readAllLines(asked) : List.of();
-        Files.deleteIfExists(asked);
-        return new Outcome(code, said, lines);
+        Path callLog = directory.resolve("asked");
+        List<String> lines = Files.exists(callLog) ? Files.readAllLines(callLog) : List.of();
+        Files.deleteIfExists(callLog);
+        return new Outcome(code, printed, lines);
     }
 
     @ParameterizedTest
@@ -65,68 +68,68 @@ class InitScriptTest {
         "condrestart,   heartbeat -s|ha restart --stop|heartbeat",
         "standby,       heartbeat -s|hb_standby",
     })
-    void eachWordDoesWhatLsbSays(String word, String asked) throws Exception {
-        Outcome outcome = run(word);
+    void eachLsbActionRunsTheExpectedCommands(String action, String asked) throws Exception {
+        Outcome outcome = run(action);
 
         assertEquals(0, outcome.code(), outcome.output());
         assertEquals(
-                List.of(asked.split("\\|")), outcome.asked().stream().map(String::strip).toList());
+                List.of(asked.split("\\|")), outcome.calls().stream().map(String::strip).toList());
     }
 
     @Test
     void refusedRestartFailsAndLeavesTheDaemonAlone() throws Exception {
-        program("ha", "echo refused; exit 1");
+        installStub("ha", "echo refused; exit 1");
 
         Outcome outcome = run("restart");
 
         assertEquals(1, outcome.code());
         assertTrue(outcome.output().contains("refused"), outcome.output());
-        assertEquals(List.of("ha restart --stop", "heartbeat -s"), outcome.asked());
+        assertEquals(List.of("ha restart --stop", "heartbeat -s"), outcome.calls());
     }
 
     @Test
-    void unknownWordIsAnExcessOrWrongArgument() throws Exception {
-        for (List<String> words : List.of(List.of("begin"), List.<String>of())) {
-            Outcome outcome = run(words.toArray(String[]::new));
+    void unknownOrMissingActionExitsWith2() throws Exception {
+        for (List<String> arguments : List.of(List.of("begin"), List.<String>of())) {
+            Outcome outcome = run(arguments.toArray(String[]::new));
 
             assertEquals(2, outcome.code());
             assertTrue(outcome.output().contains("try-restart"), outcome.output());
-            assertEquals(List.of(), outcome.asked());
+            assertEquals(List.of(), outcome.calls());
         }
     }
 
     @ParameterizedTest
     @CsvSource({"1", "3"})
     void statusOfADaemonThatDoesNotRunIsPassedOn(String code) throws Exception {
-        Files.writeString(folder.resolve("state"), code);
+        Files.writeString(directory.resolve("state"), code);
 
         assertEquals(Integer.parseInt(code), run("status").code());
         Outcome restarted = run("try-restart");
 
         assertEquals(0, restarted.code());
-        assertEquals(List.of("heartbeat -s"), restarted.asked());
+        assertEquals(List.of("heartbeat -s"), restarted.calls());
     }
 
     @Test
-    void withoutConfigurationNothingStartsButWhatRunsIsStoppedAndSeen() throws Exception {
-        Files.delete(folder.resolve("ha.cf"));
-        Files.writeString(folder.resolve("state"), "3");
+    void withoutConfigurationNothingStartsButStopAndStatusWork() throws Exception {
+        Files.delete(directory.resolve("ha.cf"));
+        Files.writeString(directory.resolve("state"), "3");
 
         assertEquals(3, run("status").code());
-        assertEquals(List.of("heartbeat -k"), run("stop").asked());
-        for (String word : List.of("start", "restart", "try-restart", "reload")) {
-            Outcome outcome = run(word);
+        assertEquals(List.of("heartbeat -k"), run("stop").calls());
+        for (String action : List.of("start", "restart", "try-restart", "reload")) {
+            Outcome outcome = run(action);
 
             // The installation of a package, which starts it, must not fail.
             assertEquals(0, outcome.code());
             assertTrue(outcome.output().contains("not configured"), outcome.output());
-            assertEquals(List.of(), outcome.asked());
+            assertEquals(List.of(), outcome.calls());
         }
     }
 
     @Test
     void aRemovedPackageRunsNothing() throws Exception {
-        Files.delete(folder.resolve("heartbeat"));
+        Files.delete(directory.resolve("heartbeat"));
 
         assertEquals(3, run("status").code());
         assertEquals(0, run("stop").code());

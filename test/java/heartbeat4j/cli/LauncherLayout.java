@@ -17,27 +17,27 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The launchers in a layout like the installed one, with a shell script in Java's place. */
+/** Installs the launchers in the directory layout of a release, with a shell script as the JVM. */
 abstract class LauncherLayout {
     static final Path LAUNCHERS = Path.of("src/main/launcher");
     private static final List<String> COMMANDS =
             List.of("cl_status", "ha", "hb_standby", "hb_takeover");
     private static final int GENEROUS_SECONDS = 60;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     final Map<String, String> environment = new TreeMap<>();
 
     record Outcome(int code, String output) {
-        /** The arguments that Java got, one a line. */
-        List<String> java() {
+        /** Returns the arguments of the fake JVM, which prints one on each line. */
+        List<String> javaArguments() {
             return output.lines().toList();
         }
     }
 
     @BeforeEach
     void install() throws IOException {
-        Path bin = Files.createDirectories(folder.resolve("home/bin"));
-        Path lib = Files.createDirectories(folder.resolve("home/lib"));
+        Path bin = Files.createDirectories(directory.resolve("home/bin"));
+        Path lib = Files.createDirectories(directory.resolve("home/lib"));
         try (Stream<Path> files = Files.list(LAUNCHERS)) {
             for (Path file : files.toList()) {
                 if (file.endsWith("command")) {
@@ -53,10 +53,10 @@ abstract class LauncherLayout {
         Files.writeString(lib.resolve("heartbeat4j-1.jar"), "");
         Files.writeString(lib.resolve("gson-2.jar"), "");
         Files.writeString(lib.resolve("picocli-1.jar"), "");
-        environment.put("HEARTBEAT_JVM_DIR", folder.resolve("jvm").toString());
+        environment.put("HEARTBEAT_JVM_DIR", directory.resolve("jvm").toString());
         environment.put("JAVA_HOME", "");
-        environment.put("HA_RUN_DIR", Files.createDirectories(folder.resolve("run")).toString());
-        environment.put("TMPDIR", Files.createDirectories(folder.resolve("tmp")).toString());
+        environment.put("HA_RUN_DIR", Files.createDirectories(directory.resolve("run")).toString());
+        environment.put("TMPDIR", Files.createDirectories(directory.resolve("tmp")).toString());
     }
 
     private static void copy(Path file, Path target) throws IOException {
@@ -65,7 +65,7 @@ abstract class LauncherLayout {
     }
 
     Path installJava(String name, String version, String script) throws IOException {
-        Path home = folder.resolve(name);
+        Path home = directory.resolve(name);
         Path java = home.resolve("bin/java");
         Files.createDirectories(java.getParent());
         Files.writeString(
@@ -81,13 +81,13 @@ abstract class LauncherLayout {
     }
 
     Outcome run(String program, String... arguments) throws IOException, InterruptedException {
-        return run(folder.resolve("home/bin").resolve(program), arguments);
+        return run(directory.resolve("home/bin").resolve(program), arguments);
     }
 
     Outcome run(Path program, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));
-        Path output = Files.createTempFile(folder, "output", "");
+        Path output = Files.createTempFile(directory, "output", "");
         ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
@@ -98,9 +98,9 @@ abstract class LauncherLayout {
         return new Outcome(process.exitValue(), Files.readString(output, StandardCharsets.UTF_8));
     }
 
-    /** Where an operator has linked a command to. */
-    Path link(String name) throws IOException {
-        Path sbin = Files.createDirectories(folder.resolve("usr/sbin"));
+    /** Creates a symbolic link to the command in usr/sbin, as an operator might. */
+    Path createSymlink(String name) throws IOException {
+        Path sbin = Files.createDirectories(directory.resolve("usr/sbin"));
         return Files.createSymbolicLink(
                 sbin.resolve(name), Path.of("../../home/bin").resolve(name));
     }

@@ -17,23 +17,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the launchers start, and with what. */
+/** Tests which JVM the launchers start, and with which arguments. */
 class LauncherTest extends LauncherLayout {
     @Test
     void toolRunsOnTheFirstJavaThatIsNewEnough() throws Exception {
         installPrintingJava("jvm/a-old", "17.0.15");
         installPrintingJava("jvm/b-new", "25.0.1");
 
-        List<String> java = run("cl_status", "nodestatus", "a b").java();
+        List<String> java = run("cl_status", "nodestatus", "a b").javaArguments();
 
-        assertEquals(folder.resolve("jvm/b-new/bin/java").toString(), java.getFirst());
+        assertEquals(directory.resolve("jvm/b-new/bin/java").toString(), java.getFirst());
         assertEquals(
                 List.of("heartbeat4j.cli.ClStatus", "nodestatus", "a b"),
                 java.subList(java.size() - 3, java.size()));
-        String ours = folder.resolve("home/lib/heartbeat4j-1.jar").toString();
-        String gson = folder.resolve("home/lib/gson-2.jar").toString();
-        String picocli = folder.resolve("home/lib/picocli-1.jar").toString();
-        assertTrue(java.contains(String.join(":", ours, gson, ours, picocli)), java.toString());
+        String mainJar = directory.resolve("home/lib/heartbeat4j-1.jar").toString();
+        String gson = directory.resolve("home/lib/gson-2.jar").toString();
+        String picocli = directory.resolve("home/lib/picocli-1.jar").toString();
+        assertTrue(
+                java.contains(String.join(":", mainJar, gson, mainJar, picocli)), java.toString());
     }
 
     @Test
@@ -42,10 +43,10 @@ class LauncherTest extends LauncherLayout {
         Path bundled = installPrintingJava("home/runtime", "25");
         installPrintingJava("jvm/other", "25.0.1");
 
-        assertEquals(bundled + "/bin/java", run("ha").java().getFirst());
+        assertEquals(bundled + "/bin/java", run("ha").javaArguments().getFirst());
 
         environment.put("JAVA_HOME", chosen.toString());
-        assertEquals(chosen + "/bin/java", run("ha").java().getFirst());
+        assertEquals(chosen + "/bin/java", run("ha").javaArguments().getFirst());
     }
 
     @Test
@@ -57,7 +58,7 @@ class LauncherTest extends LauncherLayout {
                         "bcprov-1.82",
                         "bcprov-1.82-trimmed",
                         "bcprov-1.86-trimmed")) {
-            Files.writeString(folder.resolve("home/lib/" + jar + ".jar"), "");
+            Files.writeString(directory.resolve("home/lib/" + jar + ".jar"), "");
         }
 
         String output = run("ha").output();
@@ -70,7 +71,7 @@ class LauncherTest extends LauncherLayout {
     @Test
     void jarOfAnOlderVersionIsNotOnTheClassPath() throws Exception {
         installPrintingJava("jvm/new", "25");
-        Files.writeString(folder.resolve("home/lib/heartbeat4j-0-SNAPSHOT.jar"), "");
+        Files.writeString(directory.resolve("home/lib/heartbeat4j-0-SNAPSHOT.jar"), "");
 
         String output = run("ha").output();
 
@@ -83,7 +84,7 @@ class LauncherTest extends LauncherLayout {
         environment.put("JAVA_HOME", installPrintingJava("old", "21.0.2").toString());
         Path other = installPrintingJava("jvm/other", "25-ea");
 
-        assertEquals(other + "/bin/java", run("hb_standby").java().getFirst());
+        assertEquals(other + "/bin/java", run("hb_standby").javaArguments().getFirst());
     }
 
     @Test
@@ -96,9 +97,9 @@ class LauncherTest extends LauncherLayout {
         assertTrue(outcome.output().contains("openjdk-25-jre-headless"), outcome.output());
     }
 
-    /** Coreutils without the Java that this machine may have. */
+    /** Returns a PATH that has sh and readlink, but no java. */
     private String pathWithoutJava() throws IOException {
-        Path bin = Files.createDirectories(folder.resolve("path"));
+        Path bin = Files.createDirectories(directory.resolve("path"));
         for (String tool : List.of("sh", "readlink")) {
             Files.createSymbolicLink(bin.resolve(tool), Path.of("/bin").resolve(tool));
         }
@@ -107,19 +108,19 @@ class LauncherTest extends LauncherLayout {
 
     @ParameterizedTest
     @ValueSource(strings = {"cl_status", "hb_standby", "hb_takeover", "ha", "heartbeat"})
-    void everyLauncherWorksThroughALinkFromAnotherFolder(String name) throws Exception {
+    void everyLauncherWorksThroughALinkFromAnotherDirectory(String name) throws Exception {
         installPrintingJava("jvm/new", "25");
-        Path link = link(name);
+        Path link = createSymlink(name);
 
-        List<String> java = run(link, "-V").java();
+        List<String> java = run(link, "-V").javaArguments();
 
-        assertTrue(java.contains("-Dheartbeat.home=" + folder.resolve("home")), java.toString());
+        assertTrue(java.contains("-Dheartbeat.home=" + directory.resolve("home")), java.toString());
         assertTrue(java.contains("-Dheartbeat.command=" + link), java.toString());
         assertEquals("-V", java.getLast());
     }
 
     @Test
-    void settingsForOtherJavaProgramsAreForgotten() throws Exception {
+    void javaToolOptionsIsRemovedFromTheEnvironment() throws Exception {
         installJava("jvm/new", "25", "env");
         environment.put("JAVA_TOOL_OPTIONS", "-javaagent:x");
 
@@ -127,50 +128,52 @@ class LauncherTest extends LauncherLayout {
     }
 
     @Test
-    void anArchiveIsUsedWhereOneWasMade() throws Exception {
+    void aotCacheIsUsedIfItExists() throws Exception {
         installPrintingJava("jvm/new", "25");
-        Path archive = folder.resolve("home/lib/commands.aot");
+        Path aotCache = directory.resolve("home/lib/commands.aot");
 
         assertFalse(run("ha").output().contains("AOTCache"));
-        writeArchive(archive);
-        assertTrue(run("ha").java().contains("-XX:AOTCache=" + archive));
+        writeAotCache(aotCache);
+        assertTrue(run("ha").javaArguments().contains("-XX:AOTCache=" + aotCache));
         environment.put("HEARTBEAT_MAKE_ARCHIVE", "yes");
-        assertTrue(run("ha").java().contains("-XX:AOTCacheOutput=" + archive));
-        assertTrue(run("ha").java().contains("-XX:-AOTAdapterCaching"), "no CPU-specific code");
+        assertTrue(run("ha").javaArguments().contains("-XX:AOTCacheOutput=" + aotCache));
+        assertTrue(
+                run("ha").javaArguments().contains("-XX:-AOTAdapterCaching"),
+                "no CPU-specific code");
     }
 
-    /** With the output of cksum(1) for this content. */
-    private static void writeArchive(Path archive) throws IOException {
-        Files.writeString(archive, "123456789");
-        Files.writeString(Path.of(archive + ".cksum"), "930766865 9\n");
+    /** Writes a fake AOT cache and its cksum(1) checksum file. */
+    private static void writeAotCache(Path aotCache) throws IOException {
+        Files.writeString(aotCache, "123456789");
+        Files.writeString(Path.of(aotCache + ".cksum"), "930766865 9\n");
     }
 
     @Test
-    void damagedOrUnfinishedArchiveIsIgnoredSilently() throws Exception {
+    void damagedOrIncompleteAotCacheIsIgnoredSilently() throws Exception {
         installPrintingJava("jvm/new", "25");
-        Path archive = folder.resolve("home/lib/heartbeat-daemon.aot");
+        Path aotCache = directory.resolve("home/lib/heartbeat-daemon.aot");
         Outcome without = run("heartbeat", "-f");
-        writeArchive(archive);
-        assertTrue(run("heartbeat", "-f").java().contains("-XX:AOTCache=" + archive));
+        writeAotCache(aotCache);
+        assertTrue(run("heartbeat", "-f").javaArguments().contains("-XX:AOTCache=" + aotCache));
 
-        Files.writeString(archive, "123406789");
+        Files.writeString(aotCache, "123406789");
         assertEquals(without, run("heartbeat", "-f"));
 
-        Files.delete(archive);
+        Files.delete(aotCache);
         assertEquals(without, run("heartbeat", "-f"));
 
-        writeArchive(archive);
-        Files.delete(Path.of(archive + ".cksum"));
+        writeAotCache(aotCache);
+        Files.delete(Path.of(aotCache + ".cksum"));
         assertEquals(without, run("heartbeat", "-f"));
     }
 
     @Test
     void daemonGetsMemoryForTheServersOfALoadBalancer() throws Exception {
         installPrintingJava("jvm/new", "25");
-        Path files = Files.createDirectories(folder.resolve("ha.d/conf"));
+        Path files = Files.createDirectories(directory.resolve("ha.d/conf"));
         environment.put("HA_DIR", files.getParent().toString());
 
-        assertTrue(run("heartbeat", "-f").java().contains("-Xmx48m"));
+        assertTrue(run("heartbeat", "-f").javaArguments().contains("-Xmx48m"));
 
         Files.writeString(
                 files.resolve("large.cf"),
@@ -179,13 +182,13 @@ class LauncherTest extends LauncherLayout {
                 \treal=10.0.0.1->10.0.39.15:80 masq
                     real = 10.0.0.1:81 masq 5
                 """);
-        assertTrue(run("heartbeat", "-f").java().contains("-Xmx88m"));
+        assertTrue(run("heartbeat", "-f").javaArguments().contains("-Xmx88m"));
     }
 
     @Test
-    void incompleteInstallationIsSaidToBeSo() throws Exception {
+    void incompleteInstallationIsReported() throws Exception {
         installPrintingJava("jvm/new", "25");
-        Files.delete(folder.resolve("home/lib/heartbeat4j-1.jar"));
+        Files.delete(directory.resolve("home/lib/heartbeat4j-1.jar"));
 
         Outcome outcome = run("cl_status");
 
@@ -194,13 +197,13 @@ class LauncherTest extends LauncherLayout {
     }
 
     @Test
-    void foregroundDaemonIsTheLauncherItself() throws Exception {
+    void foregroundDaemonReplacesTheLauncherProcess() throws Exception {
         installJava("jvm/new", "25", "echo \"$$ $PPID\"; printf '%s\\n' \"$@\"; exit 6");
 
         Outcome outcome = run("heartbeat", "-f", "-dd", "-l");
 
         assertEquals(6, outcome.code());
-        List<String> java = outcome.java();
+        List<String> java = outcome.javaArguments();
         assertEquals(
                 List.of("heartbeat4j.cli.Heartbeat", "-d", "-d", "-l"),
                 java.subList(java.size() - 4, java.size()));
@@ -210,36 +213,38 @@ class LauncherTest extends LauncherLayout {
                 ProcessHandle.current().pid() + "", java.getFirst().split(" ")[1], "parent pid");
     }
 
-    /** Says in a file which process it is, then what the test wants; lives until it is ended. */
-    private void installDaemon(String saying) throws IOException {
+    /**
+     * Installs a fake daemon that records its PID, session and directory, and then runs the script.
+     */
+    private void installDaemon(String script) throws IOException {
         installJava(
                 "jvm/new",
                 "25",
                 "for a; do case $a in -Dheartbeat.ready=*) ready=${a#*=} ;; esac; done\n"
                         + "echo $$ >"
-                        + folder.resolve("daemon")
+                        + directory.resolve("daemon")
                         + "\nps -o sid= -p $$ | tr -d ' ' >"
-                        + folder.resolve("session")
+                        + directory.resolve("session")
                         + "\npwd >"
-                        + folder.resolve("pwd")
+                        + directory.resolve("pwd")
                         + "\n"
-                        + saying);
+                        + script);
     }
 
     @Test
-    void startReturnsWhenTheDaemonSaysThatItIsUpAndTheDaemonGoesOn() throws Exception {
+    void startReturnsOnceTheDetachedDaemonIsReady() throws Exception {
         installDaemon("echo up >\"$ready\"; exec sleep 600");
 
         Outcome outcome = run("heartbeat");
-        long pid = Long.parseLong(Files.readString(folder.resolve("daemon")).strip());
+        long pid = Long.parseLong(Files.readString(directory.resolve("daemon")).strip());
         ProcessHandle daemon = ProcessHandle.of(pid).orElseThrow();
 
         try {
             assertEquals(new Outcome(0, ""), outcome);
             assertTrue(daemon.isAlive());
-            assertEquals(pid + "\n", Files.readString(folder.resolve("session")));
-            assertEquals("/\n", Files.readString(folder.resolve("pwd")));
-            try (Stream<Path> left = Files.list(folder.resolve("tmp"))) {
+            assertEquals(pid + "\n", Files.readString(directory.resolve("session")));
+            assertEquals("/\n", Files.readString(directory.resolve("pwd")));
+            try (Stream<Path> left = Files.list(directory.resolve("tmp"))) {
                 assertEquals(List.of(), left.toList());
             }
         } finally {
@@ -248,31 +253,32 @@ class LauncherTest extends LauncherLayout {
     }
 
     @Test
-    void startOfADaemonThatFailsHasItsExitCodeAndItsWords() throws Exception {
+    void failedStartReturnsTheDaemonsExitCodeAndOutput() throws Exception {
         installDaemon("echo 'ha.cf:3: bad' >&2; exit 6");
 
         assertEquals(new Outcome(6, "ha.cf:3: bad\n"), run("heartbeat", "-d"));
     }
 
     @Test
-    void reloadStartsOnlyWhatDoesNotRun() throws Exception {
-        String reply = "case \"$*\" in *-r) exit $(cat " + folder.resolve("code") + ") ;; esac\n";
+    void reloadStartsTheDaemonOnlyIfItIsNotRunning() throws Exception {
+        String reply =
+                "case \"$*\" in *-r) exit $(cat " + directory.resolve("code") + ") ;; esac\n";
         installJava("jvm/new", "25", reply + "echo started; exit 4");
 
-        Files.writeString(folder.resolve("code"), "100");
+        Files.writeString(directory.resolve("code"), "100");
         assertEquals(new Outcome(4, "started\n"), run("heartbeat", "-r"));
-        Files.writeString(folder.resolve("code"), "1");
+        Files.writeString(directory.resolve("code"), "1");
         assertEquals(new Outcome(1, ""), run("heartbeat", "-r"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-s", "-k", "-V", "-D", "-h", "-C", "-dk", "-R"})
-    void switchesThatOnlyAskOrStopNeverStartADaemon(String given) throws Exception {
+    void queryAndStopOptionsNeverStartADaemon(String option) throws Exception {
         installPrintingJava("jvm/new", "25");
 
-        List<String> java = run("heartbeat", given).java();
+        List<String> java = run("heartbeat", option).javaArguments();
 
-        assertEquals(given, java.getLast());
+        assertEquals(option, java.getLast());
         assertFalse(java.contains("-XX:+AlwaysPreTouch"), java.toString());
     }
 
@@ -286,7 +292,7 @@ class LauncherTest extends LauncherLayout {
     }
 
     @Test
-    void scriptsAreCleanInTheEyesOfShellcheck() throws Exception {
+    void scriptsPassShellcheck() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/shellcheck")));
         List<String> command = new ArrayList<>(List.of("/usr/bin/shellcheck", "-x"));
         try (Stream<Path> files = Files.list(LAUNCHERS)) {

@@ -19,18 +19,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The pages of the manual lead to each other, and the first one to all of them. */
+/** Checks the links and commands of the manual, and that the README links to every page. */
 class PagesTest {
-    private static final Path FIRST = Path.of("README.md");
-    private static final Path FOLDER = Path.of("src/site/markdown");
+    private static final Path README = Path.of("README.md");
+    private static final Path DIRECTORY = Path.of("src/site/markdown");
     private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]*)#?([^)\\s]*)\\)");
 
-    /** As code, or as a line of its own, perhaps behind the prompt of a machine. */
+    /** Matches an ha command in inline code or at the start of a line, possibly after a prompt. */
     private static final Pattern CALL =
             Pattern.compile("(?:`|^ *|^[a-z]+# )ha ([a-z][^`\n]*)", Pattern.MULTILINE);
 
     /** ManualIT, UpgradeIT, FencingPageIT and DatabaseIT follow the steps of these pages. */
-    private static final Set<String> FOLLOWED =
+    private static final Set<String> TESTED_PAGES =
             Set.of(
                     "example.md",
                     "daily-work.md",
@@ -46,25 +46,27 @@ class PagesTest {
     private static final Pattern BLOCK =
             Pattern.compile("^```(.*)\n((?s:.*?))^```$", Pattern.MULTILINE);
 
-    /** Files that ManualTest judges, and what builds or tests the program. */
-    private static final Pattern JUDGED = Pattern.compile("text (ha\\.cf|haresources|authkeys)");
+    /** Matches the configuration blocks that ManualTest validates. */
+    private static final Pattern VALIDATED_BLOCK =
+            Pattern.compile("text (ha\\.cf|haresources|authkeys)");
 
     private static final Pattern BUILD = Pattern.compile("(mvn|sudo test/).*");
 
     private static List<Path> pages() throws IOException {
-        try (Stream<Path> files = Files.list(FOLDER)) {
+        try (Stream<Path> files = Files.list(DIRECTORY)) {
             return files.filter(file -> file.toString().endsWith(".md")).sorted().toList();
         }
     }
 
     @Test
-    void everyLinkLeadsToAPageAndAHeadingThatAreThere() throws IOException {
+    void everyLinkTargetExists() throws IOException {
         List<String> dead = new ArrayList<>();
 
-        for (Path page : Stream.concat(Stream.of(FIRST), pages().stream()).toList()) {
+        for (Path page : Stream.concat(Stream.of(README), pages().stream()).toList()) {
             Matcher link = LINK.matcher(Files.readString(page));
             while (link.find()) {
-                if (!link.group(1).contains(":") && !leads(page, link.group(1), link.group(2))) {
+                if (!link.group(1).contains(":")
+                        && !isValidLink(page, link.group(1), link.group(2))) {
                     dead.add(page.getFileName() + ": " + link.group());
                 }
             }
@@ -73,12 +75,12 @@ class PagesTest {
         assertEquals(List.of(), dead);
     }
 
-    private static boolean leads(Path from, String file, String heading) throws IOException {
+    private static boolean isValidLink(Path from, String file, String heading) throws IOException {
         Path to = file.isEmpty() ? from : from.resolveSibling(file).normalize();
         return Files.isRegularFile(to) && (heading.isEmpty() || headings(to).contains(heading));
     }
 
-    /** As they are written in a link. */
+    /** Returns the link anchors of the page's headings. */
     private static List<String> headings(Path page) throws IOException {
         return Files.readAllLines(page).stream()
                 .filter(line -> line.matches("#+ .*"))
@@ -88,15 +90,15 @@ class PagesTest {
     }
 
     @Test
-    void everyCallOfHaHasASubCommandAndSwitchesThatAreThere() throws IOException {
+    void everyHaCommandUsesExistingSubCommandsAndOptions() throws IOException {
         List<String> wrong = new ArrayList<>();
         int calls = 0;
 
-        for (Path page : Stream.concat(Stream.of(FIRST), pages().stream()).toList()) {
+        for (Path page : Stream.concat(Stream.of(README), pages().stream()).toList()) {
             Matcher call = CALL.matcher(Files.readString(page));
             while (call.find()) {
                 calls++;
-                if (!understood(call.group(1).split("[\\s\\[\\]]+"))) {
+                if (!isValidCommand(call.group(1).split("[\\s\\[\\]]+"))) {
                     wrong.add(page.getFileName() + ": ha " + call.group(1));
                 }
             }
@@ -106,7 +108,7 @@ class PagesTest {
         assertTrue(calls > 100, calls + " calls");
     }
 
-    private static boolean understood(String... words) {
+    private static boolean isValidCommand(String... words) {
         CommandLine command = Ha.commandLine();
         int used = 0;
         while (used < words.length && command.getSubcommands().containsKey(words[used])) {
@@ -120,26 +122,27 @@ class PagesTest {
     }
 
     @Test
-    void everyBlockOfCommandsOrOfAFileIsTried() throws IOException {
-        List<String> untried = new ArrayList<>();
+    void everyCodeBlockIsCoveredByATest() throws IOException {
+        List<String> untested = new ArrayList<>();
 
         for (Path page : pages()) {
             String name = page.getFileName().toString();
             Matcher block = BLOCK.matcher(Files.readString(page));
-            while (!FOLLOWED.contains(name) && !NOT_RUNNABLE.contains(name) && block.find()) {
+            while (!TESTED_PAGES.contains(name) && !NOT_RUNNABLE.contains(name) && block.find()) {
                 String first = block.group(2).lines().findFirst().orElse("").strip();
-                if (!JUDGED.matcher(block.group(1)).matches() && !BUILD.matcher(first).matches()) {
-                    untried.add(name + ": " + first);
+                if (!VALIDATED_BLOCK.matcher(block.group(1)).matches()
+                        && !BUILD.matcher(first).matches()) {
+                    untested.add(name + ": " + first);
                 }
             }
         }
 
-        assertEquals(List.of(), untried);
+        assertEquals(List.of(), untested);
     }
 
     @Test
-    void theFirstPageLeadsToEveryOther() throws IOException {
-        String first = Files.readString(FIRST);
+    void readmeLinksToEveryPage() throws IOException {
+        String first = Files.readString(README);
 
         assertTrue(pages().size() > 1);
         List<String> missing =

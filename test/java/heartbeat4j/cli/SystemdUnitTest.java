@@ -16,7 +16,7 @@ class SystemdUnitTest {
         "'No jobs running.', false",
         "'', false",
     })
-    void onlyARestartOfThatUnitIsOne(String line, boolean restart) {
-        assertEquals(restart, SystemdUnit.isRestart(line, "heartbeat.service"));
+    void onlyARestartJobOfTheUnitCountsAsARestart(String line, boolean restart) {
+        assertEquals(restart, SystemdUnit.isRestartJob(line, "heartbeat.service"));
     }
 }

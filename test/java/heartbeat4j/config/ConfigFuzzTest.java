@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Whatever stands in the files: there is a verdict, no exception, and no key in any message. */
+/** Tests that any input yields a verdict, throws no exception and leaks no key into a message. */
 class ConfigFuzzTest {
-    /** Its letters occur in no other word, so that each part of it would be noticed. */
+    /** No four consecutive characters of it occur elsewhere, so a partial leak is detected too. */
     private static final String SECRET = "zQ7kZqXw9vJzQkXj";
 
     private static final List<Corpus.Case> CASES = Corpus.cases();
@@ -34,9 +34,9 @@ class ConfigFuzzTest {
         Corpus.Case c = CASES.get(random.nextInt(CASES.size()));
         ConfigFiles files =
                 new ConfigFiles(
-                        c.text("ha.cf").map(text -> mutated(text, random)),
-                        Optional.of(mutated("auth 1\n1 sha1 " + SECRET + "\n", random)),
-                        c.text("haresources").map(text -> mutated(text, random)));
+                        c.text("ha.cf").map(text -> mutate(text, random)),
+                        Optional.of(mutate("auth 1\n1 sha1 " + SECRET + "\n", random)),
+                        c.text("haresources").map(text -> mutate(text, random)));
 
         assertVerdictWithoutKey(files);
     }
@@ -52,10 +52,10 @@ class ConfigFuzzTest {
     }
 
     @Property(tries = 1000, seed = "1", shrinking = ShrinkingMode.BOUNDED)
-    void anyWordsBehindAnyDirectiveEndWithAVerdict(@ForAll("lines") List<String> lines) {
-        ConfigResult checked = Judged.haCfWith(String.join("\n", lines));
+    void arbitraryDirectiveArgumentsEndWithAVerdict(@ForAll("lines") List<String> lines) {
+        ConfigResult result = TestConfig.haCfWith(String.join("\n", lines));
 
-        assertNotNull(checked.toString());
+        assertNotNull(result.toString());
     }
 
     @Provide
@@ -108,18 +108,18 @@ class ConfigFuzzTest {
     }
 
     private static void assertVerdictWithoutKey(ConfigFiles files) {
-        ConfigResult checked = files.check(new FakeSurroundings());
+        ConfigResult result = files.check(new FakeHostFacts());
 
-        String shown = checked + files.toString();
-        boolean failed = checked.problems().stream().anyMatch(p -> p.severity() == Severity.ERROR);
-        assertEquals(failed, checked instanceof ConfigResult.Rejected);
+        String shown = result + files.toString();
+        boolean failed = result.problems().stream().anyMatch(p -> p.severity() == Severity.ERROR);
+        assertEquals(failed, result instanceof ConfigResult.Rejected);
         for (int i = 0; i + 4 <= SECRET.length(); i++) {
             assertFalse(shown.contains(SECRET.substring(i, i + 4)), shown);
         }
     }
 
-    /** Some bytes changed, some parts cut out or repeated. */
-    private static String mutated(String text, Random random) {
+    /** Randomly replaces, inserts, deletes or repeats parts of the text. */
+    private static String mutate(String text, Random random) {
         StringBuilder changed = new StringBuilder(text);
         for (int times = random.nextInt(6); times > 0 && changed.length() > 1; times--) {
             int at = random.nextInt(changed.length());

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * removes the newline.
  */
 public final class Corpus {
-    private static final Path FOLDER = Path.of("test/config/corpus").toAbsolutePath();
+    private static final Path DIRECTORY = Path.of("test/config/corpus").toAbsolutePath();
     private static final Path DIFFERENCES = Path.of("test/config/differences.txt");
     private static final Pattern VERDICT = Pattern.compile("(?m)^verdict: (accept|reject)$");
     private static final Pattern ESCAPE = Pattern.compile("%(?:(\\p{XDigit}{2})|\n)");
@@ -57,8 +57,8 @@ public final class Corpus {
         }
 
         /** The host, changed as the shell commands of the case's setup section change it. */
-        FakeSurroundings host() {
-            FakeSurroundings host = new FakeSurroundings();
+        FakeHostFacts host() {
+            FakeHostFacts host = new FakeHostFacts();
             host.nodeinfo = text("nodeinfo");
             mode().ifPresent(mode -> host.authkeys = keys(mode, "root"));
             for (String line : text("setup").orElse("").split("\n")) {
@@ -68,7 +68,7 @@ public final class Corpus {
                     host.authkeys = keys(0600, "nobody");
                 } else if (line.endsWith(">>/etc/hosts")) {
                     String[] entry = line.split("'")[1].split(" ");
-                    host.hosts.put(entry[1], FakeSurroundings.address(entry[0]));
+                    host.hosts.put(entry[1], FakeHostFacts.address(entry[0]));
                 } else if (line.startsWith("mount --bind") && line.endsWith("/dev/ttyS0")) {
                     host.files.put("/dev/ttyS0", HostFacts.FileKind.TERMINAL);
                 }
@@ -77,7 +77,7 @@ public final class Corpus {
         }
 
         private static Optional<HostFacts.Entry> keys(int mode, String owner) {
-            return Optional.of(FakeSurroundings.entry(0100000 | mode, owner, "root"));
+            return Optional.of(FakeHostFacts.entry(0100000 | mode, owner, "root"));
         }
 
         @Override
@@ -87,7 +87,7 @@ public final class Corpus {
     }
 
     public static List<Case> cases() {
-        try (Stream<Path> files = Files.list(FOLDER)) {
+        try (Stream<Path> files = Files.list(DIRECTORY)) {
             List<Case> cases = new ArrayList<>();
             for (Path file : files.toList()) {
                 String name = file.getFileName().toString().replaceFirst("\\.txt$", "");
@@ -121,7 +121,10 @@ public final class Corpus {
                         Character.toString(Integer.parseInt(escape.group(1), 16)));
     }
 
-    /** Case to our verdict, where it is deliberately not Heartbeat's. */
+    /**
+     * Returns our verdict by case name, for the cases where it deliberately differs from
+     * Heartbeat's.
+     */
     public static Map<String, Boolean> differences() {
         Map<String, Boolean> differences = new TreeMap<>();
         try {

@@ -22,15 +22,16 @@ class CorpusTest {
 
     @TestFactory
     Stream<DynamicTest> verdictIsThatOfHeartbeatOrAListedDifference() {
-        return Corpus.cases().stream().map(c -> DynamicTest.dynamicTest(c.name(), () -> judge(c)));
+        return Corpus.cases().stream()
+                .map(c -> DynamicTest.dynamicTest(c.name(), () -> assertVerdict(c)));
     }
 
-    private static void judge(Corpus.Case c) {
-        ConfigResult checked = c.files().check(c.host());
+    private static void assertVerdict(Corpus.Case c) {
+        ConfigResult result = c.files().check(c.host());
 
-        boolean accepted = checked instanceof ConfigResult.Accepted;
-        boolean wanted = DIFFERENCES.getOrDefault(c.name(), c.accepted());
-        assertEquals(wanted, accepted, () -> c.name() + " " + checked.problems());
+        boolean accepted = result instanceof ConfigResult.Accepted;
+        boolean expected = DIFFERENCES.getOrDefault(c.name(), c.accepted());
+        assertEquals(expected, accepted, () -> c.name() + " " + result.problems());
     }
 
     @Test
@@ -63,10 +64,10 @@ class CorpusTest {
             }
         }
 
-        ConfigResult.Accepted checked =
+        ConfigResult.Accepted result =
                 assertInstanceOf(ConfigResult.Accepted.class, c.files().check(c.host()));
 
-        assertEquals(printed, new TreeMap<>(checked.configuration().parameters()));
+        assertEquals(printed, new TreeMap<>(result.configuration().parameters()));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package heartbeat4j.config;
 
-import static heartbeat4j.config.Judged.accepted;
-import static heartbeat4j.config.Judged.errors;
+import static heartbeat4j.config.TestConfig.assertAccepted;
+import static heartbeat4j.config.TestConfig.errors;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GroupsMoveTest {
     private static final String TWO = "primary 192.0.2.10 httpd\nprimary 192.0.2.11 mysql\n";
 
-    private static ConfigResult checked(String lines) {
-        return Judged.all(Judged.HA_CF + lines + "\n", Judged.AUTHKEYS, TWO);
+    private static ConfigResult validate(String lines) {
+        return TestConfig.validate(TestConfig.HA_CF + lines + "\n", TestConfig.AUTHKEYS, TWO);
     }
 
     @ParameterizedTest
@@ -27,8 +27,8 @@ class GroupsMoveTest {
         "groups_move alone, ALONE",
         "'groups_move alone\nauto_failback legacy', ALONE",
     })
-    void theFileSaysHowGroupsMove(String line, GroupMoves moves) {
-        Configuration configuration = accepted(checked(line));
+    void directiveSetsTheMoveMode(String line, GroupMoves moves) {
+        Configuration configuration = assertAccepted(validate(line));
 
         assertEquals(moves, configuration.policy().moves());
         assertEquals(
@@ -52,16 +52,18 @@ class GroupsMoveTest {
         "mysql, httpd, TOGETHER",
         "192.0.2.10/24/eth0, 198.51.100.10/24/eth1, TOGETHER"
     })
-    void withoutAWordLinesThatMayNeedEachOtherStayTogether(
+    void linesThatMayDependOnEachOtherStayTogetherByDefault(
             String first, String second, GroupMoves moves) {
         String lines = "primary %s\nprimary %s\n".formatted(first, second);
 
         assertEquals(
-                moves, accepted(Judged.all(Judged.HA_CF, Judged.AUTHKEYS, lines)).groupMoves());
+                moves,
+                assertAccepted(TestConfig.validate(TestConfig.HA_CF, TestConfig.AUTHKEYS, lines))
+                        .groupMoves());
     }
 
     @Test
-    void anotherWordIsRefusedWithThoseThatThereAre() {
-        assertTrue(errors(checked("groups_move apart")).getFirst().contains("together, alone"));
+    void unknownModeIsRejectedWithTheValidValues() {
+        assertTrue(errors(validate("groups_move apart")).getFirst().contains("together, alone"));
     }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** The manual's directives are those of the daemon. */
 class ManualTest {
     private static final Path PAGE = Path.of("src/site/markdown/ha.cf.md");
-    private static final Pattern PIECE =
+    private static final Pattern SNIPPET =
             Pattern.compile("\n```text (ha\\.cf|haresources|authkeys)\n(.*?)```\n", Pattern.DOTALL);
     private static final String BEGIN =
             "<!-- Written by: mvn test -Dtest=ManualTest -Drewrite -->\n";
@@ -35,12 +35,13 @@ class ManualTest {
         assertTrue(begin >= BEGIN.length() && end >= begin, PAGE + " has lost its marks");
 
         if (System.getProperty("rewrite") != null) {
-            Files.writeString(PAGE, page.substring(0, begin) + lists() + page.substring(end));
+            Files.writeString(
+                    PAGE, page.substring(0, begin) + compatibilityLists() + page.substring(end));
             return;
         }
 
         assertEquals(
-                lists(),
+                compatibilityLists(),
                 page.substring(begin, end),
                 PAGE + " is old; repair: mvn test -Dtest=ManualTest -Drewrite");
     }
@@ -65,34 +66,35 @@ class ManualTest {
 
     /** Blocks that begin with "```text ha.cf" are lines that a reader may add to his file. */
     @Test
-    void everyPieceOfAConfigurationIsValid() throws IOException {
-        FakeSurroundings host = new FakeSurroundings();
+    void everyConfigurationSnippetIsValid() throws IOException {
+        FakeHostFacts host = new FakeHostFacts();
         host.scripts.addAll(List.of("web", "mail"));
         host.files.put("/etc/ha.d/ipmi", HostFacts.FileKind.PLAIN);
         for (String program : List.of("/usr/local/sbin/on-master", "/usr/local/sbin/disk-guard")) {
             host.files.put(program, HostFacts.FileKind.EXECUTABLE);
         }
         List<String> wrong = new ArrayList<>();
-        int pieces = 0;
+        int snippets = 0;
         for (Path page : pages()) {
-            Matcher piece = PIECE.matcher(Files.readString(page));
-            while (piece.find()) {
-                pieces++;
-                ConfigResult checked = judge(piece.group(1), piece.group(2), host);
-                Judged.errors(checked).forEach(error -> wrong.add(page + ": " + error));
+            Matcher snippet = SNIPPET.matcher(Files.readString(page));
+            while (snippet.find()) {
+                snippets++;
+                ConfigResult result = validate(snippet.group(1), snippet.group(2), host);
+                TestConfig.errors(result).forEach(error -> wrong.add(page + ": " + error));
             }
         }
 
         assertEquals(List.of(), wrong);
-        assertTrue(pieces >= 10, pieces + " pieces");
+        assertTrue(snippets >= 10, snippets + " pieces");
     }
 
-    private static ConfigResult judge(String file, String text, HostFacts host) {
-        String nodes = Judged.HA_CF + "node alice bob\n";
+    private static ConfigResult validate(String file, String text, HostFacts host) {
+        String nodes = TestConfig.HA_CF + "node alice bob\n";
         return switch (file) {
-            case "authkeys" -> Judged.authkeys(text);
-            case "haresources" -> Judged.all(nodes, host, text);
-            default -> Judged.all(Judged.HA_CF + text, host, "primary 192.0.2.9 nginx\n");
+            case "authkeys" -> TestConfig.authkeys(text);
+            case "haresources" -> TestConfig.validate(nodes, host, text);
+            default ->
+                    TestConfig.validate(TestConfig.HA_CF + text, host, "primary 192.0.2.9 nginx\n");
         };
     }
 
@@ -102,7 +104,7 @@ class ManualTest {
         }
     }
 
-    private static String lists() {
+    private static String compatibilityLists() {
         Stream<String> defaults =
                 Directive.all().stream()
                         .flatMap(it -> it.defaultValue().map(value -> it + " " + value).stream());

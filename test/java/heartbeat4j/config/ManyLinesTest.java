@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Long files, and the bounds of what is taken. */
+/** Tests the parsing time of long files, and the size limits. */
 @Tag("slow")
 class ManyLinesTest {
     private static final int FEW = 1500;
@@ -25,13 +25,13 @@ class ManyLinesTest {
                 .collect(Collectors.joining());
     }
 
-    /** Processor time: how busy the machine is does not count. */
-    private static long cost(int count, String haCf, String haresources) {
-        String cf = Judged.HA_CF + (haCf.isEmpty() ? "" : lines(count, haCf));
+    /** Measures CPU time, so that the load of the machine does not matter. */
+    private static long validationCpuNanos(int count, String haCf, String haresources) {
+        String cf = TestConfig.HA_CF + (haCf.isEmpty() ? "" : lines(count, haCf));
         String resources = lines(count, haresources);
-        FakeSurroundings host = new FakeSurroundings();
+        FakeHostFacts host = new FakeHostFacts();
         long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        Judged.all(cf, host, resources);
+        TestConfig.validate(cf, host, resources);
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - before;
     }
 
@@ -51,19 +51,19 @@ class ManyLinesTest {
                 "ping %s|primary %s",
                 "bcast eth0|primary %s"
             })
-    void effortGrowsWithTheFile(String line) {
+    void parsingTimeIsLinearInTheFileLength(String line) {
         String[] texts = line.split("\\|");
-        cost(FEW, texts[0], texts[1]);
+        validationCpuNanos(FEW, texts[0], texts[1]);
 
         long few =
                 IntStream.range(0, 3)
-                        .mapToLong(_ -> cost(FEW, texts[0], texts[1]))
+                        .mapToLong(_ -> validationCpuNanos(FEW, texts[0], texts[1]))
                         .min()
                         .orElseThrow();
-        long many = cost(FEW * TIMES, texts[0], texts[1]);
-        // The best of three, as above, unless one is enough.
+        long many = validationCpuNanos(FEW * TIMES, texts[0], texts[1]);
+        // Measure up to three times, as above, but stop at the first result within the limit.
         for (int again = 0; again < 2 && many >= 3 * TIMES * few; again++) {
-            many = cost(FEW * TIMES, texts[0], texts[1]);
+            many = validationCpuNanos(FEW * TIMES, texts[0], texts[1]);
         }
 
         // Comparing each line with all others would take 64 times as long.
@@ -74,16 +74,17 @@ class ManyLinesTest {
     void groupHasAtMostFiveHundredResources() {
         String most = "primary" + " Delay::1".repeat(500);
 
-        assertEquals(List.of(), Judged.errors(Judged.haresources(most + "\n")));
+        assertEquals(List.of(), TestConfig.errors(TestConfig.haresources(most + "\n")));
         assertEquals(
                 List.of("haresources:1: more than 500 resources in one group"),
-                Judged.errors(Judged.haresources(most + " httpd\n")));
+                TestConfig.errors(TestConfig.haresources(most + " httpd\n")));
     }
 
     @Test
-    void errorBehindManyWarningsIsShown() {
+    void errorAfterManyWarningsIsShown() {
         List<String> errors =
-                Judged.errors(Judged.haresources(lines(1000, "primary nosuch%s") + "nobody x\n"));
+                TestConfig.errors(
+                        TestConfig.haresources(lines(1000, "primary nosuch%s") + "nobody x\n"));
 
         assertEquals(1, errors.size(), errors.toString());
         assertTrue(

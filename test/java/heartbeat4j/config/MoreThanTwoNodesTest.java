@@ -1,7 +1,7 @@
 package heartbeat4j.config;
 
-import static heartbeat4j.config.Judged.accepted;
-import static heartbeat4j.config.Judged.errors;
+import static heartbeat4j.config.TestConfig.assertAccepted;
+import static heartbeat4j.config.TestConfig.errors;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 class MoreThanTwoNodesTest {
-    private static ConfigResult checked(String lines, String haresources) {
-        return Judged.all(Judged.HA_CF + lines, Judged.AUTHKEYS, haresources);
+    private static ConfigResult validate(String lines, String haresources) {
+        return TestConfig.validate(TestConfig.HA_CF + lines, TestConfig.AUTHKEYS, haresources);
     }
 
     private static List<String> candidates(Policy policy, int group) {
@@ -28,31 +28,34 @@ class MoreThanTwoNodesTest {
     }
 
     @Test
-    void theOrderOfALineIsKeptAndOneNodeIsFollowedByTheOthers() {
+    void candidatesFollowTheNodeListOrStartAtTheSingleNamedNode() {
         Policy policy =
-                accepted(checked("node third\n", "third,PRIMARY httpd\nsecondary IPaddr::1\n"))
+                assertAccepted(
+                                validate(
+                                        "node third\n",
+                                        "third,PRIMARY httpd\nsecondary IPaddr::1\n"))
                         .policy();
 
         assertEquals(List.of("third", "primary"), candidates(policy, 0));
         assertEquals(List.of("secondary", "third", "primary"), candidates(policy, 1));
-        assertFalse(policy.pair());
+        assertFalse(policy.isPair());
         assertTrue(policy.quorum().required());
     }
 
     @Test
     void aWitnessIsAMemberThatOwnsNothing() {
-        Policy policy = accepted(checked("witness third\n", "primary httpd\n")).policy();
+        Policy policy = assertAccepted(validate("witness third\n", "primary httpd\n")).policy();
 
         assertEquals(3, policy.nodes().size());
         assertEquals(List.of("primary", "secondary"), candidates(policy, 0));
         assertEquals(
                 List.of("haresources:1: \"third\" is a witness and cannot own resources"),
-                errors(checked("witness third\n", "third httpd\n")));
+                errors(validate("witness third\n", "third httpd\n")));
     }
 
     @Test
-    void aWitnessOfOneNodeDecidesNothing() {
-        List<String> errors = errors(checked("witness secondary\n", "primary httpd\n"));
+    void witnessRequiresAtLeastTwoNodes() {
+        List<String> errors = errors(validate("witness secondary\n", "primary httpd\n"));
 
         assertEquals(1, errors.size(), errors.toString());
         assertTrue(errors.getFirst().contains("a witness requires at least two nodes"));
@@ -61,21 +64,22 @@ class MoreThanTwoNodesTest {
     @Test
     void quorumCanBeSwitchedOff() {
         assertFalse(
-                accepted(checked("node third\nquorum off\n", "primary httpd\n"))
+                assertAccepted(validate("node third\nquorum off\n", "primary httpd\n"))
                         .policy()
                         .quorum()
                         .required());
         assertTrue(
-                errors(checked("quorum never\n", "primary httpd\n"))
+                errors(validate("quorum never\n", "primary httpd\n"))
                         .getFirst()
                         .contains("quorum \"never\" is not known; write one of on, off"));
     }
 
     @Test
-    void whatTheNodesCanPromiseIsSaid() {
+    void explanationStatesTheGuarantee() {
         String three =
-                Explanation.of(accepted(checked("node third\n", "third httpd\n"))).toString();
-        String two = Explanation.of(accepted(checked("", "primary httpd\n"))).toString();
+                Explanation.of(assertAccepted(validate("node third\n", "third httpd\n")))
+                        .toString();
+        String two = Explanation.of(assertAccepted(validate("", "primary httpd\n"))).toString();
 
         assertTrue(
                 three.contains(
@@ -85,10 +89,10 @@ class MoreThanTwoNodesTest {
     }
 
     @Test
-    void ipfailAmongThreeIsSaidToDoNothing() {
+    void ipfailWithThreeNodesIsAWarning() {
         List<String> warnings =
-                Judged.warnings(
-                        checked(
+                TestConfig.warnings(
+                        validate(
                                 "node third\nping 198.51.100.254\nrespawn hacluster /x/ipfail\n",
                                 "primary httpd\n"));
 
@@ -98,30 +102,30 @@ class MoreThanTwoNodesTest {
     }
 
     @Test
-    void anUnknownOrRepeatedNodeOfAnOrderIsNamed() {
+    void unknownOrRepeatedNodeInANodeListIsRejected() {
         assertTrue(
-                errors(checked("node third\n", "primary,thrid httpd\n"))
+                errors(validate("node third\n", "primary,thrid httpd\n"))
                         .getFirst()
                         .contains("unknown node \"thrid\""));
         assertEquals(
                 List.of("haresources:1: \"primary\" is named twice"),
-                errors(checked("node third\n", "primary,primary httpd\n")));
+                errors(validate("node third\n", "primary,primary httpd\n")));
     }
 
     @Test
-    void groupsForWhichNoHeartbeatHasRoomAreTold() {
+    void groupsBeyondTheVotingLimitAreReported() {
         String lines =
                 IntStream.rangeClosed(0, OwnershipReport.ENTRIES_MAX)
                         .mapToObj("primary httpd::%d\n"::formatted)
                         .collect(Collectors.joining());
 
-        assertEquals(1001, accepted(checked("", lines)).policy().groups().size());
+        assertEquals(1001, assertAccepted(validate("", lines)).policy().groups().size());
         assertTrue(
-                Judged.warnings(checked("node third\n", lines))
+                TestConfig.warnings(validate("node third\n", lines))
                         .toString()
                         .contains("1001 groups exceed the voting limit of 1000"));
         assertTrue(
-                errors(checked("groups_move alone\n", lines))
+                errors(validate("groups_move alone\n", lines))
                         .getFirst()
                         .contains("at most 1000 can move alone"));
     }

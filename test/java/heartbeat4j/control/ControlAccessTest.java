@@ -16,12 +16,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 class ControlAccessTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private ControlAccess access;
 
     @BeforeEach
-    void groupFileNamesOneMember() throws IOException {
-        Path groups = folder.resolve("group");
+    void writeGroupFile() throws IOException {
+        Path groups = directory.resolve("group");
         Files.writeString(
                 groups, "root:x:0:\nhaclient:x:105:alice,bob\nstaff:x:50:mallory\nbroken line\n");
         access = new ControlAccess(List.of("root"), "haclient", groups);
@@ -38,8 +38,8 @@ class ControlAccessTest {
         "haclient, users, false",
         "nobody, nogroup, false"
     })
-    void rootAndMembersOfHaclientMayOrder(String user, String group, boolean may) {
-        assertEquals(may, access.mayChange(new ControlRequest.Reload(), user, group));
+    void rootAndMembersOfHaclientMayReload(String user, String group, boolean expected) {
+        assertEquals(expected, access.mayChange(new ControlRequest.Reload(), user, group));
     }
 
     @ParameterizedTest
@@ -66,10 +66,10 @@ class ControlAccessTest {
     }
 
     @Test
-    void withoutAGroupFileNobodyElseMayOrder() {
-        ControlAccess blind =
-                new ControlAccess(List.of("root"), "haclient", folder.resolve("none"));
+    void supplementaryMembersAreRefusedWithoutAGroupFile() {
+        ControlAccess withoutGroupFile =
+                new ControlAccess(List.of("root"), "haclient", directory.resolve("none"));
 
-        assertFalse(blind.mayChange(new ControlRequest.Reload(), "alice", "users"));
+        assertFalse(withoutGroupFile.mayChange(new ControlRequest.Reload(), "alice", "users"));
     }
 }

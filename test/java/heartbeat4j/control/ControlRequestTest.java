@@ -48,7 +48,7 @@ class ControlRequestTest {
     }
 
     @Test
-    void blanksAroundWordsDoNotMatter() {
+    void surroundingWhitespaceIsIgnored() {
         assertEquals(
                 new ControlRequest.Parsed.Valid(new ControlRequest.Standby(ResourceScope.LOCAL)),
                 ControlRequest.parse("  standby \t local\r"));
@@ -94,10 +94,10 @@ class ControlRequestTest {
     }
 
     @Test
-    void whatChangesTheClusterIsNoReading() {
+    void onlyQueriesAreReadOnly() {
         List<String> reading =
                 allRequests().stream()
-                        .filter(ControlRequest::readsOnly)
+                        .filter(ControlRequest::isReadOnly)
                         .map(ControlRequest::line)
                         .toList();
 
@@ -107,7 +107,7 @@ class ControlRequestTest {
     }
 
     @Test
-    void anAnswerCannotEndEarly() {
+    void answerCannotContainAnEmptyLine() {
         assertThrows(IllegalStateException.class, () -> ControlAnswer.Ok.of("a", "", "b"));
         assertThrows(IllegalStateException.class, () -> new ControlAnswer.Refused("a\n\nok"));
     }

@@ -45,9 +45,9 @@ class ControlServerTest {
     private static final int MALLORY = 1001;
     private static final int ALICE = 1002;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
-    /** Who connects next. */
+    /** The user ID that the server sees for the next connection. */
     private volatile int user = ROOT;
 
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -61,7 +61,7 @@ class ControlServerTest {
     }
 
     private Path socket() {
-        return folder.resolve("run/control");
+        return directory.resolve("run/control");
     }
 
     private ControlServer start(ControlLimits limits, ControlAccess access) {
@@ -115,7 +115,7 @@ class ControlServerTest {
 
     @Test
     void userWithUnreadResponsesGetsNoFurtherLargeOnes() throws IOException {
-        // More than the socket's buffer takes.
+        // The response exceeds the socket's buffer.
         String large = "x".repeat(4 * ResponseQuota.UNREAD_CHARS_MAX);
         ControlRequest status = new ControlRequest.Status();
         start(
@@ -152,21 +152,23 @@ class ControlServerTest {
         start(ControlLimits.DEFAULT, EVERYBODY);
 
         ControlResult result =
-                ControlClient.ask(
+                ControlClient.send(
                         socket(), new ControlRequest.Standby(ResourceScope.LOCAL), GENEROUS);
 
         assertEquals(new ControlResult.Answered(List.of("done")), result);
         assertEquals(List.of(new ControlRequest.Standby(ResourceScope.LOCAL)), handled);
     }
 
-    /** Or a command on a busy machine would call a daemon hung that it has not asked yet. */
+    /**
+     * Otherwise a command on a busy machine could report a hung daemon before sending its request.
+     */
     @Test
-    void timeThatACommandNeedsBeforeItAsksIsNotTheDaemons() {
+    void clientStartupTimeDoesNotCountTowardsTheTimeout() {
         Duration limit = Duration.ofSeconds(2);
         start(ControlLimits.DEFAULT, EVERYBODY);
 
         ControlResult result =
-                ControlClient.ask(
+                ControlClient.send(
                         socket(),
                         new ControlRequest.Ping(),
                         limit,
@@ -175,9 +177,11 @@ class ControlServerTest {
         assertEquals(new ControlResult.Answered(List.of("done")), result);
     }
 
-    /** As a daemon does that was told to restart; a command still writes what it was answered. */
+    /**
+     * A restarting daemon closes the server while the in-process command still writes its output.
+     */
     @Test
-    void whoeverWasAnsweredIsToldBeforeTheServerEnds() throws Exception {
+    void pendingResponseIsSentBeforeTheServerCloses() throws Exception {
         List<ControlServer> server = new CopyOnWriteArrayList<>();
         ControlHandler last =
                 new ControlHandler() {
@@ -190,9 +194,9 @@ class ControlServerTest {
 
                     @Override
                     public Optional<List<String>> run(
-                            CommandInvocation call, SocketChannel client, DaemonEndpoint asked)
+                            CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint)
                             throws IOException {
-                        ControlResult result = asked.ask(new ControlRequest.Stop());
+                        ControlResult result = endpoint.send(new ControlRequest.Stop());
                         UnixListener.pause(Duration.ofMillis(100));
                         return Optional.of(List.of(result.toString()));
                     }
@@ -207,7 +211,7 @@ class ControlServerTest {
     }
 
     @Test
-    void refusalAndErrorReachTheAskerWithTheirReasons() {
+    void refusalAndErrorReachTheClientWithTheirReasons() {
         start(
                 ControlLimits.DEFAULT,
                 EVERYBODY,
@@ -219,10 +223,10 @@ class ControlServerTest {
 
         assertEquals(
                 new ControlResult.Refused("in flux"),
-                ControlClient.ask(socket(), new ControlRequest.Stop(), GENEROUS));
+                ControlClient.send(socket(), new ControlRequest.Stop(), GENEROUS));
         assertEquals(
                 new ControlResult.Failed("ha.cf:3: bad"),
-                ControlClient.ask(socket(), new ControlRequest.Reload(), GENEROUS));
+                ControlClient.send(socket(), new ControlRequest.Reload(), GENEROUS));
     }
 
     @Test
@@ -235,7 +239,7 @@ class ControlServerTest {
 
         assertEquals(
                 new ControlResult.UnknownCommand(reason),
-                ControlClient.ask(socket(), new ControlRequest.Snapshot(), GENEROUS));
+                ControlClient.send(socket(), new ControlRequest.Snapshot(), GENEROUS));
     }
 
     @Test
@@ -251,7 +255,7 @@ class ControlServerTest {
 
         assertEquals(
                 new ControlResult.Answered(List.of("late")),
-                ControlClient.ask(socket(), new ControlRequest.Ping(), GENEROUS));
+                ControlClient.send(socket(), new ControlRequest.Ping(), GENEROUS));
         assertEquals(1, waiting.size());
     }
 
@@ -270,11 +274,11 @@ class ControlServerTest {
     }
 
     @Test
-    void whoMayNotOrderMayStillAsk() {
+    void unprivilegedUserMayStillQuery() {
         start(ControlLimits.DEFAULT, NOBODY);
 
-        ControlResult stop = ControlClient.ask(socket(), new ControlRequest.Stop(), GENEROUS);
-        ControlResult status = ControlClient.ask(socket(), new ControlRequest.Status(), GENEROUS);
+        ControlResult stop = ControlClient.send(socket(), new ControlRequest.Stop(), GENEROUS);
+        ControlResult status = ControlClient.send(socket(), new ControlRequest.Status(), GENEROUS);
 
         var refused = assertInstanceOf(ControlResult.Refused.class, stop);
         assertTrue(refused.reason().contains("only root"), refused.reason());
@@ -295,7 +299,7 @@ class ControlServerTest {
     }
 
     @Test
-    void oneClientTooManyIsToldSo() throws IOException {
+    void clientBeyondTheLimitGetsAnError() throws IOException {
         start(limits(1, GENEROUS, GENEROUS), EVERYBODY);
         SocketChannel first = connect();
         send(first, "ping\n");
@@ -307,7 +311,7 @@ class ControlServerTest {
     }
 
     @Test
-    void nobodyCanKeepOthersOutBySilentConnections() throws IOException {
+    void idleConnectionsCannotLockOutOtherUsers() throws IOException {
         start(limits(8, GENEROUS, GENEROUS), EVERYBODY);
         user = ALICE;
         SocketChannel before = connect();
@@ -319,14 +323,14 @@ class ControlServerTest {
             silent.add(connect());
         }
 
-        // 21 came for 8 places: with this one gone, all of them have been let in.
+        // 21 clients compete for 8 slots, so all have been accepted once the 13th is evicted.
         assertEquals("", receiveAll(silent.get(12)));
 
         for (int other : List.of(ROOT, ALICE)) {
             user = other;
             assertInstanceOf(
                     ControlResult.Answered.class,
-                    ControlClient.ask(socket(), new ControlRequest.Ping(), GENEROUS));
+                    ControlClient.send(socket(), new ControlRequest.Ping(), GENEROUS));
         }
         send(before, "ping\n");
         before.shutdownOutput();
@@ -334,23 +338,23 @@ class ControlServerTest {
     }
 
     @Test
-    void clientThatNeverAsksIsDisconnectedBeforeOneThatHasAsked() throws IOException {
+    void clientWithoutARequestTimesOutBeforeAnActiveOne() throws IOException {
         // The first client's request must have been read by then, also on a busy machine.
         Duration soon = Duration.ofSeconds(2);
         start(new ControlLimits(8, 100, soon, GENEROUS, GENEROUS), EVERYBODY);
-        SocketChannel asks = connect();
-        send(asks, "ping\n");
-        asks.read(ByteBuffer.allocate(1));
+        SocketChannel activeClient = connect();
+        send(activeClient, "ping\n");
+        activeClient.read(ByteBuffer.allocate(1));
 
         assertEquals("", receiveAll(connect()));
 
-        send(asks, "ping\n");
-        asks.shutdownOutput();
-        assertTrue(receiveAll(asks).endsWith("ok|done||"));
+        send(activeClient, "ping\n");
+        activeClient.shutdownOutput();
+        assertTrue(receiveAll(activeClient).endsWith("ok|done||"));
     }
 
     @Test
-    void placeOfAClientThatLeftIsFree() {
+    void disconnectFreesTheClientsSlot() {
         start(limits(1, GENEROUS, GENEROUS), EVERYBODY);
 
         assertTimeoutPreemptively(
@@ -359,14 +363,14 @@ class ControlServerTest {
                     int answered = 0;
                     while (answered < 5) {
                         ControlResult result =
-                                ControlClient.ask(socket(), new ControlRequest.Ping(), GENEROUS);
+                                ControlClient.send(socket(), new ControlRequest.Ping(), GENEROUS);
                         answered += result instanceof ControlResult.Answered ? 1 : 0;
                     }
                 });
     }
 
     @Test
-    void lineWithoutEndIsCutOff() throws IOException {
+    void overlongLineIsRejected() throws IOException {
         start(limits(4, GENEROUS, GENEROUS), EVERYBODY);
         SocketChannel client = connect();
 
@@ -394,31 +398,31 @@ class ControlServerTest {
     }
 
     @Test
-    void hungDaemonDoesNotHangTheAsker() {
+    void clientTimesOutWhenTheDaemonHangs() {
         start(ControlLimits.DEFAULT, EVERYBODY, (_, _) -> {});
 
         ControlResult result =
-                ControlClient.ask(socket(), new ControlRequest.Ping(), Duration.ofMillis(50));
+                ControlClient.send(socket(), new ControlRequest.Ping(), Duration.ofMillis(50));
 
         assertEquals(new ControlResult.Hung(Duration.ofMillis(50)), result);
     }
 
     @Test
-    void daemonThatNeverAcceptsDoesNotHangTheAsker() throws IOException {
-        Path frozen = folder.resolve("frozen");
+    void clientTimesOutWhenTheDaemonNeverAccepts() throws IOException {
+        Path frozen = directory.resolve("frozen");
         ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         open.add(listener.bind(UnixDomainSocketAddress.of(frozen), 1));
 
         for (int i = 0; i < 4; i++) { // The backlog fills, then connect itself waits.
             assertInstanceOf(
                     ControlResult.Hung.class,
-                    ControlClient.ask(frozen, new ControlRequest.Ping(), Duration.ofMillis(50)));
+                    ControlClient.send(frozen, new ControlRequest.Ping(), Duration.ofMillis(50)));
         }
     }
 
     @Test
     void socketWithoutListenerMeansNotRunning() throws IOException {
-        Path stale = folder.resolve("stale");
+        Path stale = directory.resolve("stale");
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)
                 .bind(UnixDomainSocketAddress.of(stale))
                 .close();
@@ -426,11 +430,11 @@ class ControlServerTest {
         assertTrue(Files.exists(stale));
         assertEquals(
                 new ControlResult.NotRunning(),
-                ControlClient.ask(stale, new ControlRequest.Ping(), GENEROUS));
+                ControlClient.send(stale, new ControlRequest.Ping(), GENEROUS));
         assertEquals(
                 new ControlResult.NotRunning(),
-                ControlClient.ask(
-                        folder.resolve("missing/x"), new ControlRequest.Ping(), GENEROUS));
+                ControlClient.send(
+                        directory.resolve("missing/x"), new ControlRequest.Ping(), GENEROUS));
     }
 
     @Test
@@ -444,7 +448,7 @@ class ControlServerTest {
 
         assertInstanceOf(
                 ControlResult.Answered.class,
-                ControlClient.ask(socket(), new ControlRequest.Ping(), GENEROUS));
+                ControlClient.send(socket(), new ControlRequest.Ping(), GENEROUS));
     }
 
     @Test
@@ -457,19 +461,19 @@ class ControlServerTest {
         assertTrue(failed.reason().contains("another heartbeat listens"), failed.reason());
         assertInstanceOf(
                 ControlResult.Answered.class,
-                ControlClient.ask(socket(), new ControlRequest.Ping(), GENEROUS));
+                ControlClient.send(socket(), new ControlRequest.Ping(), GENEROUS));
     }
 
     @Test
-    void folderThatCannotBeMadeIsNamed() throws IOException {
-        Files.writeString(folder.resolve("run"), "a file");
+    void directoryThatCannotBeMadeIsNamed() throws IOException {
+        Files.writeString(directory.resolve("run"), "a file");
 
         var failed =
                 assertInstanceOf(
                         OpenResult.Failed.class,
                         ControlServer.open(socket(), (_, _) -> {}, _ -> ROOT));
 
-        assertTrue(failed.reason().contains(folder.resolve("run").toString()), failed.reason());
+        assertTrue(failed.reason().contains(directory.resolve("run").toString()), failed.reason());
     }
 
     @Test

@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 class ReadinessTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
-    /** A daemon that says that it is up, and lives on until its input ends. */
+    /** A fake daemon that reports readiness and then runs until its standard input is closed. */
     static final class Daemon {
         private Daemon() {}
 
@@ -24,14 +24,14 @@ class ReadinessTest {
             Readiness.report();
             System.out.println("nobody reads this");
             while (System.in.read() >= 0) {
-                // Lives on.
+                // Wait for the end of the input.
             }
         }
     }
 
     @Test
-    void whoReadsTheDaemonsOutputIsReleasedWhenItIsUp() throws Exception {
-        Path ready = folder.resolve("ready");
+    void reportingReadinessClosesTheDaemonsOutput() throws Exception {
+        Path ready = directory.resolve("ready");
         Process daemon =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin/java").toString(),

@@ -18,7 +18,7 @@ class RuntimePathsTest {
                     Path.of("/var/lib/heartbeat/fifo"));
 
     @Test
-    void pathsAreHeartbeatsUnlessMoved() {
+    void pathsDefaultToThoseOfHeartbeat3() {
         assertEquals(STANDARD, RuntimePaths.of(Map.of()));
         assertEquals(
                 STANDARD,
@@ -26,7 +26,7 @@ class RuntimePathsTest {
     }
 
     @Test
-    void variablesMoveThemAll() {
+    void environmentVariablesOverrideAllPaths() {
         assertEquals(
                 new RuntimePaths(
                         Path.of("/a/etc"),

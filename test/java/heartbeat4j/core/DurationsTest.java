@@ -15,16 +15,16 @@ class DurationsTest {
     @ValueSource(strings = {"PT0S", "PT0.000000001S", "PT0.2S", "PT7.999999999S", "P999999DT0.5S"})
     void resultsEqualThoseOfTheJdk(Duration time) {
         for (long number : new long[] {1, 2, 3, 7, 40_000}) {
-            assertEquals(time.multipliedBy(number), Durations.times(time, number));
-            assertEquals(time.dividedBy(number), Durations.part(time, number));
+            assertEquals(time.multipliedBy(number), Durations.multiply(time, number));
+            assertEquals(time.dividedBy(number), Durations.divide(time, number));
         }
-        assertEquals(time.negated(), Durations.times(time, -1));
+        assertEquals(time.negated(), Durations.multiply(time, -1));
     }
 
     @Test
     void overflowThrows() {
         Duration longest = Duration.ofSeconds(Long.MAX_VALUE);
 
-        assertThrows(ArithmeticException.class, () -> Durations.times(longest, 2));
+        assertThrows(ArithmeticException.class, () -> Durations.multiply(longest, 2));
     }
 }

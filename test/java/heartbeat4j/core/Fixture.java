@@ -37,8 +37,8 @@ public final class Fixture {
     public static final LinkName ETH1 = new LinkName("eth1");
     public static final GroupName WEB = new GroupName("ip");
     public static final GroupName MAIL = new GroupName("mail");
-    public static final Generation OURS = new Generation(100);
-    public static final Generation THEIRS = new Generation(200);
+    public static final Generation OUR_GENERATION = new Generation(100);
+    public static final Generation THEIR_GENERATION = new Generation(200);
     public static final NodeUuid OUR_UUID = new NodeUuid(1, 1);
     public static final NodeUuid THEIR_UUID = new NodeUuid(2, 2);
     public static final Moment START = new Moment(1_000_000_000_000L);
@@ -78,8 +78,8 @@ public final class Fixture {
         return policy(List.of(ALICE, BOB), GROUPS, failback, lease, FenceRules.NONE);
     }
 
-    /** With carol. */
-    public static Policy three(List<Group> groups) {
+    /** Returns alice's policy for a cluster of alice, bob and carol. */
+    public static Policy threeNodePolicy(List<Group> groups) {
         return policy(
                 List.of(ALICE, BOB, CAROL),
                 groups,
@@ -132,27 +132,27 @@ public final class Fixture {
         return new Body.Status(state, OptionalLong.of(5000), true, claim);
     }
 
-    public static List<Body> sent(List<Action> actions) {
+    public static List<Body> sentBodies(List<Action> actions) {
         return actions.stream()
                 .filter(Action.Send.class::isInstance)
                 .map(action -> ((Action.Send) action).message().body())
                 .toList();
     }
 
-    public static List<String> lines(List<Action> actions) {
+    public static List<String> logLines(List<Action> actions) {
         return actions.stream()
                 .filter(Action.Announce.class::isInstance)
                 .map(action -> ((Action.Announce) action).notice().line())
                 .toList();
     }
 
-    /** Every script finds its resource stopped, and succeeds. */
-    public static Event.ScriptFinished ended(Action.RunScript job) {
-        String said = job.verb() == Verb.STATUS ? "stopped" : "";
-        return new Event.ScriptFinished(job.job(), new ScriptResult(0, false, said, ""));
+    /** Returns the event for a script that exits with 0; a status call prints "stopped". */
+    public static Event.ScriptFinished scriptSucceeded(Action.RunScript job) {
+        String output = job.verb() == Verb.STATUS ? "stopped" : "";
+        return new Event.ScriptFinished(job.job(), new ScriptResult(0, false, output, ""));
     }
 
-    public static List<Action.RunScript> runs(List<Action> actions) {
+    public static List<Action.RunScript> scriptRuns(List<Action> actions) {
         return actions.stream()
                 .filter(Action.RunScript.class::isInstance)
                 .map(Action.RunScript.class::cast)

@@ -64,7 +64,7 @@ class ValuesTest {
     }
 
     @Test
-    void myLocalGroupsAreTheOthersForeignOnes() {
+    void localGroupsAreThePeersForeignGroups() {
         assertEquals(Holdings.FOREIGN, Holdings.LOCAL.swapped());
         assertEquals(Holdings.ALL, Holdings.ALL.swapped());
     }
@@ -74,8 +74,8 @@ class ValuesTest {
         assertEquals(Holdings.ALL, Holdings.LOCAL.plus(Holdings.FOREIGN));
         assertEquals(Holdings.LOCAL, Holdings.ALL.minus(Holdings.FOREIGN));
         assertEquals(Holdings.NONE, Holdings.LOCAL.minus(Holdings.ALL));
-        assertTrue(Holdings.LOCAL.disjoint(Holdings.FOREIGN));
-        assertFalse(Holdings.LOCAL.disjoint(Holdings.ALL));
+        assertTrue(Holdings.LOCAL.isDisjointFrom(Holdings.FOREIGN));
+        assertFalse(Holdings.LOCAL.isDisjointFrom(Holdings.ALL));
     }
 
     @Test

@@ -29,8 +29,8 @@ class ProblemsTest {
         problems.at(3).note("c");
         problems.at(4).error("d");
 
-        assertTrue(problems.failed());
-        assertEquals(List.of("a", "d"), problems.kept().stream().map(Problem::text).toList());
+        assertTrue(problems.hasErrors());
+        assertEquals(List.of("a", "d"), problems.retained().stream().map(Problem::text).toList());
         assertEquals(
                 "a.conf: note: 2 more problems are not shown; fix these first",
                 problems.sorted().getLast().toString());

@@ -1,8 +1,8 @@
 package heartbeat4j.director;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.director.config.AnyHost;
 import heartbeat4j.director.config.DirectorFileParser;
+import heartbeat4j.director.config.FakeHostResolver;
 import heartbeat4j.director.health.ServerHealthTracker;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.TrafficDistribution;
@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The host and the shares that a data plane gets from its director. */
+/** Builds the context and the traffic distributions that a data plane gets from its director. */
 public final class DataPlaneFixture {
     private DataPlaneFixture() {}
 
     /** Any use of conntrack or of an operator's program fails the test. */
-    public static DirectorContext host(Path directory, Supplier<Moment> clock, List<String> log) {
+    public static DirectorContext context(
+            Path directory, Supplier<Moment> clock, List<String> log) {
         return new DirectorContext(
                 "alice",
                 clock,
@@ -45,14 +46,14 @@ public final class DataPlaneFixture {
     }
 
     public static DirectorFile file(String text) {
-        return switch (DirectorFileParser.read(text, new AnyHost())) {
+        return switch (DirectorFileParser.read(text, new FakeHostResolver())) {
             case DirectorFile.Read.Accepted accepted -> accepted.file();
             case DirectorFile.Read.Refused refused -> throw new AssertionError(refused.problems());
         };
     }
 
     /** Before any health check: only {@code checktype = on} and {@code off} have a result. */
-    public static List<TrafficDistribution> shares(Map<String, DirectorFile> files) {
-        return new ServerHealthTracker(DirectorFile.merged(files.values())).shares();
+    public static List<TrafficDistribution> distributions(Map<String, DirectorFile> files) {
+        return new ServerHealthTracker(DirectorFile.merge(files.values())).distributions();
     }
 }

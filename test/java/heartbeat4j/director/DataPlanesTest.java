@@ -24,16 +24,16 @@ class DataPlanesTest {
 
     private final List<String> calls = new ArrayList<>();
 
-    private DataPlanes daemon() {
+    private DataPlanes newDataPlanes() {
         calls.clear();
         return new DataPlanes(
-                DataPlaneFixture.host(run, () -> new Moment(0), new ArrayList<>()),
+                DataPlaneFixture.context(run, () -> new Moment(0), new ArrayList<>()),
                 () -> new Recorder("nft"),
                 new Recorder("ipvs"));
     }
 
     /** File 1 has a service on port 1, and so on. */
-    private static void use(DataPlanes planes, String... choices) {
+    private static void configureAndApply(DataPlanes planes, String... choices) {
         Map<String, DirectorFile> files = new TreeMap<>();
         for (String choice : choices) {
             int number = files.size() + 1;
@@ -41,14 +41,14 @@ class DataPlanesTest {
             files.put("" + number, DataPlaneFixture.file(text));
         }
         planes.configure(files);
-        planes.apply(DataPlaneFixture.shares(files));
+        planes.apply(DataPlaneFixture.distributions(files));
     }
 
     @Test
     void eachPlaneGetsItsFilesAndSharesAndAllErrorsAreReported() {
-        DataPlanes planes = daemon();
+        DataPlanes planes = newDataPlanes();
 
-        use(planes, "ipvs", "nftables");
+        configureAndApply(planes, "ipvs", "nftables");
         planes.activate("2");
 
         assertEquals(
@@ -64,9 +64,9 @@ class DataPlanesTest {
 
     @Test
     void nftablesIsNotTouchedWhenNoFileUsesIt() {
-        DataPlanes planes = daemon();
+        DataPlanes planes = newDataPlanes();
 
-        use(planes, "ipvs");
+        configureAndApply(planes, "ipvs");
         planes.remove();
         planes.close();
 
@@ -75,12 +75,12 @@ class DataPlanesTest {
 
     @Test
     void activeFileStaysActiveOnItsNewPlane() {
-        DataPlanes planes = daemon();
-        use(planes, "nftables");
+        DataPlanes planes = newDataPlanes();
+        configureAndApply(planes, "nftables");
         planes.adopt("1");
         calls.clear();
 
-        use(planes, "ipvs");
+        configureAndApply(planes, "ipvs");
 
         assertEquals(
                 List.of(
@@ -96,12 +96,12 @@ class DataPlanesTest {
 
     @Test
     void tablesOfAnEarlierDaemonAreRemovedOnce() {
-        use(daemon(), "nftables");
+        configureAndApply(newDataPlanes(), "nftables");
 
-        use(daemon(), "ipvs");
+        configureAndApply(newDataPlanes(), "ipvs");
         assertEquals(List.of("nft remove", "nft close"), calls.subList(1, 3));
 
-        use(daemon(), "ipvs");
+        configureAndApply(newDataPlanes(), "ipvs");
         assertEquals(List.of("ipvs configure [1]", "ipvs apply [198.51.100.100:1 tcp]"), calls);
     }
 

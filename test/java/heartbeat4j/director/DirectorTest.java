@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** An operator has an answer at once, whatever the load balancer waits for. */
+/** Tests that operator requests are answered promptly while the load balancer waits for I/O. */
 class DirectorTest {
     private static final String NAME = "ldirectord.cf";
 
@@ -35,19 +35,19 @@ class DirectorTest {
                 checktype = on
             """;
 
-    /** Less than the load balancer waits for the kernel. */
+    /** This is shorter than the load balancer's timeout for the kernel. */
     private static final int ANSWER_SECONDS_MAX = 20;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
-    private DirectorContext host() {
+    private DirectorContext context() {
         return new DirectorContext(
                 "alice",
                 () -> new Moment(System.nanoTime()),
                 (_, _, _) -> new ProgramRunner.ProgramResult(true, ""),
                 (_, _) -> {},
-                folder.resolve("settings"),
-                folder.resolve("orders"),
+                directory.resolve("settings"),
+                directory.resolve("orders"),
                 _ -> {},
                 _ -> {},
                 new NoConnections());
@@ -55,10 +55,10 @@ class DirectorTest {
 
     private static final class NoConnections implements Netfilter {
         @Override
-        public void forget(int mark, int mask) {}
+        public void deleteConnections(int mark, int mask) {}
 
         @Override
-        public void forgetUnmarked(Set<Endpoint> destinations, int mark, int mask) {}
+        public void deleteUnmarkedUdpFlows(Set<Endpoint> destinations, int mark, int mask) {}
 
         @Override
         public Monitor monitor(String table) throws IOException {
@@ -66,7 +66,7 @@ class DirectorTest {
         }
 
         @Override
-        public Map<Integer, Integer> count(int mark, int mask) {
+        public Map<Integer, Integer> countConnections(int mark, int mask) {
             return Map.of();
         }
 
@@ -87,31 +87,31 @@ class DirectorTest {
     }
 
     @Test
-    void orderIsAnsweredWhileKernelAndDiskAreBusy() throws Exception {
-        // Whoever writes to it waits for a reader.
-        Path busy = folder.resolve("orders.new");
+    void weightOverrideIsAnsweredWhileKernelAndDiskAreBusy() throws Exception {
+        // Writing to this FIFO blocks until it is read, which simulates a slow disk.
+        Path busy = directory.resolve("orders.new");
         assertEquals(0, new ProcessBuilder("mkfifo", "" + busy).start().waitFor());
-        Path end = folder.resolve("end");
+        Path end = directory.resolve("end");
         String silent = "while [ ! -e '" + end + "' ]; do sleep 0.05; done";
         Director director =
                 new Director(
                         Map.of(NAME, ServerHealthTrackerTest.file(SERVICE)),
                         List.of(),
-                        host(),
+                        context(),
                         new NftProcess(List.of("sh", "-c", silent)));
         try {
-            var begins = director.activate(NAME);
+            var activation = director.activate(NAME);
             for (int weight : List.of(0, 7)) {
-                WeightOverride order = new WeightOverride(weight, Moment.NEVER);
+                WeightOverride override = new WeightOverride(weight, Moment.NEVER);
 
-                List<String> meant =
-                        director.override("192.0.2.11", Optional.of(order))
+                List<String> matched =
+                        director.setOverride("192.0.2.11", Optional.of(override))
                                 .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
 
-                assertEquals(List.of("192.0.2.11:80"), meant);
+                assertEquals(List.of("192.0.2.11:80"), matched);
                 assertEquals(weight, weight(director));
             }
-            assertEquals(false, begins.isDone(), "the kernel was busy all the time");
+            assertEquals(false, activation.isDone(), "the kernel was busy all the time");
         } finally {
             Files.createFile(end);
             Files.readAllBytes(busy);
@@ -125,7 +125,7 @@ class DirectorTest {
                 new Director(
                         Map.of(NAME, ServerHealthTrackerTest.file("")),
                         List.of(),
-                        host(),
+                        context(),
                         new NftProcess(List.of("false")));
 
         Thread reload = Thread.ofPlatform().start(director::close);

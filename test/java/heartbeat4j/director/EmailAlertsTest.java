@@ -55,7 +55,7 @@ class EmailAlertsTest {
                 real = 198.51.100.12:80 masq
             """;
 
-    /** As it has arrived. */
+    /** A message as the SMTP server received it. */
     private record Mail(String from, String to, String text) {}
 
     private final BlockingQueue<Mail> mails = new LinkedBlockingQueue<>();
@@ -63,10 +63,11 @@ class EmailAlertsTest {
     private final SMTPServer server =
             SMTPServer.port(0)
                     .bindAddress(InetAddress.getLoopbackAddress())
-                    .messageHandlerFactory(new SimpleMessageListenerAdapter(new Box()))
+                    .messageHandlerFactory(
+                            new SimpleMessageListenerAdapter(new RecordingMailListener()))
                     .build();
 
-    private final class Box implements SimpleMessageListener {
+    private final class RecordingMailListener implements SimpleMessageListener {
         @Override
         public boolean accept(String from, String recipient) {
             return !recipient.startsWith("nobody");
@@ -89,62 +90,64 @@ class EmailAlertsTest {
         server.stop();
     }
 
-    private Mail next() throws InterruptedException {
+    private Mail nextMail() throws InterruptedException {
         Mail mail = mails.poll(60, TimeUnit.SECONDS);
         assertTrue(mail != null, log::toString);
         return mail;
     }
 
     @Test
-    void serversThatGoAndComeAreToldAndRepeatedWhileTheyAreOut() throws InterruptedException {
+    void serverFailureIsMailedAndRepeatedWhileItIsDown() throws InterruptedException {
         DirectorFile file = ServerHealthTrackerTest.file(SERVICES);
-        ServerHealthTracker verdicts = new ServerHealthTracker(file);
+        ServerHealthTracker tracker = new ServerHealthTracker(file);
         EmailAlerts sender =
                 new EmailAlerts(
                         new Mailer(server.getPortAllocated(), AlertSettings.SENDMAIL),
                         _ -> true,
                         (_, l) -> log.add(l));
         ServerCheck first = file.services().getFirst().servers().getFirst().healthCheck();
-        sender.report(State.STARTING, verdicts.onResult(START, first, GOOD));
-        sender.round(START, verdicts);
+        sender.report(State.STARTING, tracker.onResult(START, first, GOOD));
+        sender.sendDueAlerts(START, tracker);
 
-        sender.report(State.RUNNING, verdicts.onResult(START, first, BAD));
-        sender.round(START, verdicts);
+        sender.report(State.RUNNING, tracker.onResult(START, first, BAD));
+        sender.sendDueAlerts(START, tracker);
 
-        Mail one = next();
-        Mail other = next();
+        Mail one = nextMail();
+        Mail other = nextMail();
         assertEquals("lb@example.org", one.from());
-        assertEquals(List.of("admin@example.org", "ops@example.org"), sorted(one, other));
+        assertEquals(List.of("admin@example.org", "ops@example.org"), sortedRecipients(one, other));
         String line =
                 "real server 198.51.100.11:80 of 192.0.2.100:80 tcp is down: HTTP 500 after 12 ms";
         assertTrue(one.text().contains("Subject: " + line + "\r\n"), one.text());
         assertTrue(one.text().contains("From: \"Balancer\" <lb@example.org>\r\n"), one.text());
         assertTrue(one.text().contains("\r\n\r\n" + line + "\r\n"), one.text());
 
-        sender.round(START.plus(Duration.ofSeconds(59)), verdicts);
-        sender.round(START.plus(Duration.ofSeconds(60)), verdicts);
+        sender.sendDueAlerts(START.plus(Duration.ofSeconds(59)), tracker);
+        sender.sendDueAlerts(START.plus(Duration.ofSeconds(60)), tracker);
 
-        assertTrue(next().text().contains("198.51.100.11:80 of 192.0.2.100:80 tcp is still down"));
-        next();
+        assertTrue(
+                nextMail().text().contains("198.51.100.11:80 of 192.0.2.100:80 tcp is still down"));
+        nextMail();
         assertEquals(List.of(), List.copyOf(mails));
         assertEquals(List.of(), List.copyOf(log));
     }
 
     @Test
-    void endOnThisNodeIsToldBeforeTheProgramEnds() throws InterruptedException {
+    void stopAlertIsSentBeforeShutdown() throws InterruptedException {
         DirectorFile file =
                 ServerHealthTrackerTest.file(
                         SERVICES.replace("= running", "= stopping")
                                 .replace("ops@example.org, ", ""));
         Mailer mailer = new Mailer(server.getPortAllocated(), AlertSettings.SENDMAIL);
         try (EmailAlerts sender = new EmailAlerts(mailer, _ -> true, (_, l) -> log.add(l))) {
-            sender.stopped("alice", file.services());
+            sender.reportStopped("alice", file.services());
         }
 
-        assertTrue(next().text().contains("Subject: alice no longer balances 192.0.2.100:80 tcp"));
+        assertTrue(
+                nextMail().text().contains("Subject: alice no longer balances 192.0.2.100:80 tcp"));
     }
 
-    private static List<String> sorted(Mail... mails) {
+    private static List<String> sortedRecipients(Mail... mails) {
         return java.util.Arrays.stream(mails).map(Mail::to).sorted().toList();
     }
 
@@ -153,7 +156,7 @@ class EmailAlertsTest {
     }
 
     @Test
-    void refusalIsSaid() {
+    void smtpRejectionIsReported() {
         Mailer mailer = new Mailer(server.getPortAllocated(), AlertSettings.SENDMAIL);
 
         IOException refused =
@@ -170,14 +173,14 @@ class EmailAlertsTest {
     }
 
     @Test
-    void mailServerOfTheHostIsTheUsualOne(@TempDir Path folder) throws IOException {
-        Path program = folder.resolve("sendmail");
-        Files.writeString(program, "#!/bin/sh\n{ echo \"$@\"; cat; } >" + folder + "/mail\n");
+    void localSendmailIsTheDefault(@TempDir Path directory) throws IOException {
+        Path program = directory.resolve("sendmail");
+        Files.writeString(program, "#!/bin/sh\n{ echo \"$@\"; cat; } >" + directory + "/mail\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
 
         new Mailer(1, program).send(alerts("a@example.org", Optional.empty()), "Gone", "All\r\n");
 
-        String mail = Files.readString(folder.resolve("mail"));
+        String mail = Files.readString(directory.resolve("mail"));
         assertTrue(mail.startsWith("-t -i\n"), mail);
         assertTrue(mail.contains("\nTo: a@example.org\n"), mail);
         assertTrue(mail.contains("\nSubject: Gone\n"), mail);
@@ -186,15 +189,15 @@ class EmailAlertsTest {
                 assertThrows(
                         IOException.class,
                         () ->
-                                new Mailer(1, folder.resolve("none"))
+                                new Mailer(1, directory.resolve("none"))
                                         .send(alerts("a@example.org", Optional.empty()), "x", "x"));
         assertTrue(
                 missing.getMessage().endsWith(" is missing or not executable"), missing::toString);
     }
 
     @Test
-    void sendmailThatDoesNotReadItsInputTimesOut(@TempDir Path folder) throws IOException {
-        Mailer mailer = new Mailer(1, stalledSendmail(folder), Duration.ofSeconds(1));
+    void sendmailThatDoesNotReadItsInputTimesOut(@TempDir Path directory) throws IOException {
+        Mailer mailer = new Mailer(1, stalledSendmail(directory), Duration.ofSeconds(1));
         AlertSettings alerts = alerts("a@example.org", Optional.empty());
         String largerThanAPipe = "x".repeat(2 << 20);
 
@@ -205,8 +208,8 @@ class EmailAlertsTest {
     }
 
     @Test
-    void interruptedWaitForSendmailIsAnIoError(@TempDir Path folder) throws IOException {
-        Mailer mailer = new Mailer(1, stalledSendmail(folder));
+    void interruptedWaitForSendmailIsAnIoError(@TempDir Path directory) throws IOException {
+        Mailer mailer = new Mailer(1, stalledSendmail(directory));
         AlertSettings alerts = alerts("a@example.org", Optional.empty());
 
         Thread.currentThread().interrupt();
@@ -217,8 +220,9 @@ class EmailAlertsTest {
         }
     }
 
-    private static Path stalledSendmail(Path folder) throws IOException {
-        Path program = Files.writeString(folder.resolve("sendmail"), "#!/bin/sh\nexec sleep 20\n");
+    private static Path stalledSendmail(Path directory) throws IOException {
+        Path program =
+                Files.writeString(directory.resolve("sendmail"), "#!/bin/sh\nexec sleep 20\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         return program;
     }

@@ -41,35 +41,37 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * What users have reported of other load balancers, and where it is tried here.
+ * Lists faults that users have reported for other load balancers, and how each is covered here.
  *
  * <ol>
- *   <li>A weight stays 0 after a reload, a failed server stays out, the sorry server is lost, or a
- *       failed server is put in: below.
- *   <li>Servers get connections before the first look, weight 0 becomes 1, a server is looked at
- *       once for each address, a weight set by hand is overwritten: {@link
+ *   <li>After a reload, a weight stays 0, a recovered server stays out, the fallback is lost, or a
+ *       failed server is added: tested below.
+ *   <li>Servers get connections before their first health check, weight 0 becomes 1, a server is
+ *       checked once per address, or a manual weight is overwritten: {@link
  *       ServerHealthTrackerTest}.
- *   <li>A server that leaves the file drops requests, or its connections are cut: {@code
- *       heartbeat4j.live.DirectorIT#noRequestFailsWhileTheAddressesMove}.
- *   <li>A timeout is no total, TLS hangs or wants a name, IPv6 breaks IPv4: below and {@code
- *       ProbeRunnerTest}.
- *   <li>No route is no failure: here it is one, as all that a look throws.
- *   <li>Looks stop silently: each answers once, and one that hangs delays no other, {@link
- *       ServerHealthTrackerTest}.
- *   <li>A look by TLS flaps: each makes a connection of its own, and failurecount forgives some.
- *   <li>A weight that a script adds to grows without end: an agent's word replaces the one before,
- *       {@code AgentTest}.
- *   <li>Quorum and sorry server surprise: without the word quorum the sorry server comes when no
- *       server is left, never before, {@link ServerHealthTrackerTest}.
- *   <li>A large file ends the program, or leaves something behind: it is refused where memory is
- *       short, and all tables are removed in the transaction that makes them anew.
- *   <li>After days a server is not added any more: below.
- *   <li>A reused port reaches a drained server, new connections wait a second: of IPVS alone.
- *   <li>Weight 0 stays after a restart: only what an operator said does, {@link
+ *   <li>Removing a server from the file drops its requests or connections: {@code
+ *       heartbeat4j.live.DirectorIT}.
+ *   <li>The timeout does not cover the whole check, TLS hangs or requires a matching name, or IPv6
+ *       breaks IPv4: tested below and in {@code ProbeRunnerTest}.
+ *   <li>A missing route does not count as a failure: here, every exception fails the check.
+ *   <li>Checks stop silently: each check yields one result, and a hanging one delays no other; see
+ *       {@link ServerHealthTrackerTest}.
+ *   <li>TLS checks flap: each check opens its own connection, and failurecount tolerates isolated
+ *       failures.
+ *   <li>A weight that a script adjusts grows without bound: each agent reply replaces the previous
+ *       one; see {@code AgentTest}.
+ *   <li>The fallback is used unexpectedly: without the quorum directive, it is used only when no
+ *       server is left; see {@link ServerHealthTrackerTest}.
+ *   <li>A large file crashes the program or leaves state behind: it is refused if memory is short,
+ *       and one transaction deletes and recreates all tables.
+ *   <li>A server is not added again after days of failures: tested below.
+ *   <li>A reused port reaches a drained server, or new connections wait a second: this affects only
+ *       IPVS.
+ *   <li>Weight 0 persists after a restart: only an operator's overrides persist; see {@link
  *       WeightOverridesTest}.
- *   <li>Forgetting connections blocks changes: it has a thread of its own.
- *   <li>The command for the fallback is not called at the end: {@link ServiceCommandsTest}.
- *   <li>Connections are reset when the director changes: {@code heartbeat4j.live.DirectorIT}.
+ *   <li>Flushing connections blocks changes: it runs on its own thread.
+ *   <li>The fallback command does not run at shutdown: {@link ServiceCommandsTest}.
+ *   <li>Connections are reset when the director fails over: {@code heartbeat4j.live.DirectorIT}.
  * </ol>
  */
 @Tag("slow")
@@ -87,44 +89,44 @@ class ReportedFaultsTest {
             """;
 
     private final DirectorFile file = ServerHealthTrackerTest.file(SERVICE);
-    private final ServerCheck look = file.services().getFirst().servers().getFirst().healthCheck();
-    private final ServerHealthTracker verdicts = new ServerHealthTracker(file);
+    private final ServerCheck check = file.services().getFirst().servers().getFirst().healthCheck();
+    private final ServerHealthTracker tracker = new ServerHealthTracker(file);
 
     private List<Integer> weights() {
-        return verdicts.shares().getFirst().members().stream().map(Member::weight).toList();
+        return tracker.distributions().getFirst().members().stream().map(Member::weight).toList();
     }
 
     @Test
     void failedServerComesBackAfterAReloadWithItsWeight() {
-        verdicts.onResult(START, look, GOOD);
-        verdicts.onResult(START, look, BAD);
+        tracker.onResult(START, check, GOOD);
+        tracker.onResult(START, check, BAD);
 
-        verdicts.reloaded(ServerHealthTrackerTest.file(SERVICE + "    scheduler = rr\n"));
+        tracker.reconfigure(ServerHealthTrackerTest.file(SERVICE + "    scheduler = rr\n"));
         assertEquals(List.of(), weights());
-        assertTrue(verdicts.shares().getFirst().fallback().isPresent());
+        assertTrue(tracker.distributions().getFirst().fallback().isPresent());
 
-        verdicts.onResult(START, look, GOOD);
+        tracker.onResult(START, check, GOOD);
         assertEquals(List.of(5), weights());
-        assertFalse(verdicts.shares().getFirst().fallback().isPresent());
+        assertFalse(tracker.distributions().getFirst().fallback().isPresent());
     }
 
     @Test
-    void serverIsTakenAfterAnyNumberOfFailures() {
+    void serverRecoversAfterAnyNumberOfFailures() {
         for (int i = 0; i < 2_000_000; i++) {
-            verdicts.onResult(START, look, BAD);
+            tracker.onResult(START, check, BAD);
         }
 
-        verdicts.onResult(START, look, GOOD);
+        tracker.onResult(START, check, GOOD);
 
         assertEquals(List.of(5), weights());
     }
 
-    private static CheckResult answer(String real, String lines) throws Exception {
+    private static CheckResult probeServer(String real, String lines) throws Exception {
         String text = "virtual = 192.0.2.100:80\n    real = " + real + " masq\n" + lines.indent(4);
-        return look(ServerHealthTrackerTest.file(text));
+        return probe(ServerHealthTrackerTest.file(text));
     }
 
-    private static CheckResult look(DirectorFile file) throws Exception {
+    private static CheckResult probe(DirectorFile file) throws Exception {
         CompletableFuture<CheckResult> answer = new CompletableFuture<>();
         try (ProbeRunner probes =
                 new ProbeRunner((_, _, _) -> new ProgramRunner.ProgramResult(false, ""))) {
@@ -136,12 +138,12 @@ class ReportedFaultsTest {
     }
 
     @Test
-    void pageThatDripsIsBadWhenTheTimeIsOver() throws Exception {
+    void slowEndlessResponseFailsAtTheTimeout() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
             Thread.ofPlatform().daemon().start(() -> drip(server));
 
             CheckResult answer =
-                    answer(
+                    probeServer(
                             "127.0.0.1:" + server.getLocalPort(),
                             "checktimeout = 2\nreceive = \"x\"");
 
@@ -149,7 +151,7 @@ class ReportedFaultsTest {
         }
     }
 
-    /** One byte now and then, for ever. */
+    /** Sends an endless response body, one byte every 100 ms. */
     private static void drip(ServerSocket server) {
         try (Socket client = server.accept()) {
             client.getOutputStream()
@@ -164,15 +166,17 @@ class ReportedFaultsTest {
     }
 
     @Test
-    void certificateOfAnotherNameIsNoFailure(@TempDir Path folder) throws Exception {
+    void certificateOfAnotherNameIsNoFailure(@TempDir Path directory) throws Exception {
         HttpsServer server = HttpsServer.create(new InetSocketAddress(LOCAL, 0), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(context(folder.resolve("keys"))));
+        server.setHttpsConfigurator(new HttpsConfigurator(context(directory.resolve("keys"))));
         serve(server);
         try {
             String real = "127.0.0.1:" + server.getAddress().getPort();
 
-            assertTrue(answer(real, "service = https\nreceive = \"fine\"").good());
-            assertTrue(answer(real, "service = https\nvirtualhost = \"www.example.org\"").good());
+            assertTrue(probeServer(real, "service = https\nreceive = \"fine\"").healthy());
+            assertTrue(
+                    probeServer(real, "service = https\nvirtualhost = \"www.example.org\"")
+                            .healthy());
         } finally {
             server.stop(0);
         }
@@ -212,7 +216,7 @@ class ReportedFaultsTest {
     }
 
     @Test
-    void webServerIsAskedByIpv6() throws Exception {
+    void webServerIsProbedOverIpv6() throws Exception {
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("::1"), 0), 0);
         serve(server);
@@ -225,9 +229,9 @@ class ReportedFaultsTest {
                     """
                             .formatted(server.getAddress().getPort());
 
-            CheckResult answer = look(ServerHealthTrackerTest.file(text));
+            CheckResult answer = probe(ServerHealthTrackerTest.file(text));
 
-            assertTrue(answer.good(), answer::toString);
+            assertTrue(answer.healthy(), answer::toString);
         } finally {
             server.stop(0);
         }

@@ -24,7 +24,7 @@ class ServiceCommandsTest {
     private static final CheckResult GOOD = new CheckResult(true, "good", Duration.ZERO);
     private static final CheckResult BAD = new CheckResult(false, "bad", Duration.ZERO);
 
-    private final ServerHealthTracker verdicts =
+    private final ServerHealthTracker tracker =
             new ServerHealthTracker(
                     ServerHealthTrackerTest.file(
                             """
@@ -34,82 +34,83 @@ class ServiceCommandsTest {
                                 quorum_down = "/bin/down"
                                 omega = yes
                             """));
-    private final ServerCheck look =
-            verdicts.file().services().getFirst().servers().getFirst().healthCheck();
+    private final ServerCheck check =
+            tracker.file().services().getFirst().servers().getFirst().healthCheck();
 
-    private final BlockingQueue<String> run = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> executed = new LinkedBlockingQueue<>();
     private final ServiceCommands commands =
             new ServiceCommands(
-                    (line, further, _) -> {
-                        run.add(line + " " + String.join(" ", further));
+                    (line, arguments, _) -> {
+                        executed.add(line + " " + String.join(" ", arguments));
                         return new ProgramRunner.ProgramResult(true, "");
                     },
                     (_, _) -> {});
 
-    private void answers(CheckResult answer) {
-        verdicts.onResult(START, look, answer).stream()
-                .filter(news -> news.kind() == ServiceEvent.Kind.SERVICE)
-                .forEach(commands::notifyCommands);
+    private void recordResult(CheckResult result) {
+        tracker.onResult(START, check, result).stream()
+                .filter(event -> event.kind() == ServiceEvent.Kind.SERVICE)
+                .forEach(commands::onServiceEvent);
     }
 
-    /** Whatever a former daemon has started. */
-    private void begins() throws InterruptedException {
-        answers(GOOD);
-        assertEquals(List.of("/bin/sorry now stop 192.0.2.100:80 tcp"), next(1));
+    /** The first success stops the fallback, which a previous daemon may have started. */
+    private void bringServiceUp() throws InterruptedException {
+        recordResult(GOOD);
+        assertEquals(List.of("/bin/sorry now stop 192.0.2.100:80 tcp"), nextCommands(1));
     }
 
-    private List<String> next(int count) throws InterruptedException {
+    private List<String> nextCommands(int count) throws InterruptedException {
         String[] all = new String[count];
         for (int i = 0; i < count; i++) {
-            all[i] = run.poll(60, TimeUnit.SECONDS);
+            all[i] = executed.poll(60, TimeUnit.SECONDS);
         }
         return java.util.Arrays.stream(all).sorted().toList();
     }
 
     @Test
-    void commandHearsWhenTheLastServerGoesAndWhenOneIsBack() throws InterruptedException {
-        begins();
-        answers(BAD);
-        assertEquals(List.of("/bin/down ", "/bin/sorry now start 192.0.2.100:80 tcp"), next(2));
+    void commandsRunWhenTheLastServerFailsAndWhenOneRecovers() throws InterruptedException {
+        bringServiceUp();
+        recordResult(BAD);
+        assertEquals(
+                List.of("/bin/down ", "/bin/sorry now start 192.0.2.100:80 tcp"), nextCommands(2));
 
-        answers(GOOD);
-        assertEquals(List.of("/bin/sorry now stop 192.0.2.100:80 tcp"), next(1));
+        recordResult(GOOD);
+        assertEquals(List.of("/bin/sorry now stop 192.0.2.100:80 tcp"), nextCommands(1));
     }
 
     @Test
     void serviceThatWasNeverUpStartsItsFallbackOnceAfterTheFirstResults() {
-        commands.startFallbacks(verdicts.down());
+        commands.startFallbacks(tracker.downServices());
         commands.close();
-        assertEquals(List.of(), List.copyOf(run));
+        assertEquals(List.of(), List.copyOf(executed));
 
-        answers(BAD);
-        commands.startFallbacks(verdicts.down());
-        commands.startFallbacks(verdicts.down());
+        recordResult(BAD);
+        commands.startFallbacks(tracker.downServices());
+        commands.startFallbacks(tracker.downServices());
         commands.close();
 
-        assertEquals(List.of("/bin/sorry now start 192.0.2.100:80 tcp"), List.copyOf(run));
+        assertEquals(List.of("/bin/sorry now start 192.0.2.100:80 tcp"), List.copyOf(executed));
     }
 
     @Test
-    void whatHasStartedIsStoppedBeforeTheProgramEnds() throws InterruptedException {
-        begins();
-        answers(BAD);
-        next(2);
+    void startedFallbackIsStoppedAtShutdown() throws InterruptedException {
+        bringServiceUp();
+        recordResult(BAD);
+        nextCommands(2);
 
-        commands.end(verdicts.up());
+        commands.runShutdownCommands(tracker.upServices());
         commands.close();
 
-        assertEquals(List.of("/bin/sorry now stop 192.0.2.100:80 tcp"), List.copyOf(run));
-        assertTrue(verdicts.up().isEmpty());
+        assertEquals(List.of("/bin/sorry now stop 192.0.2.100:80 tcp"), List.copyOf(executed));
+        assertTrue(tracker.upServices().isEmpty());
     }
 
     @Test
-    void endCountsAsALossWhereTheFileSaysSo() throws InterruptedException {
-        begins();
+    void omegaRunsQuorumDownAtShutdown() throws InterruptedException {
+        bringServiceUp();
 
-        commands.end(verdicts.up());
+        commands.runShutdownCommands(tracker.upServices());
         commands.close();
 
-        assertEquals(List.of("/bin/down "), List.copyOf(run));
+        assertEquals(List.of("/bin/down "), List.copyOf(executed));
     }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Words of operators on disk and between two nodes, whose clocks differ. */
+/** Tests how weight overrides are stored, and exchanged between two nodes whose clocks differ. */
 class WeightOverridesTest {
     private static final Moment BEFORE = new Moment(5_000_000_000L);
     private static final Moment AFTER = new Moment(1_000_000_000L);
@@ -25,85 +25,86 @@ class WeightOverridesTest {
     private static final WeightOverride DRAINED = new WeightOverride(0, Moment.NEVER);
     private static final WeightOverride HEAVY = new WeightOverride(9, Moment.NEVER);
 
-    @TempDir private Path folder;
-    private final AtomicLong wall = new AtomicLong(1_800_000_000_000L);
-    private final AtomicLong slowWall = new AtomicLong(1_700_000_000_000L);
+    @TempDir private Path directory;
+    private final AtomicLong wallClock = new AtomicLong(1_800_000_000_000L);
+    private final AtomicLong slowWallClock = new AtomicLong(1_700_000_000_000L);
 
     private WeightOverrides alice() {
-        return new WeightOverrides(folder.resolve("alice"), wall::get);
+        return new WeightOverrides(directory.resolve("alice"), wallClock::get);
     }
 
     private WeightOverrides bob() {
-        return new WeightOverrides(folder.resolve("bob"), slowWall::get);
+        return new WeightOverrides(directory.resolve("bob"), slowWallClock::get);
     }
 
     @Test
-    void ordersOutliveARestartUntilTheirTimeIsOver() throws IOException {
-        WeightOverrides orders = alice();
+    void overridesSurviveARestartUntilTheyExpire() throws IOException {
+        WeightOverrides overrides = alice();
         WeightOverride halfAnHour = new WeightOverride(0, BEFORE.plus(Duration.ofMinutes(30)));
-        orders.set(SERVER, Optional.of(halfAnHour));
-        orders.set("[2001:db8::1]:80", Optional.of(HEAVY));
-        orders.write(orders.stateLines(BEFORE));
+        overrides.set(SERVER, Optional.of(halfAnHour));
+        overrides.set("[2001:db8::1]:80", Optional.of(HEAVY));
+        overrides.write(overrides.stateLines(BEFORE));
 
-        wall.addAndGet(600_000);
+        wallClock.addAndGet(600_000);
         WeightOverrides next = alice();
         next.read(AFTER);
         WeightOverride left = new WeightOverride(0, AFTER.plus(Duration.ofMinutes(20)));
-        assertEquals(Map.of(SERVER, left, "[2001:db8::1]:80", HEAVY), next.now(AFTER));
+        assertEquals(Map.of(SERVER, left, "[2001:db8::1]:80", HEAVY), next.activeAt(AFTER));
         assertEquals(
-                Map.of("[2001:db8::1]:80", HEAVY), next.now(AFTER.plus(Duration.ofMinutes(20))));
+                Map.of("[2001:db8::1]:80", HEAVY),
+                next.activeAt(AFTER.plus(Duration.ofMinutes(20))));
 
-        wall.addAndGet(1_200_000);
+        wallClock.addAndGet(1_200_000);
         WeightOverrides last = alice();
         last.read(AFTER);
-        assertEquals(Map.of("[2001:db8::1]:80", HEAVY), last.now(AFTER));
+        assertEquals(Map.of("[2001:db8::1]:80", HEAVY), last.activeAt(AFTER));
     }
 
     @Test
-    void whatIsNoOrderIsLeftOut() throws IOException {
-        WeightOverrides orders = alice();
-        orders.read(AFTER);
-        assertEquals(Map.of(), orders.now(AFTER));
+    void invalidLinesAreIgnored() throws IOException {
+        WeightOverrides overrides = alice();
+        overrides.read(AFTER);
+        assertEquals(Map.of(), overrides.activeAt(AFTER));
 
         Files.writeString(
-                folder.resolve("alice"), SERVER + " 70000 0 1\nx\n\n198.51.100.12:80 -1 0 1\n");
-        orders.read(AFTER);
-        assertEquals(Map.of(), orders.now(AFTER));
+                directory.resolve("alice"), SERVER + " 70000 0 1\nx\n\n198.51.100.12:80 -1 0 1\n");
+        overrides.read(AFTER);
+        assertEquals(Map.of(), overrides.activeAt(AFTER));
     }
 
     @Test
     void fileOfAnEarlierVersionIsRead() throws IOException {
-        Files.writeString(folder.resolve("alice"), SERVER + " 9 0\n");
-        WeightOverrides orders = alice();
+        Files.writeString(directory.resolve("alice"), SERVER + " 9 0\n");
+        WeightOverrides overrides = alice();
 
-        orders.read(AFTER);
+        overrides.read(AFTER);
 
-        assertEquals(Map.of(SERVER, HEAVY), orders.now(AFTER));
+        assertEquals(Map.of(SERVER, HEAVY), overrides.activeAt(AFTER));
     }
 
     @Test
-    void newestWordCountsWhereverItWasSaid() {
+    void newestOverrideWinsRegardlessOfClockSkew() {
         WeightOverrides alice = alice();
         WeightOverrides bob = bob();
         alice.set(SERVER, Optional.of(DRAINED));
-        List<String> old = alice.text(BEFORE);
+        List<String> old = alice.encode(BEFORE);
         assertEquals(1, bob.merge(AFTER, old).size());
-        assertEquals(Map.of(SERVER, DRAINED), bob.now(AFTER));
+        assertEquals(Map.of(SERVER, DRAINED), bob.activeAt(AFTER));
 
-        // By his clock it is years earlier.
+        // Bob's clock is years behind alice's.
         bob.set(SERVER, Optional.of(HEAVY));
 
         assertEquals(List.of(), bob.merge(AFTER, old));
-        assertEquals(1, alice.merge(BEFORE, bob.text(AFTER)).size());
-        assertEquals(Map.of(SERVER, HEAVY), alice.now(BEFORE));
+        assertEquals(1, alice.merge(BEFORE, bob.encode(AFTER)).size());
+        assertEquals(Map.of(SERVER, HEAVY), alice.activeAt(BEFORE));
     }
 
     @Test
-    void readyIsNotUndoneByWhatWasSaidBefore() throws IOException {
+    void staleCopyDoesNotRestoreAClearedOverride() throws IOException {
         WeightOverrides alice = alice();
         WeightOverrides bob = bob();
         alice.set(SERVER, Optional.of(DRAINED));
-        List<String> old = alice.text(BEFORE);
+        List<String> old = alice.encode(BEFORE);
         bob.merge(AFTER, old);
         bob.set(SERVER, Optional.empty());
         bob.write(bob.stateLines(AFTER));
@@ -111,22 +112,22 @@ class WeightOverridesTest {
         WeightOverrides returned = bob();
         returned.read(BEFORE);
         returned.merge(BEFORE, old);
-        assertEquals(Map.of(), returned.now(BEFORE));
+        assertEquals(Map.of(), returned.activeAt(BEFORE));
 
-        alice.merge(BEFORE, returned.text(BEFORE));
-        assertEquals(Map.of(), alice.now(BEFORE));
+        alice.merge(BEFORE, returned.encode(BEFORE));
+        assertEquals(Map.of(), alice.activeAt(BEFORE));
     }
 
     @Test
-    void endIsTheSameMomentForBoth() {
+    void overrideExpiresAtTheSameTimeOnBothNodes() {
         WeightOverrides alice = alice();
         WeightOverrides bob = bob();
         alice.set(SERVER, Optional.of(new WeightOverride(0, BEFORE.plus(Duration.ofMinutes(30)))));
 
-        bob.merge(AFTER, alice.text(BEFORE.plus(Duration.ofMinutes(10))));
+        bob.merge(AFTER, alice.encode(BEFORE.plus(Duration.ofMinutes(10))));
 
         assertEquals(
                 Map.of(SERVER, new WeightOverride(0, AFTER.plus(Duration.ofMinutes(20)))),
-                bob.now(AFTER));
+                bob.activeAt(AFTER));
     }
 }

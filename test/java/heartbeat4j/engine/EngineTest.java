@@ -58,16 +58,16 @@ class EngineTest {
     private static final Keyring KEYRING =
             Keyring.of(1, List.of(Key.of(1, Method.SHA1, "secret".getBytes(UTF_8))));
 
-    private final Wire wire = new Wire();
+    private final RecordingEffects effects = new RecordingEffects();
     private Engine engine;
 
     @BeforeEach
-    void begin() {
-        engine = Engine.begin(START, setup(), new Generation(7), List.of(), wire);
-        engine.timePassed(START);
+    void startEngine() {
+        engine = Engine.begin(START, engineConfig(), new Generation(7), List.of(), effects);
+        engine.onTimePassed(START);
     }
 
-    private static EngineConfig setup() {
+    private static EngineConfig engineConfig() {
         Duration second = Duration.ofSeconds(1);
         Timing timing =
                 new Timing(
@@ -104,19 +104,19 @@ class EngineTest {
                 PlacementFactory.STANDARD);
     }
 
-    private void says(String type, String value) {
-        engine.scriptMessage(
+    private void sendScriptMessage(String type, String value) {
+        engine.onScriptMessage(
                 START, List.of(new Message.Text("t", type), new Message.Text("word", value)));
     }
 
-    /** A number without a packet would be asked for by C nodes four times a second, for ever. */
+    /** Heartbeat 3 would request a skipped sequence number four times a second, forever. */
     @Test
     void messageThatCannotBeSentLeavesNoGapInTheNumbering() {
-        says("word", "before");
-        says("word", "no text may hold a \0");
-        says("word", "behind");
+        sendScriptMessage("word", "before");
+        sendScriptMessage("word", "no text may hold a \0");
+        sendScriptMessage("word", "behind");
 
-        List<Message> sent = wire.messages();
+        List<Message> sent = effects.messages();
         for (int i = 1; i < sent.size(); i++) {
             assertEquals(sent.get(i - 1).header().sequence() + 1, sent.get(i).header().sequence());
         }
@@ -126,46 +126,46 @@ class EngineTest {
                         .flatMap(message -> message.extra().stream())
                         .map(Message.Text::value)
                         .toList());
-        assertTrue(wire.lines.stream().anyMatch(line -> line.startsWith("message not sent: ")));
+        assertTrue(effects.lines.stream().anyMatch(line -> line.startsWith("message not sent: ")));
     }
 
     @Test
-    void whatIsAskedForComesByteForByteAsItWasSent() {
-        arrives(1, new Body.Status("active", OptionalLong.empty(), true, Optional.empty()));
+    void retransmittedPacketsAreIdenticalToTheOriginals() {
+        receive(1, new Body.Status("active", OptionalLong.empty(), true, Optional.empty()));
         for (int i = 0; i < 600; i++) {
-            says("word", "number " + i);
+            sendScriptMessage("word", "number " + i);
         }
-        int size = wire.packets.size();
-        List<byte[]> before = List.copyOf(wire.packets.subList(size - 500, size));
-        long last = wire.messages().getLast().header().sequence();
-        wire.packets.clear();
+        int size = effects.packets.size();
+        List<byte[]> before = List.copyOf(effects.packets.subList(size - 500, size));
+        long last = effects.messages().getLast().header().sequence();
+        effects.packets.clear();
 
         for (long first = last - 499; first <= last; first += 50) {
-            arrives(0, new Body.Retransmit(first, first + 49));
+            receive(0, new Body.Retransmit(first, first + 49));
         }
 
-        assertEquals(500, wire.packets.size());
+        assertEquals(500, effects.packets.size());
         for (int i = 0; i < 500; i++) {
-            assertArrayEquals(before.get(i), wire.packets.get(i));
+            assertArrayEquals(before.get(i), effects.packets.get(i));
         }
     }
 
     @Test
-    void whatIsForgottenIsRefused() {
-        arrives(1, new Body.Status("active", OptionalLong.empty(), true, Optional.empty()));
+    void requestForAMessageNoLongerInTheHistoryIsRefused() {
+        receive(1, new Body.Status("active", OptionalLong.empty(), true, Optional.empty()));
         for (int i = 0; i < 600; i++) {
-            says("word", "number " + i);
+            sendScriptMessage("word", "number " + i);
         }
-        wire.packets.clear();
+        effects.packets.clear();
 
-        arrives(0, new Body.Retransmit(101, 101));
+        receive(0, new Body.Retransmit(101, 101));
 
         assertEquals(
                 List.of(new Body.CannotRetransmit(101, "seqno too low")),
-                wire.messages().stream().map(Message::body).toList());
+                effects.messages().stream().map(Message::body).toList());
     }
 
-    private void arrives(long sequence, Body body) {
+    private void receive(long sequence, Body body) {
         Message.Header header =
                 new Message.Header(
                         BOB,
@@ -177,23 +177,23 @@ class EngineTest {
                         3,
                         Optional.of(ALICE),
                         NodeUuid.UNKNOWN);
-        SignedMessageCodec door = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
-        if (door.encode(new Message(header, body, List.of()))
+        SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
+        if (codec.encode(new Message(header, body, List.of()))
                 instanceof Encoded.Body(byte[] text)) {
-            engine.packetArrived(START, door.seal(text), LINK, "192.0.2.2");
+            engine.onPacket(START, codec.seal(text), LINK, "192.0.2.2");
         }
     }
 
-    /** Keeps what the engine sends and says. */
-    private static final class Wire implements Effects {
+    /** Records the packets and log lines of the engine. */
+    private static final class RecordingEffects implements Effects {
         private final List<byte[]> packets = new ArrayList<>();
         private final List<String> lines = new ArrayList<>();
 
         private List<Message> messages() {
-            SignedMessageCodec door = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
+            SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
             return packets.stream()
-                    .map(door::open)
-                    .map(opening -> ((SignedMessageCodec.Result.Accepted) opening).message())
+                    .map(codec::open)
+                    .map(result -> ((SignedMessageCodec.Result.Accepted) result).message())
                     .toList();
         }
 
@@ -212,13 +212,13 @@ class EngineTest {
         public void fence(Action.Fence attempt) {}
 
         @Override
-        public void reboot(String why) {}
+        public void reboot(String reason) {}
 
         @Override
-        public void endFence(FenceId attempt) {}
+        public void cancelFence(FenceId attempt) {}
 
         @Override
-        public void heartbeatSent(OptionalInt lease) {}
+        public void onHeartbeatSent(OptionalInt lease) {}
 
         @Override
         public AddressEffects addresses() {
@@ -229,24 +229,24 @@ class EngineTest {
         public void leaveRunning(Moment until) {}
 
         @Override
-        public void joined() {}
+        public void onJoined() {}
 
         @Override
-        public void released(GroupName group) {}
+        public void markGroupReleased(GroupName group) {}
 
         @Override
-        public void handle(String type, List<Message.Text> fields, String ownState) {}
+        public void runHandler(String type, List<Message.Text> fields, String ownState) {}
 
         @Override
         public void reply(RequestId request, boolean accepted, String text) {}
 
         @Override
-        public void announce(Notice notice) {
+        public void log(Notice notice) {
             lines.add(notice.line());
         }
 
         @Override
-        public void rejected(LinkName link, DropReason reason, String text) {
+        public void onPacketDropped(LinkName link, DropReason reason, String text) {
             throw new AssertionError(text);
         }
 
@@ -261,13 +261,13 @@ class EngineTest {
         }
 
         @Override
-        public String load() {
+        public String loadAverage() {
             return "";
         }
 
         @Override
-        public void exit(String why) {
-            throw new AssertionError(why);
+        public void exit(String reason) {
+            throw new AssertionError(reason);
         }
     }
 }

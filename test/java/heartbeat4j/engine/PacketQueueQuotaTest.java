@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** Who may fill the queue of packets, and how far. */
+/** Tests the limits on queued packets for each sender. */
 class PacketQueueQuotaTest {
-    private final PacketQueueQuota waiting = new PacketQueueQuota();
+    private final PacketQueueQuota quota = new PacketQueueQuota();
 
     private static InetAddress sender(int number) {
         try {
@@ -22,46 +22,46 @@ class PacketQueueQuotaTest {
 
     private void fill(InetAddress sender) {
         for (int i = 0; i < PacketQueueQuota.PACKETS_MAX; i++) {
-            assertTrue(waiting.admit(sender, 100));
+            assertTrue(quota.admit(sender, 100));
         }
     }
 
     @Test
-    void oneThatFloodsTakesNoRoomFromAnother() {
+    void floodingSenderDoesNotUseAnotherSendersQuota() {
         fill(sender(1));
 
-        assertFalse(waiting.admit(sender(1), 100));
-        assertTrue(waiting.admit(sender(2), 100));
+        assertFalse(quota.admit(sender(1), 100));
+        assertTrue(quota.admit(sender(2), 100));
     }
 
     @Test
-    void longPacketsFillTheRoomSooner() {
+    void largePacketsExhaustTheByteQuota() {
         int length = PacketQueueQuota.BYTES_MAX / 2;
-        assertTrue(waiting.admit(sender(1), length));
-        assertTrue(waiting.admit(sender(1), length));
+        assertTrue(quota.admit(sender(1), length));
+        assertTrue(quota.admit(sender(1), length));
 
-        assertFalse(waiting.admit(sender(1), 1));
+        assertFalse(quota.admit(sender(1), 1));
     }
 
     @Test
-    void roomIsThereAgainOncePacketsAreTaken() {
+    void releasingAPacketFreesQuota() {
         fill(sender(1));
 
-        waiting.release(sender(1), 100);
+        quota.release(sender(1), 100);
 
-        assertTrue(waiting.admit(sender(1), 100));
-        assertFalse(waiting.admit(sender(1), 100));
+        assertTrue(quota.admit(sender(1), 100));
+        assertFalse(quota.admit(sender(1), 100));
     }
 
     @Test
-    void numberOfSendersIsBoundedAndOnesWithNothingWaitingDoNotCount() {
+    void numberOfSendersWithQueuedPacketsIsBounded() {
         for (int i = 0; i < PacketQueueQuota.SENDERS_MAX; i++) {
-            assertTrue(waiting.admit(sender(i), 100));
+            assertTrue(quota.admit(sender(i), 100));
         }
-        assertFalse(waiting.admit(sender(100), 100));
+        assertFalse(quota.admit(sender(100), 100));
 
-        waiting.release(sender(0), 100);
+        quota.release(sender(0), 100);
 
-        assertTrue(waiting.admit(sender(100), 100));
+        assertTrue(quota.admit(sender(100), 100));
     }
 }

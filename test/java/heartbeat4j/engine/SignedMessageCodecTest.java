@@ -21,43 +21,43 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 
-/** What is let in and what is kept out, with the reason by which it is counted. */
+/** Tests which packets are accepted, and the reason with which the others are dropped. */
 class SignedMessageCodecTest {
     private static final String HEAD = "11:(0)t=status,8:(0)st=up,";
     private static final String TAIL = "8:(0)src=a,8:(0)seq=1,8:(0)hg=1f,8:(0)ts=12,%%%\n";
 
     private final Keyring keys = Keyring.of(1, List.of(Key.of(1, Method.SHA1, "secret")));
-    private final SignedMessageCodec door = new SignedMessageCodec(keys, EncodingOptions.DEFAULT);
+    private final SignedMessageCodec codec = new SignedMessageCodec(keys, EncodingOptions.DEFAULT);
 
     private SignedMessageCodec.Result openSigned(String fields) {
         byte[] body = ("###\n" + fields).getBytes(StandardCharsets.ISO_8859_1);
-        return door.open(door.seal(body));
+        return codec.open(codec.seal(body));
     }
 
-    private static DropReason reason(SignedMessageCodec.Result opening) {
-        return assertInstanceOf(SignedMessageCodec.Result.Dropped.class, opening).reason();
+    private static DropReason reason(SignedMessageCodec.Result result) {
+        return assertInstanceOf(SignedMessageCodec.Result.Dropped.class, result).reason();
     }
 
     @Test
-    void heartbeatOfAMemberIsLetIn() {
+    void signedHeartbeatIsAccepted() {
         assertInstanceOf(SignedMessageCodec.Result.Accepted.class, openSigned(HEAD + TAIL));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "garbage", "###\n", ">>>\nt=status\n<<<\n", "###\n%%%\n"})
-    void whatIsNoSignedPacketIsMalformed(String text) {
+    void unsignedInputIsMalformed(String text) {
         byte[] packet = text.getBytes(StandardCharsets.ISO_8859_1);
 
-        assertEquals(DropReason.MALFORMED, reason(door.open(packet)));
+        assertEquals(DropReason.MALFORMED, reason(codec.open(packet)));
     }
 
     @Test
-    void strangersSignatureIsABadOne() {
+    void wrongSignatureIsRejected() {
         String packet = "###\n" + HEAD + TAIL + "42:1 " + "0".repeat(40) + ",";
 
         assertEquals(
                 DropReason.BAD_SIGNATURE,
-                reason(door.open(packet.getBytes(StandardCharsets.ISO_8859_1))));
+                reason(codec.open(packet.getBytes(StandardCharsets.ISO_8859_1))));
     }
 
     /** The larger one exceeds the largest UDP packet unless it is compressed. */
@@ -73,18 +73,18 @@ class SignedMessageCodecTest {
         Message large =
                 new Message(
                         small.header(), small.body(), List.of(new Message.Text("groups", text)));
-        byte[] body = assertInstanceOf(Encoded.Body.class, door.encode(large)).bytes();
+        byte[] body = assertInstanceOf(Encoded.Body.class, codec.encode(large)).bytes();
         var expected = new SignedMessageCodec.Result.Accepted(large);
 
-        List<byte[]> segments = door.datagrams(large.header(), body, true, true);
+        List<byte[]> segments = codec.datagrams(large.header(), body, true, true);
 
         assertTrue(segments.stream().allMatch(payload -> 40 + 8 + payload.length <= 1200));
-        assertTrue(segments.stream().skip(1).map(door::open).anyMatch(expected::equals));
+        assertTrue(segments.stream().skip(1).map(codec::open).anyMatch(expected::equals));
         assertArrayEquals(
-                door.seal(body), door.datagrams(large.header(), body, false, true).getFirst());
+                codec.seal(body), codec.datagrams(large.header(), body, false, true).getFirst());
     }
 
-    /** Each of them ends the master process of Heartbeat 3.0.6. */
+    /** Each of these fields crashes the master process of Heartbeat 3.0.6. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -97,7 +97,7 @@ class SignedMessageCodecTest {
                 "6:(0)a=\0,",
                 "5:(0a=b,"
             })
-    void fieldThatKillsACNodeIsUnusableHoweverWellItIsSigned(String field) {
+    void signedFieldThatCrashesHeartbeat3IsDroppedAsUnusable(String field) {
         assertEquals(DropReason.UNUSABLE, reason(openSigned(HEAD + field + TAIL)));
     }
 }

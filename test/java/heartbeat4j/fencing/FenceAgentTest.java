@@ -32,7 +32,7 @@ class FenceAgentTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final FenceId ATTEMPT = new FenceId(Generation.UNKNOWN, 1);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private final CompletableFuture<FenceResult> outcome = new CompletableFuture<>();
 
@@ -46,18 +46,18 @@ class FenceAgentTest {
     }
 
     private FenceAgent agent() {
-        return new FenceAgent(folder, folder.resolve("run"), AgentMetadata::readFile);
+        return new FenceAgent(directory, directory.resolve("run"), AgentMetadata::readFile);
     }
 
     private FenceAgent.Request request(String script, Map<String, String> options, Duration limit)
             throws Exception {
-        Path path = folder.resolve(name);
-        ScriptCall.executable(
+        Path path = directory.resolve(name);
+        ScriptCall.writeExecutable(
                 path, "[ \"$2\" != metadata ] || { %s; exit; }; %s".formatted(onMetadata, script));
         return new FenceAgent.Request(
                 new NodeName("bob"),
                 new AgentCall(path.toString(), new TreeMap<>(options)),
-                Map.of("PATH", "/usr/bin:/bin", "HA_DEBUGLOG", folder + "/debug"),
+                Map.of("PATH", "/usr/bin:/bin", "HA_DEBUGLOG", directory + "/debug"),
                 limit);
     }
 
@@ -73,7 +73,7 @@ class FenceAgentTest {
     }
 
     private List<String> input() throws Exception {
-        return Files.readAllLines(folder.resolve("input"));
+        return Files.readAllLines(directory.resolve("input"));
     }
 
     @Test
@@ -104,9 +104,11 @@ class FenceAgentTest {
         assertEquals(
                 new FenceResult(
                         Verdict.BAD,
-                        folder + "/agent exited with code 1: " + ScriptText.mark("password=***")),
+                        directory
+                                + "/agent exited with code 1: "
+                                + ScriptText.mark("password=***")),
                 result);
-        assertFalse(Files.exists(folder.resolve("debug")));
+        assertFalse(Files.exists(directory.resolve("debug")));
     }
 
     @ParameterizedTest
@@ -148,7 +150,7 @@ class FenceAgentTest {
                 """;
 
         assertEquals(
-                folder + "/agent exited with code 1: " + ScriptText.mark("Failed: no such plug"),
+                directory + "/agent exited with code 1: " + ScriptText.mark("Failed: no such plug"),
                 run(script, Map.of(), false).reason());
     }
 
@@ -180,16 +182,16 @@ class FenceAgentTest {
         AtomicReference<FenceAgent> agent = new AtomicReference<>();
         agent.set(
                 new FenceAgent(
-                        folder,
-                        folder.resolve("run"),
+                        directory,
+                        directory.resolve("run"),
                         file -> {
-                            agent.get().end(ATTEMPT);
+                            agent.get().cancel(ATTEMPT);
                             return AgentMetadata.readFile(file);
                         }));
 
         agent.get().fence(ATTEMPT, request("cat >input", Map.of(), LIMIT), outcome::complete);
 
         assertEquals(Verdict.BAD, outcome.get(1, TimeUnit.MINUTES).verdict());
-        assertFalse(Files.exists(folder.resolve("input")));
+        assertFalse(Files.exists(directory.resolve("input")));
     }
 }

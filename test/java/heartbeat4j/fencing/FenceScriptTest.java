@@ -30,15 +30,15 @@ class FenceScriptTest {
     private static final FenceId ATTEMPT = new FenceId(new Generation(7), 1);
     private static final NodeName BOB = NodeName.of("bob");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private Path script;
     private FenceScript fence;
 
     @BeforeEach
     void makeFence() {
-        script = folder.resolve("fence");
-        fence = new FenceScript(folder, folder.resolve("run"));
+        script = directory.resolve("fence");
+        fence = new FenceScript(directory, directory.resolve("run"));
     }
 
     private void install(String text, String permissions) throws IOException {
@@ -46,7 +46,7 @@ class FenceScriptTest {
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString(permissions));
     }
 
-    private CompletableFuture<FenceResult> begin(Duration limit) {
+    private CompletableFuture<FenceResult> startFence(Duration limit) {
         CompletableFuture<FenceResult> done = new CompletableFuture<>();
         fence.fence(
                 ATTEMPT,
@@ -59,24 +59,24 @@ class FenceScriptTest {
         return done;
     }
 
-    private FenceResult reset() throws Exception {
-        return begin(Duration.ofSeconds(60)).get(120, TimeUnit.SECONDS);
+    private FenceResult runFence() throws Exception {
+        return startFence(Duration.ofSeconds(60)).get(120, TimeUnit.SECONDS);
     }
 
     @Test
-    void itIsCalledWithTheNodeAndTheReasonAndTheEnvironmentOfResourceScripts() throws Exception {
-        Path seen = folder.resolve("seen");
+    void scriptReceivesNodeReasonAndEnvironment() throws Exception {
+        Path seen = directory.resolve("seen");
         install("printf '%s\\n' \"$@\" \"$HA_CLUSTER\" >" + seen, "rwxr-xr-x");
 
-        assertEquals(new FenceResult(Verdict.OK, ""), reset());
+        assertEquals(new FenceResult(Verdict.OK, ""), runFence());
         assertEquals(List.of("bob", "it is dead", "north"), Files.readAllLines(seen));
     }
 
     @Test
-    void whatItSaysIsTheReasonOfItsFailure() throws Exception {
+    void scriptOutputIsTheFailureReason() throws Exception {
         install("echo asking the socket; echo no route to the socket >&2; exit 3", "rwxr-xr-x");
 
-        FenceResult result = reset();
+        FenceResult result = runFence();
 
         assertEquals(Verdict.BAD, result.verdict());
         assertEquals(
@@ -86,42 +86,42 @@ class FenceScriptTest {
         install("echo the socket says no; exit 1", "rwxr-xr-x");
         assertEquals(
                 script + " exited with code 1: " + ScriptText.mark("the socket says no"),
-                reset().reason());
+                runFence().reason());
     }
 
     @Test
-    void atItsLimitItIsKilledWithAllThatItStarted() throws Exception {
-        Path child = folder.resolve("child");
+    void timeoutKillsTheScriptAndItsChildren() throws Exception {
+        Path child = directory.resolve("child");
         install("sleep 100000 & echo $! >" + child + "; wait", "rwxr-xr-x");
 
-        FenceResult result = begin(Duration.ofSeconds(2)).get(120, TimeUnit.SECONDS);
+        FenceResult result = startFence(Duration.ofSeconds(2)).get(120, TimeUnit.SECONDS);
 
         assertEquals(Verdict.BAD, result.verdict());
         assertTrue(result.reason().contains("timed out and was killed"), result.reason());
-        assertFalse(isAtWork(Long.parseLong(Files.readString(child).strip())));
+        assertFalse(isRunning(Long.parseLong(Files.readString(child).strip())));
     }
 
-    /** One that is dead may still wait for its parent. */
-    private static boolean isAtWork(long pid) {
+    /** A zombie that its parent has not reaped yet does not count as running. */
+    private static boolean isRunning(long pid) {
         return RunRecord.ProcessStat.of(pid).filter(stat -> !stat.dead()).isPresent();
     }
 
     @Test
-    void anAttemptThatIsEndedAnswersAllTheSame() throws Exception {
-        Path began = folder.resolve("began");
+    void cancelledAttemptStillReportsAResult() throws Exception {
+        Path began = directory.resolve("began");
         install("echo >" + began + "; exec sleep 100000", "rwxr-xr-x");
-        CompletableFuture<FenceResult> done = begin(Duration.ofHours(1));
+        CompletableFuture<FenceResult> done = startFence(Duration.ofHours(1));
         while (!Files.exists(began)) {
             Thread.onSpinWait();
         }
 
-        fence.end(ATTEMPT);
+        fence.cancel(ATTEMPT);
 
         assertEquals(Verdict.BAD, done.get(120, TimeUnit.SECONDS).verdict());
     }
 
     @Test
-    void whetherItCouldBeCalledIsSeenWithoutCallingIt() throws Exception {
+    void scriptIsValidatedWithoutRunningIt() throws Exception {
         assertTrue(FenceScript.check(script).reason().endsWith("does not exist"));
         install("exit 0", "rw-r--r--");
         assertTrue(FenceScript.check(script).reason().endsWith("is not executable"));

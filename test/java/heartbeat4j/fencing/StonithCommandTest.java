@@ -27,20 +27,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A script stands for cluster-glue's command. */
+/** Uses a script as a stub for the stonith command of cluster-glue. */
 class StonithCommandTest {
     private static final FenceId ATTEMPT = new FenceId(new Generation(7), 1);
     private static final NodeName BOB = NodeName.of("bob");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private Path program;
     private StonithCommand command;
 
     @BeforeEach
     void installCommand() {
-        program = folder.resolve("stonith");
-        command = new StonithCommand(folder, folder.resolve("run"), List.of(program));
+        program = directory.resolve("stonith");
+        command = new StonithCommand(directory, directory.resolve("run"), List.of(program));
     }
 
     private void install(String script) throws IOException {
@@ -50,7 +50,7 @@ class StonithCommandTest {
 
     private FenceResult reset(StonithCommand.Device device, Duration limit) throws Exception {
         CompletableFuture<FenceResult> done = new CompletableFuture<>();
-        command.reset(ATTEMPT, device, BOB, Map.of("PATH", "/usr/bin:/bin"), limit, done::complete);
+        command.fence(ATTEMPT, device, BOB, Map.of("PATH", "/usr/bin:/bin"), limit, done::complete);
         return done.get(60, TimeUnit.SECONDS);
     }
 
@@ -61,22 +61,22 @@ class StonithCommandTest {
     }
 
     @Test
-    void parametersAreInAFileOfOursAloneAndGoneAfterwards() throws Exception {
-        Path seen = folder.resolve("seen");
+    void parametersArePassedInAPrivateTemporaryFile() throws Exception {
+        Path seen = directory.resolve("seen");
         install("{ echo \"$*\"; stat -c %a \"$4\"; cat \"$4\"; } >" + seen);
 
         assertEquals(new FenceResult(Verdict.OK, ""), reset());
 
         List<String> lines = Files.readAllLines(seen);
-        Path parameters = folder.resolve("run/parameters.1");
+        Path parameters = directory.resolve("run/parameters.1");
         assertEquals("-t ipmilan -F " + parameters + " -T reset bob", lines.get(0));
         assertEquals(List.of("600", "198.51.100.9 s3cret"), lines.subList(1, 3));
         assertFalse(Files.exists(parameters));
     }
 
     @Test
-    void anOwnParameterFileIsUsedAsItIs() throws Exception {
-        Path seen = folder.resolve("seen");
+    void configuredParameterFileIsPassedUnchanged() throws Exception {
+        Path seen = directory.resolve("seen");
         install("echo \"$4\" >" + seen);
         var device = new StonithCommand.Device("null", Optional.of(Path.of("/etc/x")), "");
 
@@ -86,7 +86,7 @@ class StonithCommandTest {
     }
 
     @Test
-    void aFailureComesWithTheDevicesOwnWords() throws Exception {
+    void failureIncludesTheErrorOutputOfTheDevice() throws Exception {
         install("echo 'cannot reach 198.51.100.9' >&2; exit 5");
 
         assertEquals(
@@ -105,7 +105,7 @@ class StonithCommandTest {
     }
 
     @Test
-    void aHangingCommandIsEndedAtItsLimit() throws Exception {
+    void hangingCommandIsKilledAtTheTimeout() throws Exception {
         install("sleep 1000");
         var device = new StonithCommand.Device("null", Optional.empty(), "bob");
 
@@ -116,23 +116,23 @@ class StonithCommandTest {
     }
 
     @Test
-    void anAttemptThatIsEndedAnswersToo() throws Exception {
-        Path begun = folder.resolve("begun");
+    void cancelledAttemptStillReportsAResult() throws Exception {
+        Path begun = directory.resolve("begun");
         install("touch " + begun + "; sleep 1000");
         CompletableFuture<FenceResult> done = new CompletableFuture<>();
         var device = new StonithCommand.Device("null", Optional.empty(), "bob");
-        command.reset(ATTEMPT, device, BOB, Map.of(), Duration.ofMinutes(10), done::complete);
+        command.fence(ATTEMPT, device, BOB, Map.of(), Duration.ofMinutes(10), done::complete);
         while (!Files.exists(begun)) {
             Thread.sleep(10);
         }
 
-        command.end(ATTEMPT);
+        command.cancel(ATTEMPT);
 
         assertEquals(Verdict.BAD, done.get(60, TimeUnit.SECONDS).verdict());
     }
 
     @Test
-    void withoutTheCommandTheFixIsSaid() throws Exception {
+    void missingCommandIsReportedWithThePackageToInstall() throws Exception {
         FenceResult result = reset();
 
         assertEquals(Verdict.BAD, result.verdict());

@@ -16,23 +16,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A plain file stands for the device: what is written to it can be read. */
+/** Uses a regular file as the device, so that the written bytes can be checked. */
 class WatchdogTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private Path device() throws IOException {
-        return Files.createFile(folder.resolve("watchdog"));
+        return Files.createFile(directory.resolve("watchdog"));
     }
 
-    private static Watchdog opened(Path device) {
+    private static Watchdog openArmed(Path device) {
         return assertInstanceOf(Watchdog.Opened.Armed.class, Watchdog.open(device.toString()))
                 .watchdog();
     }
 
     @Test
-    void eachFeedingWritesAByteAndDisarmingAV() throws IOException {
+    void feedWritesANulAndDisarmWritesTheMagicCharacter() throws IOException {
         Path device = device();
-        Watchdog watchdog = opened(device);
+        Watchdog watchdog = openArmed(device);
 
         assertEquals(new Outcome.Done(), watchdog.feed());
         assertEquals(new Outcome.Done(), watchdog.feed());
@@ -42,19 +42,19 @@ class WatchdogTest {
     }
 
     @Test
-    void lettingGoWithoutDisarmingWritesNothing() throws IOException {
+    void closeWithoutDisarmingWritesNothing() throws IOException {
         Path device = device();
 
-        assertEquals(new Outcome.Done(), opened(device).close());
+        assertEquals(new Outcome.Done(), openArmed(device).close());
 
         assertEquals("", Files.readString(device));
     }
 
     @Test
-    void aPlainFileTakesNoTimeLimitAndThatIsSaid() throws IOException {
-        Watchdog watchdog = opened(device());
+    void settingTheTimeoutOfARegularFileFailsWithAReason() throws IOException {
+        Watchdog watchdog = openArmed(device());
 
-        var limit = assertInstanceOf(Watchdog.Limit.Unchanged.class, watchdog.limit(10));
+        var limit = assertInstanceOf(Watchdog.Limit.Unchanged.class, watchdog.setTimeout(10));
 
         assertTrue(limit.reason().contains("is not a watchdog device"), limit.reason());
         watchdog.close();
@@ -66,14 +66,15 @@ class WatchdogTest {
             int keepalive, int deadtime, int seconds) {
         assertEquals(
                 seconds,
-                Watchdog.secondsFor(Duration.ofMillis(keepalive), Duration.ofMillis(deadtime)));
+                Watchdog.timeoutSecondsFor(
+                        Duration.ofMillis(keepalive), Duration.ofMillis(deadtime)));
     }
 
     @Test
     void aMissingDeviceIsExplained() {
         var failed =
                 assertInstanceOf(
-                        Watchdog.Opened.Failed.class, Watchdog.open(folder + "/no-such-device"));
+                        Watchdog.Opened.Failed.class, Watchdog.open(directory + "/no-such-device"));
 
         assertTrue(failed.reason().contains("modprobe softdog"), failed.reason());
     }

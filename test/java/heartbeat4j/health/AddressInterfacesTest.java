@@ -25,12 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Which interfaces are watched because an address belongs there, and how strictly. */
+/** Tests which interfaces are tracked because they carry a virtual IP, and which failures count. */
 class AddressInterfacesTest {
     private static final Group WEB = group("198.51.100.10/24/eth1", "httpd");
     private static final Group FILES = group("198.51.100.20", "10.0.0.20/24/eth1", "nfs");
     private static final Group BATCH = group("cron");
-    private static final List<AddressResource> ASKED =
+    private static final List<AddressResource> WITHOUT_INTERFACE =
             AddressInterfaces.withoutInterface(List.of(FILES));
     private static final HealthProbe.Result BAD = new HealthProbe.Result(false, "it is dead");
 
@@ -61,7 +61,7 @@ class AddressInterfacesTest {
         return new InterfaceState(index, name, Optional.empty(), false, false, false, "");
     }
 
-    private static Watch unfit(String name, Group... groups) {
+    private static Watch unweightedWatch(String name, Group... groups) {
         return new Watch(
                 new Probe.Interface(name),
                 new Check(
@@ -73,67 +73,73 @@ class AddressInterfacesTest {
     }
 
     private List<Watch> watches(Group... groups) {
-        return interfaces.watches(List.of(groups), HealthConfig.NONE);
+        return interfaces.implicitChecks(List.of(groups), HealthConfig.NONE);
     }
 
     @BeforeEach
-    void look() {
+    void addInterfaces() {
         known.replaceAll(List.of(state(2, "eth0", "", true), state(3, "eth1", "", true)));
     }
 
-    private void found(int index) {
-        interfaces.found(ASKED, Map.of(ASKED.getFirst(), index));
+    private void resolveToInterface(int index) {
+        interfaces.recordLookup(WITHOUT_INTERFACE, Map.of(WITHOUT_INTERFACE.getFirst(), index));
     }
 
     @Test
-    void eachIsWatchedForTheGroupsThatHaveAnAddressThere() {
-        found(2);
+    void interfaceIsTrackedForTheGroupsWithAnAddressOnIt() {
+        resolveToInterface(2);
 
         assertEquals(
-                List.of(unfit("eth1", WEB, FILES), unfit("eth0", FILES)),
+                List.of(unweightedWatch("eth1", WEB, FILES), unweightedWatch("eth0", FILES)),
                 watches(WEB, FILES, BATCH));
-        assertEquals(List.of(unfit("eth1"), unfit("eth0", FILES)), watches(WEB, FILES), "all");
+        assertEquals(
+                List.of(unweightedWatch("eth1"), unweightedWatch("eth0", FILES)),
+                watches(WEB, FILES),
+                "all");
         assertEquals(List.of(), watches(BATCH));
     }
 
     @Test
-    void oneThatIsNotThereIsNotWatched() {
+    void missingInterfaceIsNotTracked() {
         known.replaceAll(List.of(state(2, "eth0", "", true)));
 
         assertEquals(List.of(), watches(WEB, FILES), "a group may make it itself");
     }
 
     @Test
-    void theNameIsThatOfALineOfHaCf() {
-        HealthConfig orders =
+    void checkUsesTheInterfaceNameFromHaCf() {
+        HealthConfig config =
                 new HealthConfig(
-                        List.of(unfit("enp3s0")),
+                        List.of(unweightedWatch("enp3s0")),
                         true,
                         List.of(),
                         Duration.ZERO,
                         Optional.empty(),
                         List.of());
 
-        assertEquals(List.of(unfit("enp3s0")), interfaces.watches(List.of(WEB), orders));
+        assertEquals(
+                List.of(unweightedWatch("enp3s0")),
+                interfaces.implicitChecks(List.of(WEB), config));
     }
 
     @Test
-    void aDeadCableDoesNotMoveTheAddressToTheInterfaceThatHasARouteLeft() {
-        found(2);
+    void downInterfaceStaysTrackedWhenTheRouteMovesToAnother() {
+        resolveToInterface(2);
         known.update(setDown(2, "eth0"));
 
-        found(3);
+        resolveToInterface(3);
 
-        assertEquals(List.of(unfit("eth0"), unfit("eth1")), watches(FILES));
+        assertEquals(List.of(unweightedWatch("eth0"), unweightedWatch("eth1")), watches(FILES));
 
         known.update(state(2, "eth0", "", true));
-        found(3);
+        resolveToInterface(3);
 
-        assertEquals(List.of(unfit("eth1")), watches(FILES), "its network is elsewhere now");
+        assertEquals(
+                List.of(unweightedWatch("eth1")), watches(FILES), "its network is elsewhere now");
     }
 
     @Test
-    void whatTheGroupGivesLifeItselfIsNotBad() {
+    void interfaceThatTheGroupMayBringUpDoesNotFail() {
         known.replaceAll(
                 List.of(
                         state(2, "eth0", "", false),
@@ -142,18 +148,16 @@ class AddressInterfacesTest {
                         state(5, "br0", "bridge", false),
                         state(6, "br1", "bridge", false)));
 
-        assertEquals(BAD, interfaces.lenient("eth0", BAD));
-        assertEquals(BAD, interfaces.lenient("br0", BAD));
+        assertEquals(BAD, interfaces.relax("eth0", BAD));
+        assertEquals(BAD, interfaces.relax("br0", BAD));
         for (String name : List.of("eth2", "tun0", "br1")) {
             assertEquals(
-                    new HealthProbe.Result(true, "it is dead"),
-                    interfaces.lenient(name, BAD),
-                    name);
+                    new HealthProbe.Result(true, "it is dead"), interfaces.relax(name, BAD), name);
         }
 
         known.update(state(7, "eth2", "", true));
         known.update(setDown(7, "eth2"));
 
-        assertEquals(BAD, interfaces.lenient("eth2", BAD), "somebody has set it down");
+        assertEquals(BAD, interfaces.relax("eth2", BAD), "somebody has set it down");
     }
 }

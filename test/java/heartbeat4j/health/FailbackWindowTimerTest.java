@@ -18,54 +18,58 @@ import java.util.concurrent.atomic.AtomicReference;
 class FailbackWindowTimerTest {
     private static final Window NIGHT = new Window(LocalTime.of(22, 0), LocalTime.of(4, 0));
 
-    private final BlockingQueue<Boolean> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Boolean> reports = new LinkedBlockingQueue<>();
     private final AtomicReference<LocalTime> clock = new AtomicReference<>(LocalTime.NOON);
-    private final FailbackWindowTimer hours = new FailbackWindowTimer(clock::get, told::add);
+    private final FailbackWindowTimer windowTimer =
+            new FailbackWindowTimer(clock::get, reports::add);
 
     @AfterEach
-    void end() {
-        hours.end();
+    void tearDown() {
+        windowTimer.stop();
     }
 
     private Boolean next() throws InterruptedException {
-        return told.poll(60, TimeUnit.SECONDS);
+        return reports.poll(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void itIsToldAtTheStartAndWhenTheHoursBegin() throws Exception {
+    void stateIsReportedAtStartAndWhenTheWindowOpens() throws Exception {
         clock.set(LocalTime.of(21, 59, 59, 950_000_000));
         // Reading advances the clock, so exactly one report precedes the window.
         FailbackWindowTimer timer =
-                new FailbackWindowTimer(() -> clock.getAndSet(NIGHT.from()), told::add);
+                new FailbackWindowTimer(() -> clock.getAndSet(NIGHT.from()), reports::add);
         try {
             timer.configure(Optional.of(NIGHT));
 
             assertEquals(false, next());
             assertEquals(true, next());
         } finally {
-            timer.end();
+            timer.stop();
         }
     }
 
     @Test
-    void otherHoursAreToldAtOnce() throws Exception {
-        hours.configure(Optional.of(NIGHT));
+    void changedWindowIsReportedImmediately() throws Exception {
+        windowTimer.configure(Optional.of(NIGHT));
         assertEquals(false, next());
 
-        hours.configure(Optional.of(new Window(LocalTime.of(11, 0), LocalTime.of(13, 0))));
+        windowTimer.configure(Optional.of(new Window(LocalTime.of(11, 0), LocalTime.of(13, 0))));
         assertEquals(true, next());
     }
 
     @Test
-    void theNextLookIsAtTheEdgeOrSoonEnoughForAClockThatSomebodySets() {
+    void sleepEndsAtTheWindowBoundaryAndIsBounded() {
         assertEquals(
-                Duration.ofSeconds(3), FailbackWindowTimer.pause(NIGHT, LocalTime.of(21, 59, 57)));
+                Duration.ofSeconds(3),
+                FailbackWindowTimer.sleepTime(NIGHT, LocalTime.of(21, 59, 57)));
         assertEquals(
-                Duration.ofSeconds(1), FailbackWindowTimer.pause(NIGHT, LocalTime.of(3, 59, 59)));
-        assertEquals(
-                FailbackWindowTimer.SLEEP_MAX, FailbackWindowTimer.pause(NIGHT, LocalTime.NOON));
+                Duration.ofSeconds(1),
+                FailbackWindowTimer.sleepTime(NIGHT, LocalTime.of(3, 59, 59)));
         assertEquals(
                 FailbackWindowTimer.SLEEP_MAX,
-                FailbackWindowTimer.pause(NIGHT, LocalTime.of(23, 59, 59)));
+                FailbackWindowTimer.sleepTime(NIGHT, LocalTime.NOON));
+        assertEquals(
+                FailbackWindowTimer.SLEEP_MAX,
+                FailbackWindowTimer.sleepTime(NIGHT, LocalTime.of(23, 59, 59)));
     }
 }

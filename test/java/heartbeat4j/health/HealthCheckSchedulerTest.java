@@ -29,38 +29,40 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Real commands, programs and files are looked at. */
+/** Runs health checks against real commands, processes and files. */
 class HealthCheckSchedulerTest {
     private static final Duration SOON = Duration.ofMillis(20);
     private static final Duration NEVER_AGAIN = Duration.ofDays(1);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
-    private record Told(String name, boolean good, String words) {}
+    private record ReportedResult(String name, boolean good, String detail) {}
 
-    private final BlockingQueue<Told> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<ReportedResult> results = new LinkedBlockingQueue<>();
     private OperatorCommands commands;
-    private HealthCheckScheduler watches;
+    private HealthCheckScheduler scheduler;
 
     @BeforeEach
-    void begin() {
-        commands = new OperatorCommands(folder, folder.resolve("run"));
-        watches =
+    void setUp() {
+        commands = new OperatorCommands(directory, directory.resolve("run"));
+        scheduler =
                 new HealthCheckScheduler(
                         commands,
-                        card -> () -> new HealthProbe.Result(true, card.name()),
-                        (name, answer) ->
-                                told.add(new Told(name.text(), answer.good(), answer.detail())));
+                        interfaceProbe -> () -> new HealthProbe.Result(true, interfaceProbe.name()),
+                        (name, result) ->
+                                results.add(
+                                        new ReportedResult(
+                                                name.text(), result.healthy(), result.detail())));
     }
 
     @AfterEach
-    void end() {
-        watches.end();
+    void tearDown() {
+        scheduler.stop();
         commands.close();
     }
 
     private Probe.Script script(String text, Duration interval) throws IOException {
-        Path file = folder.resolve("check" + Integer.toHexString(text.hashCode()));
+        Path file = directory.resolve("check" + Integer.toHexString(text.hashCode()));
         Files.writeString(file, "#!/bin/sh\n" + text + "\n");
         assertTrue(file.toFile().setExecutable(true, false));
         return new Probe.Script(
@@ -72,18 +74,18 @@ class HealthCheckSchedulerTest {
                 probe, new Check(new CheckName(name), 2, 2, OptionalInt.empty(), List.of()));
     }
 
-    private void keep(Watch... wanted) {
-        watches.configure(List.of(wanted), Map.of("PATH", "/usr/bin:/bin"));
+    private void configure(Watch... wanted) {
+        scheduler.configure(List.of(wanted), Map.of("PATH", "/usr/bin:/bin"));
     }
 
-    private Told next() throws InterruptedException {
-        Told next = told.poll(60, TimeUnit.SECONDS);
+    private ReportedResult next() throws InterruptedException {
+        ReportedResult next = results.poll(60, TimeUnit.SECONDS);
         assertNotNull(next);
         return next;
     }
 
-    private Told next(Predicate<Told> wanted) throws InterruptedException {
-        Told next = next();
+    private ReportedResult next(Predicate<ReportedResult> wanted) throws InterruptedException {
+        ReportedResult next = next();
         while (!wanted.test(next)) {
             next = next();
         }
@@ -91,29 +93,31 @@ class HealthCheckSchedulerTest {
     }
 
     /** Skips the results of checks that saw a change half done, such as a truncated file. */
-    private void await(Told expected) throws InterruptedException {
+    private void await(ReportedResult expected) throws InterruptedException {
         long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         assertEquals(expected, next(it -> it.equals(expected) || System.nanoTime() - end > 0));
     }
 
     private String read(String file) throws IOException {
-        Path path = folder.resolve(file);
+        Path path = directory.resolve(file);
         return Files.exists(path) ? Files.readString(path) : "";
     }
 
     @Test
     void aScriptIsRunAtOnceAndAgainAfterItsInterval() throws Exception {
-        keep(watch("web", script("[ -e up ] || { echo refused >&2; exit 1; }", SOON)));
-        assertEquals(new Told("web", false, "exit code 1: " + ScriptText.mark("refused")), next());
+        configure(watch("web", script("[ -e up ] || { echo refused >&2; exit 1; }", SOON)));
+        assertEquals(
+                new ReportedResult("web", false, "exit code 1: " + ScriptText.mark("refused")),
+                next());
 
-        Files.createFile(folder.resolve("up"));
+        Files.createFile(directory.resolve("up"));
 
-        assertEquals("", next(Told::good).words());
+        assertEquals("", next(ReportedResult::good).detail());
     }
 
     @Test
     void aRunThatIsLateDelaysTheNextOne() throws Exception {
-        keep(
+        configure(
                 watch(
                         "slow",
                         script(
@@ -121,15 +125,15 @@ class HealthCheckSchedulerTest {
                                 SOON)));
 
         for (int i = 0; i < 5; i++) {
-            assertEquals(new Told("slow", true, ""), next());
+            assertEquals(new ReportedResult("slow", true, ""), next());
         }
     }
 
     @Test
-    void checksOfOneScriptAreAnsweredByOneRun() throws Exception {
+    void checksWithTheSameScriptShareOneRun() throws Exception {
         Probe script = script("echo run >>runs", NEVER_AGAIN);
 
-        keep(watch("one", script), watch("two", script));
+        configure(watch("one", script), watch("two", script));
 
         assertEquals("one", next().name());
         assertEquals("two", next().name());
@@ -137,58 +141,60 @@ class HealthCheckSchedulerTest {
     }
 
     @Test
-    void aReloadLeavesWhatStaysAloneEndsWhatGoesAndBeginsWhatComes() throws Exception {
+    void reloadKeepsUnchangedChecksStopsRemovedOnesAndStartsNewOnes() throws Exception {
         Watch stays = watch("stays", script("echo run >>runs", NEVER_AGAIN));
         Watch goes = watch("goes", script("echo $$ >pid; exec sleep 100000", SOON));
-        keep(stays, goes);
+        configure(stays, goes);
         assertEquals("stays", next().name());
         while (read("pid").isEmpty()) {
             Thread.sleep(SOON);
         }
 
-        keep(stays, watch("comes", script("exit 0", NEVER_AGAIN)), watch("too", stays.probe()));
+        configure(
+                stays, watch("comes", script("exit 0", NEVER_AGAIN)), watch("too", stays.probe()));
 
         List<String> names = List.of(next().name(), next().name()).stream().sorted().toList();
         assertEquals(List.of("comes", "too"), names);
         assertEquals("run\n", read("runs"));
         commands.close();
         assertFalse(ProcessHandle.of(Long.parseLong(read("pid").strip())).isPresent());
-        assertTrue(told.isEmpty(), told.toString());
+        assertTrue(results.isEmpty(), results.toString());
     }
 
     @Test
-    void aFileIsBadWhenItSaysSomethingElseThanZero() throws Exception {
-        Path file = folder.resolve("flag");
-        keep(watch("flag", new Probe.File(file.toString(), SOON)));
-        assertEquals(new Told("flag", true, file + " does not exist"), next());
+    void fileCheckFailsIfTheContentIsNotZero() throws Exception {
+        Path file = directory.resolve("flag");
+        configure(watch("flag", new Probe.File(file.toString(), SOON)));
+        assertEquals(new ReportedResult("flag", true, file + " does not exist"), next());
 
         Files.writeString(file, "maintenance\nuntil noon\n");
-        assertEquals(file + " contains maintenance", next(it -> !it.good()).words());
+        assertEquals(file + " contains maintenance", next(it -> !it.good()).detail());
 
         Files.writeString(file, "0\n");
-        await(new Told("flag", true, file + " contains 0"));
+        await(new ReportedResult("flag", true, file + " contains 0"));
 
         Files.delete(file);
         Files.createDirectory(file);
-        await(new Told("flag", false, file + " is not a regular file"));
+        await(new ReportedResult("flag", false, file + " is not a regular file"));
     }
 
     @Test
-    void aProgramIsGoodWhileEnoughOfItsProcessesRun() throws Exception {
-        Path program = folder.resolve("hb-watched");
+    void processCheckPassesWhileEnoughProcessesRun() throws Exception {
+        Path program = directory.resolve("hb-watched");
         Files.copy(Path.of("/bin/sleep").toRealPath(), program);
         assertTrue(program.toFile().setExecutable(true));
-        keep(watch("two", new Probe.Program("hb-watched", 2, SOON)));
-        assertEquals(new Told("two", false, "no process hb-watched is running"), next());
+        configure(watch("two", new Probe.Program("hb-watched", 2, SOON)));
+        assertEquals(new ReportedResult("two", false, "no process hb-watched is running"), next());
 
         Process first = new ProcessBuilder(program.toString(), "100000").start();
         Process second = new ProcessBuilder(program.toString(), "100000").start();
         try {
-            assertEquals("hb-watched is running", next(Told::good).words());
+            assertEquals("hb-watched is running", next(ReportedResult::good).detail());
 
             first.destroyForcibly().waitFor();
             assertEquals(
-                    "only 1 of 2 hb-watched processes are running", next(it -> !it.good()).words());
+                    "only 1 of 2 hb-watched processes are running",
+                    next(it -> !it.good()).detail());
         } finally {
             first.destroyForcibly();
             second.destroyForcibly();
@@ -196,13 +202,13 @@ class HealthCheckSchedulerTest {
     }
 
     @Test
-    void anInterfaceIsLookedAtAgainWhenItChanges() throws Exception {
-        keep(watch("eth1", new Probe.Interface("eth1")));
-        assertEquals(new Told("eth1", true, "eth1"), next());
+    void interfaceIsCheckedAgainWhenItChanges() throws Exception {
+        configure(watch("eth1", new Probe.Interface("eth1")));
+        assertEquals(new ReportedResult("eth1", true, "eth1"), next());
 
-        watches.changed("eth1");
-        watches.changed("eth7");
+        scheduler.onInterfaceChanged("eth1");
+        scheduler.onInterfaceChanged("eth7");
 
-        assertEquals(new Told("eth1", true, "eth1"), next());
+        assertEquals(new ReportedResult("eth1", true, "eth1"), next());
     }
 }

@@ -27,51 +27,53 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 
-/** Real commands are told; what they write down is what they learned. */
+/** Runs real notify commands, which record their arguments and environment in a file. */
 @Tag("slow")
 class NotifyRunnerTest {
     private static final GroupName WEB = new GroupName("192.0.2.10");
     private static final GroupName MAIL = new GroupName("192.0.2.11");
     private static final Duration LONG = Duration.ofMinutes(2);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private final ConcurrentLinkedQueue<Notice> log = new ConcurrentLinkedQueue<>();
     private NotifyRunner notifier;
 
     @BeforeEach
-    void begin() {
-        begin(LONG);
+    void createNotifier() {
+        createNotifier(LONG);
     }
 
-    private void begin(Duration stopMax) {
+    private void createNotifier(Duration stopMax) {
         notifier =
                 new NotifyRunner(
-                        new OperatorCommands(folder, folder.resolve("run")), log::add, stopMax);
+                        new OperatorCommands(directory, directory.resolve("run")),
+                        log::add,
+                        stopMax);
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         notifier.close();
     }
 
     private String script(String name, String text) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         Files.writeString(file, "#!/bin/sh\n" + text + "\n");
         assertTrue(file.toFile().setExecutable(true, false));
         return file.toString();
     }
 
-    private static Notify notify(Optional<Role> role, String command) {
-        return notify(role, Optional.empty(), command, LONG);
+    private static Notify notifyCommand(Optional<Role> role, String command) {
+        return notifyCommand(role, Optional.empty(), command, LONG);
     }
 
-    private static Notify notify(
+    private static Notify notifyCommand(
             Optional<Role> role, Optional<GroupName> group, String command, Duration timeout) {
         return new Notify(role, group, command, System.getProperty("user.name"), timeout);
     }
 
-    private void keep(Notify... notifies) {
+    private void configure(Notify... notifies) {
         notifier.configure(
                 new NotifyRunner.Config(
                         List.of(notifies),
@@ -79,110 +81,111 @@ class NotifyRunnerTest {
                         Map.of(WEB, 100)));
     }
 
-    private void tell(GroupName group, Role role) {
+    private void reportRole(GroupName group, Role role) {
         notifier.report(new Action.NotifyRole(group, role, Optional.empty(), "it was so"));
     }
 
-    private List<String> told() {
+    private List<String> recordedLines() {
         try {
-            Path file = folder.resolve("told");
+            Path file = directory.resolve("told");
             return Files.exists(file) ? Files.readAllLines(file) : List.of();
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    private void await(Predicate<List<String>> holds) throws InterruptedException {
+    private void await(Predicate<List<String>> condition) throws InterruptedException {
         long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!holds.test(told())) {
-            assertTrue(System.nanoTime() < end, () -> told() + "; log: " + log);
+        while (!condition.test(recordedLines())) {
+            assertTrue(System.nanoTime() < end, () -> recordedLines() + "; log: " + log);
             Thread.sleep(Duration.ofMillis(10));
         }
     }
 
     @Test
     void theSpecificCommandComesFirstAndTheGeneralOneIsCalledAsByKeepalived() throws Exception {
-        String tell = script("tell", "echo \"$# $*\" >>told");
-        keep(
-                notify(Optional.empty(), tell + " all"),
-                notify(Optional.of(Role.BACKUP), tell + " backup"),
-                notify(Optional.of(Role.MASTER), tell + " master"));
+        String recorder = script("tell", "echo \"$# $*\" >>told");
+        configure(
+                notifyCommand(Optional.empty(), recorder + " all"),
+                notifyCommand(Optional.of(Role.BACKUP), recorder + " backup"),
+                notifyCommand(Optional.of(Role.MASTER), recorder + " master"));
 
-        tell(WEB, Role.MASTER);
+        reportRole(WEB, Role.MASTER);
 
         await(lines -> lines.size() == 2);
-        assertEquals(List.of("1 master", "5 all INSTANCE 192.0.2.10 MASTER 100"), told());
+        assertEquals(List.of("1 master", "5 all INSTANCE 192.0.2.10 MASTER 100"), recordedLines());
     }
 
     @Test
-    void theEnvironmentTellsWhatChangedAndWhy() throws Exception {
-        keep(
-                notify(
+    void environmentContainsTheRoleChangeAndItsReason() throws Exception {
+        configure(
+                notifyCommand(
                         Optional.empty(),
                         script(
                                 "tell",
                                 "echo \"$HA_SEQUENCE $HA_GROUP [$HA_OLD_ROLE] $HA_ROLE:"
                                         + " $HA_REASON, $HA_PEER\" >>told")));
-        tell(WEB, Role.BACKUP);
+        reportRole(WEB, Role.BACKUP);
         await(lines -> lines.size() == 1);
-        tell(WEB, Role.MASTER);
+        reportRole(WEB, Role.MASTER);
         await(lines -> lines.size() == 2);
 
         assertEquals(
                 List.of(
                         "1 192.0.2.10 [] BACKUP: it was so, bob",
                         "2 192.0.2.10 [BACKUP] MASTER: it was so, bob"),
-                told());
+                recordedLines());
     }
 
     @Test
-    void whileACommandRunsOnlyTheNewestChangeWaitsAndNoneThatIsKnown() throws Exception {
+    void changesDuringACommandAreCoalescedToTheNewestRole() throws Exception {
         String slow =
                 script(
                         "slow",
                         "echo \"$2 $3 $HA_OLD_ROLE\" >>told;"
                                 + " while [ ! -e go ]; do sleep 0.01; done");
-        keep(notify(Optional.empty(), slow));
-        tell(WEB, Role.MASTER);
-        tell(MAIL, Role.MASTER);
+        configure(notifyCommand(Optional.empty(), slow));
+        reportRole(WEB, Role.MASTER);
+        reportRole(MAIL, Role.MASTER);
         await(lines -> lines.size() == 2);
 
-        tell(WEB, Role.BACKUP);
-        tell(WEB, Role.MASTER);
-        tell(MAIL, Role.BACKUP);
-        tell(MAIL, Role.FAULT);
-        Files.createFile(folder.resolve("go"));
+        reportRole(WEB, Role.BACKUP);
+        reportRole(WEB, Role.MASTER);
+        reportRole(MAIL, Role.BACKUP);
+        reportRole(MAIL, Role.FAULT);
+        Files.createFile(directory.resolve("go"));
 
         await(lines -> lines.size() == 3);
-        tell(WEB, Role.BACKUP);
+        reportRole(WEB, Role.BACKUP);
         await(lines -> lines.size() == 4);
         assertEquals(
                 List.of("192.0.2.11 FAULT MASTER", "192.0.2.10 BACKUP MASTER"),
-                told().subList(2, 4));
+                recordedLines().subList(2, 4));
     }
 
     @Test
-    void aCommandForOneGroupIsNotToldOfOthers() throws Exception {
-        String tell = script("tell", "echo \"$2\" >>told");
-        keep(notify(Optional.empty(), Optional.of(MAIL), tell, LONG));
+    void commandForOneGroupIsNotRunForOthers() throws Exception {
+        String recorder = script("tell", "echo \"$2\" >>told");
+        configure(notifyCommand(Optional.empty(), Optional.of(MAIL), recorder, LONG));
 
-        tell(WEB, Role.MASTER);
-        tell(MAIL, Role.MASTER);
+        reportRole(WEB, Role.MASTER);
+        reportRole(MAIL, Role.MASTER);
 
         await(lines -> !lines.isEmpty());
         notifier.close();
-        assertEquals(List.of("192.0.2.11"), told());
+        assertEquals(List.of("192.0.2.11"), recordedLines());
     }
 
     @Test
     void aHangingCommandIsKilledAndTheNextOneRuns() throws Exception {
         String hangs = script("hangs", "echo no route >&2; exec sleep 100000");
-        String tell = script("tell", "echo \"$3\" >>told");
-        keep(
-                notify(Optional.of(Role.MASTER), Optional.empty(), hangs, Duration.ofSeconds(2)),
-                notify(Optional.empty(), tell));
+        String recorder = script("tell", "echo \"$3\" >>told");
+        configure(
+                notifyCommand(
+                        Optional.of(Role.MASTER), Optional.empty(), hangs, Duration.ofSeconds(2)),
+                notifyCommand(Optional.empty(), recorder));
 
-        tell(WEB, Role.MASTER);
+        reportRole(WEB, Role.MASTER);
 
         await(lines -> lines.equals(List.of("MASTER")));
         assertTrue(
@@ -196,49 +199,53 @@ class NotifyRunnerTest {
     }
 
     @Test
-    void theEndOfTheDaemonWaitsForItsLastWord() throws Exception {
-        keep(notify(Optional.of(Role.STOP), script("tell", "sleep 0.3; echo stopped >>told")));
-        tell(WEB, Role.MASTER);
-        tell(WEB, Role.STOP);
+    void shutdownWaitsForTheStopNotification() throws Exception {
+        configure(
+                notifyCommand(
+                        Optional.of(Role.STOP), script("tell", "sleep 0.3; echo stopped >>told")));
+        reportRole(WEB, Role.MASTER);
+        reportRole(WEB, Role.STOP);
 
         notifier.close();
 
-        assertEquals(List.of("stopped"), told());
+        assertEquals(List.of("stopped"), recordedLines());
     }
 
     @Test
-    void theLastWordIsToldAlthoughAnEarlierCommandHangs() throws Exception {
-        begin(Duration.ofSeconds(3));
-        keep(
-                notify(
+    void stopIsNotifiedAlthoughAnEarlierCommandHangs() throws Exception {
+        createNotifier(Duration.ofSeconds(3));
+        configure(
+                notifyCommand(
                         Optional.of(Role.MASTER),
                         script("hangs", "echo master >>told; exec sleep 100000")),
-                notify(Optional.of(Role.STOP), script("tell", "echo stopped >>told")));
-        tell(WEB, Role.MASTER);
+                notifyCommand(Optional.of(Role.STOP), script("tell", "echo stopped >>told")));
+        reportRole(WEB, Role.MASTER);
         await(lines -> lines.size() == 1);
-        tell(WEB, Role.STOP);
+        reportRole(WEB, Role.STOP);
 
         notifier.close();
 
-        assertEquals(List.of("master", "stopped"), told());
+        assertEquals(List.of("master", "stopped"), recordedLines());
     }
 
     @Test
-    void aDaemonThatEndsWithoutALastWordWaitsForNothing() throws Exception {
-        keep(notify(Optional.empty(), script("hangs", "echo begun >>told; exec sleep 100000")));
-        tell(WEB, Role.MASTER);
+    void shutdownWithoutAStopNotificationDoesNotWait() throws Exception {
+        configure(
+                notifyCommand(
+                        Optional.empty(), script("hangs", "echo begun >>told; exec sleep 100000")));
+        reportRole(WEB, Role.MASTER);
         await(lines -> lines.size() == 1);
 
-        // It would wait for minutes.
+        // If close() waited for the command, it would block for minutes.
         notifier.close();
 
-        assertEquals(List.of("begun"), told());
+        assertEquals(List.of("begun"), recordedLines());
     }
 
     private Notify recording(String name, Optional<Role> role) throws IOException {
         String text =
                 "echo \"%s $HA_SEQUENCE $HA_GROUP [$HA_OLD_ROLE] $HA_ROLE\" >>told".formatted(name);
-        return notify(role, script(name, text));
+        return notifyCommand(role, script(name, text));
     }
 
     @Test
@@ -247,59 +254,60 @@ class NotifyRunnerTest {
         Notify master = recording("master", Optional.of(Role.MASTER));
         Notify backup = recording("backup", Optional.of(Role.BACKUP));
         Notify added = recording("added", Optional.empty());
-        keep(old);
-        tell(WEB, Role.BACKUP);
+        configure(old);
+        reportRole(WEB, Role.BACKUP);
         await(lines -> lines.size() == 1);
-        tell(WEB, Role.MASTER);
+        reportRole(WEB, Role.MASTER);
         await(lines -> lines.size() == 2);
 
-        Notify edited = notify(old.role(), Optional.of(WEB), old.command(), LONG.plusSeconds(1));
-        keep(edited, backup, master, added);
+        Notify edited =
+                notifyCommand(old.role(), Optional.of(WEB), old.command(), LONG.plusSeconds(1));
+        configure(edited, backup, master, added);
 
         await(lines -> lines.size() >= 4);
         assertEquals(
                 List.of("master 2 192.0.2.10 [] MASTER", "added 2 192.0.2.10 [] MASTER"),
-                told().subList(2, 4));
+                recordedLines().subList(2, 4));
     }
 
     @Test
-    void theFirstCommandOfAClusterIsNotToldOfGroupsThatTheReloadRemoves() throws Exception {
-        keep();
-        tell(WEB, Role.BACKUP);
-        tell(MAIL, Role.MASTER);
+    void addedCommandGetsNoInitialRoleForARemovedGroup() throws Exception {
+        configure();
+        reportRole(WEB, Role.BACKUP);
+        reportRole(MAIL, Role.MASTER);
 
-        keep(recording("added", Optional.empty()));
-        tell(MAIL, Role.STOP);
+        configure(recording("added", Optional.empty()));
+        reportRole(MAIL, Role.STOP);
 
         await(lines -> lines.size() >= 2);
         assertEquals(
                 List.of("added 1 192.0.2.10 [] BACKUP", "added 3 192.0.2.11 [MASTER] STOP"),
-                told().stream().sorted().toList());
+                recordedLines().stream().sorted().toList());
     }
 
     @Test
     void anAddedCommandWaitsForItsTurnAndGetsOnlyTheNewestRole() throws Exception {
         Notify slow =
-                notify(
+                notifyCommand(
                         Optional.of(Role.MASTER),
                         script("slow", "echo slow >>told; while [ ! -e go ]; do sleep 0.01; done"));
         Notify added = recording("added", Optional.empty());
-        keep(slow);
-        tell(WEB, Role.MASTER);
+        configure(slow);
+        reportRole(WEB, Role.MASTER);
         await(lines -> lines.size() == 1);
 
-        keep(slow, added);
-        tell(WEB, Role.BACKUP);
-        Files.createFile(folder.resolve("go"));
+        configure(slow, added);
+        reportRole(WEB, Role.BACKUP);
+        Files.createFile(directory.resolve("go"));
 
         await(lines -> lines.size() >= 2);
-        tell(WEB, Role.STOP);
+        reportRole(WEB, Role.STOP);
         notifier.close();
         assertEquals(
                 List.of(
                         "slow",
                         "added 2 192.0.2.10 [MASTER] BACKUP",
                         "added 3 192.0.2.10 [BACKUP] STOP"),
-                told());
+                recordedLines());
     }
 }

@@ -129,7 +129,7 @@ class FailoverDurationTest {
     }
 
     private static Failover last(List<TimedEvent> events) {
-        return FailoverAssembler.of(events).getLast();
+        return FailoverAssembler.assemble(events).getLast();
     }
 
     private void switchOverToAHangingStart() {
@@ -147,7 +147,7 @@ class FailoverDurationTest {
     }
 
     private void die(String node, String observer) {
-        nodes.values().forEach(it -> it.nodeDied(NodeName.of(node), at(millis - 3000)));
+        nodes.values().forEach(it -> it.onNodeDied(NodeName.of(node), at(millis - 3000)));
         record(observer, HistoryEvent.of(EventKind.NODE_DEAD).withPeer(node).withMillis(3000));
     }
 
@@ -176,7 +176,7 @@ class FailoverDurationTest {
                         .withGroup("web")
                         .withPeer(from.orElse(""))
                         .withReason(reason.code())
-                        .withMillis(nodes.get(node).ownerChanged(at(millis), WEB, change)));
+                        .withMillis(nodes.get(node).recordOwnerChange(at(millis), WEB, change)));
     }
 
     private void record(String node, HistoryEvent event) {

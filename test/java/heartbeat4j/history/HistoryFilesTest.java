@@ -55,7 +55,7 @@ class HistoryFilesTest {
     }
 
     private List<StoredEvent> read() throws IOException {
-        return HistoryPage.events(new HistoryFiles(directory).read());
+        return HistoryPage.decodeEvents(new HistoryFiles(directory).read());
     }
 
     @Test
@@ -71,7 +71,8 @@ class HistoryFilesTest {
                         .map(line -> line.substring(9).replace('\t', '|'))
                         .toList());
         // The check value of CRC-32C.
-        assertEquals("e3069283\t123456789\n", new String(RecordFormat.line("123456789"), UTF_8));
+        assertEquals(
+                "e3069283\t123456789\n", new String(RecordFormat.encodeLine("123456789"), UTF_8));
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file())));
     }
@@ -124,7 +125,7 @@ class HistoryFilesTest {
             StringBuilder text = new StringBuilder();
             random.ints(random.nextInt(1200), 0, 0x200).forEach(text::appendCodePoint);
             HistoryEvent event = event(0).event().withDetail(text.toString()).sanitized();
-            StoredEvent stored = event(0).with(event);
+            StoredEvent stored = event(0).withEvent(event);
 
             assertEquals(stored, RecordFormat.decode(RecordFormat.encode(stored)).orElseThrow());
             assertTrue(event.describe().chars().noneMatch(Character::isISOControl), "seed " + seed);
@@ -133,7 +134,7 @@ class HistoryFilesTest {
 
     @Test
     void aLaterVersionIsLeftUntouched() throws IOException {
-        byte[] later = RecordFormat.line("heartbeat4j-history", "2", "more");
+        byte[] later = RecordFormat.encodeLine("heartbeat4j-history", "2", "more");
         Files.write(file(), later);
 
         IOException refusal = assertThrows(IOException.class, () -> append(events(0, 1)));
@@ -144,13 +145,14 @@ class HistoryFilesTest {
 
     @Test
     void unknownKindsAreSkippedAndAddedFieldsIgnored() {
-        List<String> fields = new ArrayList<>(RecordFormat.fields(RecordFormat.encode(event(0))));
+        List<String> fields =
+                new ArrayList<>(RecordFormat.parseFields(RecordFormat.encode(event(0))));
         fields.add("more");
-        byte[] longer = RecordFormat.line(fields.toArray(String[]::new));
+        byte[] longer = RecordFormat.encodeLine(fields.toArray(String[]::new));
         fields.set(6, "new_kind");
-        byte[] unknown = RecordFormat.line(fields.toArray(String[]::new));
+        byte[] unknown = RecordFormat.encodeLine(fields.toArray(String[]::new));
 
-        assertEquals(events(0, 1), HistoryPage.events(List.of(unknown, longer)));
+        assertEquals(events(0, 1), HistoryPage.decodeEvents(List.of(unknown, longer)));
     }
 
     @Test

@@ -71,12 +71,12 @@ class HistoryTest {
         history.addListener(
                 new History.Listener() {
                     @Override
-                    public void recorded(HistoryEvent event) {
+                    public void onEventRecorded(HistoryEvent event) {
                         stored.incrementAndGet();
                     }
 
                     @Override
-                    public void completed(Failover failover) {
+                    public void onFailoverCompleted(Failover failover) {
                         completed.add(failover);
                     }
                 });
@@ -147,7 +147,7 @@ class HistoryTest {
 
     private static List<StoredEvent> onDisk(Path state) {
         try {
-            return HistoryPage.events(new HistoryFiles(state).read());
+            return HistoryPage.decodeEvents(new HistoryFiles(state).read());
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -174,7 +174,7 @@ class HistoryTest {
         thread.join();
 
         assertEquals(
-                List.of(History.gap(2, "disk_unavailable"), numbered(2)),
+                List.of(History.gapEvent(2, "disk_unavailable"), numbered(2)),
                 onDisk(directory).stream().map(StoredEvent::event).toList());
     }
 
@@ -271,8 +271,8 @@ class HistoryTest {
     private static void deliver(
             AtomicLong count, PeerHistoryExchange to, String from, List<Message.Text> fields) {
         if (count.incrementAndGet() % 5 != 0) {
-            to.received(from, 1, fields);
-            to.received(from, 1, fields);
+            to.onMessage(from, 1, fields);
+            to.onMessage(from, 1, fields);
         }
     }
 
@@ -307,10 +307,10 @@ class HistoryTest {
             }
         }
 
-        List.of(0, 1, 0, 1, 0).forEach(i -> bob.received("alice", 7, requests.get(i)));
-        bob.received("alice", 6, requests.get(2));
-        bob.received("alice", 8, requests.get(0));
-        bob.received("alice", 8, requests.get(2));
+        List.of(0, 1, 0, 1, 0).forEach(i -> bob.onMessage("alice", 7, requests.get(i)));
+        bob.onMessage("alice", 6, requests.get(2));
+        bob.onMessage("alice", 8, requests.get(0));
+        bob.onMessage("alice", 8, requests.get(2));
 
         await(() -> served.size() >= 4);
         assertEquals(List.of(0L, 1L, 0L, 2L), served);
@@ -320,9 +320,9 @@ class HistoryTest {
     void aTagCannotBeComputedFromAGuessAtOneResource() {
         Group guess = Group.parse(new GroupName(SECRET), "bob " + SECRET).orElseThrow();
         Group other = Group.parse(new GroupName("Db::two"), "bob Db::two").orElseThrow();
-        String guessed = ResourceLabels.tagged(List.of(guess)).apply(SECRET);
-        String configured = ResourceLabels.tagged(List.of(guess, other)).apply(SECRET);
-        String removed = ResourceLabels.tagged(List.of(other)).apply(SECRET);
+        String guessed = ResourceLabels.taggingLabeler(List.of(guess)).apply(SECRET);
+        String configured = ResourceLabels.taggingLabeler(List.of(guess, other)).apply(SECRET);
+        String removed = ResourceLabels.taggingLabeler(List.of(other)).apply(SECRET);
 
         assertEquals(3, Stream.of(guessed, configured, removed).distinct().count());
         assertEquals(SECRET, ResourceLabels.resolver(List.of(other, guess)).apply(configured));
@@ -335,7 +335,7 @@ class HistoryTest {
         history.addListener(
                 new History.Listener() {
                     @Override
-                    public void recorded(HistoryEvent event) {
+                    public void onEventRecorded(HistoryEvent event) {
                         throw new IllegalStateException("listener");
                     }
                 });
@@ -352,7 +352,7 @@ class HistoryTest {
     }
 
     private static void step(StepRecorder recorder, StateChange... changes) {
-        recorder.stepped(new Moment(0), new Event.TimePassed(), List.of(changes), List.of());
+        recorder.onStep(new Moment(0), new Event.TimePassed(), List.of(changes), List.of());
     }
 
     @Test

@@ -1,6 +1,6 @@
 package heartbeat4j.host;
 
-import static heartbeat4j.host.address.ScriptCall.needs;
+import static heartbeat4j.host.address.ScriptCall.assumeAvailable;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -32,7 +32,7 @@ class CloudPageTest {
     void rowListsTheRequiredParametersOfItsAgent(String row) throws IOException {
         String[] cells = row.split("\\|");
         Path agent = AGENTS.resolve(matches(CODE, cells[1]).getFirst());
-        needs(Files.isDirectory(AGENTS), "resource-agents");
+        assumeAvailable(Files.isDirectory(AGENTS), "resource-agents");
 
         assertEquals(matches(REQUIRED, Files.readString(agent)), matches(CODE, cells[3]));
     }

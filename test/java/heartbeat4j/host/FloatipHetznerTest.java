@@ -6,8 +6,8 @@ import static heartbeat4j.host.HetznerMock.OWN_ID;
 import static heartbeat4j.host.HetznerMock.TOKEN;
 import static heartbeat4j.host.HetznerMock.UNASSIGNED;
 import static heartbeat4j.host.address.ScriptCall.assertKeepsLsbContract;
+import static heartbeat4j.host.address.ScriptCall.assumeAvailable;
 import static heartbeat4j.host.address.ScriptCall.hasCommand;
-import static heartbeat4j.host.address.ScriptCall.needs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -39,15 +39,15 @@ class FloatipHetznerTest {
     private static final String UNASSIGN = "POST " + ACTIONS + "unassign";
     private static final ScriptCall SUCCESS = new ScriptCall(0, "");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private HetznerMock cloud;
     private final Map<String, String> environment = new HashMap<>();
 
     @BeforeEach
     void startCloud() throws IOException {
         cloud = new HetznerMock();
-        needs(hasCommand("curl"), "curl");
-        environment.put("HA_DIR", folder.toString());
+        assumeAvailable(hasCommand("curl"), "curl");
+        environment.put("HA_DIR", directory.toString());
         configure("");
     }
 
@@ -61,7 +61,7 @@ class FloatipHetznerTest {
     void lsbContractIsKept(String setting) throws Exception {
         configure(setting);
 
-        assertKeepsLsbContract(folder, environment, List.of(), "floatip");
+        assertKeepsLsbContract(directory, environment, List.of(), "floatip");
 
         assertEquals(setting.isEmpty() ? OWN_ID : UNASSIGNED, cloud.owner);
         assertEquals(setting.isEmpty() ? List.of(ASSIGN) : List.of(ASSIGN, UNASSIGN), cloud.writes);
@@ -225,10 +225,10 @@ class FloatipHetznerTest {
 
     @Test
     void tokenIsInNoArgumentOrEnvironmentOfAChildProcess() throws Exception {
-        Path seen = folder.resolve("seen");
+        Path seen = directory.resolve("seen");
         for (String name : List.of("curl", "awk", "sed", "tr")) {
             String spy = "{ echo \"$0 $*\"; env; } >>%s; PATH=${PATH#*:} exec %s \"$@\"";
-            environment.putAll(ScriptCall.program(folder, name, spy.formatted(seen, name)));
+            environment.putAll(ScriptCall.installStub(directory, name, spy.formatted(seen, name)));
         }
         environment.put("token", "inherited");
 
@@ -258,12 +258,12 @@ class FloatipHetznerTest {
     }
 
     private ScriptCall floatip(String action) throws Exception {
-        return ScriptCall.script(folder, environment, "floatip", action);
+        return ScriptCall.script(directory, environment, "floatip", action);
     }
 
     private void configure(String further) throws IOException {
         Files.writeString(
-                folder.resolve("floatip.conf"),
+                directory.resolve("floatip.conf"),
                 String.join(
                         "\n",
                         "provider=hetzner",

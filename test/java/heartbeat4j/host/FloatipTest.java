@@ -1,8 +1,8 @@
 package heartbeat4j.host;
 
 import static heartbeat4j.host.address.ScriptCall.assertKeepsLsbContract;
+import static heartbeat4j.host.address.ScriptCall.assumeAvailable;
 import static heartbeat4j.host.address.ScriptCall.hasCommand;
-import static heartbeat4j.host.address.ScriptCall.needs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -46,7 +46,7 @@ class FloatipTest {
     private static final String OTHER_ID = "815";
     private static final String PATH = "/v2/reserved_ips/203.0.113.10";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private HttpServer server;
     private final List<String> requests = new ArrayList<>();
     private final List<String> authorizations = new ArrayList<>();
@@ -65,7 +65,7 @@ class FloatipTest {
 
     @BeforeEach
     void startCloud() throws IOException {
-        needs(hasCommand("curl"), "curl");
+        assumeAvailable(hasCommand("curl"), "curl");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::answer);
         server.start();
@@ -77,20 +77,20 @@ class FloatipTest {
         server.stop(0);
     }
 
-    private void configure(String further) throws IOException {
+    private void configure(String extraLines) throws IOException {
         String base = "http://127.0.0.1:" + server.getAddress().getPort();
-        Files.writeString(folder.resolve("token"), TOKEN + "\n");
+        Files.writeString(directory.resolve("token"), TOKEN + "\n");
         Files.writeString(
-                folder.resolve("floatip.conf"),
+                directory.resolve("floatip.conf"),
                 String.join(
                         "\n",
                         "# a comment with ip_address=192.0.2.1",
                         "api_url = " + base + "/",
                         "ip_address=\"203.0.113.10\"",
-                        "token_file=" + folder.resolve("token"),
+                        "token_file=" + directory.resolve("token"),
                         "metadata_url=" + base + "/metadata/v1/id",
                         "retry_delay=0",
-                        further,
+                        extraLines,
                         ""));
     }
 
@@ -128,7 +128,7 @@ class FloatipTest {
         }
     }
 
-    // Other numbers called "id" stand before and inside, as in the provider's real answers.
+    // As in the provider's real responses, other "id" members precede and follow the droplet's.
     private String reservedIp() {
         String droplet =
                 owner.isEmpty()
@@ -156,7 +156,7 @@ class FloatipTest {
     void lsbContractIsKept(String setting) throws Exception {
         configure(setting);
 
-        assertKeepsLsbContract(folder, environment(), List.of(), "floatip");
+        assertKeepsLsbContract(directory, environment(), List.of(), "floatip");
 
         assertEquals(setting.isEmpty() ? OWN_ID : "", owner);
     }
@@ -235,16 +235,18 @@ class FloatipTest {
     }
 
     @Test
-    void tokenIsSentButStandsOnNoCommandLineAndInNoOutput() throws Exception {
-        Path seen = folder.resolve("seen");
+    void tokenIsSentButAppearsInNoCommandLineOrOutput() throws Exception {
+        Path seen = directory.resolve("seen");
         Map<String, String> path =
-                ScriptCall.program(
-                        folder, "curl", "echo \"$0 $*\" >>" + seen + "; exec /usr/bin/curl \"$@\"");
+                ScriptCall.installStub(
+                        directory,
+                        "curl",
+                        "echo \"$0 $*\" >>" + seen + "; exec /usr/bin/curl \"$@\"");
         failures = 1;
         Map<String, String> environment =
-                Map.of("PATH", path.get("PATH"), "HA_DIR", folder.toString());
+                Map.of("PATH", path.get("PATH"), "HA_DIR", directory.toString());
 
-        ScriptCall call = ScriptCall.script(folder, environment, "floatip", "start");
+        ScriptCall call = ScriptCall.script(directory, environment, "floatip", "start");
 
         assertTrue(authorizations.contains("Bearer " + TOKEN));
         assertTrue(Files.readString(seen).contains("-X POST"));
@@ -300,10 +302,11 @@ class FloatipTest {
 
     @ParameterizedTest
     @CsvSource({"4711,0,running", "815,3,stopped", "'',3,stopped"})
-    void statusTellsWhatTheApiTells(String who, int exitCode, String word) throws Exception {
-        owner = who;
+    void statusFollowsTheOwnerThatTheApiReports(String ownerId, int exitCode, String expected)
+            throws Exception {
+        owner = ownerId;
 
-        assertEquals(new ScriptCall(exitCode, word + "\n"), floatip("status"));
+        assertEquals(new ScriptCall(exitCode, expected + "\n"), floatip("status"));
     }
 
     @ParameterizedTest
@@ -337,7 +340,7 @@ class FloatipTest {
     }
 
     @Test
-    void stopKeepsTheAddressHereUnlessToldOtherwise() throws Exception {
+    void stopKeepsTheAddressAssignedByDefault() throws Exception {
         owner = OWN_ID;
 
         assertEquals(0, floatip("stop").exitCode());
@@ -368,7 +371,7 @@ class FloatipTest {
     @Test
     void stopOnANodeWithoutConfigurationSucceeds() throws Exception {
         ScriptCall call =
-                ScriptCall.script(folder, environment(), "floatip", "/nowhere/x.conf", "stop");
+                ScriptCall.script(directory, environment(), "floatip", "/nowhere/x.conf", "stop");
 
         assertEquals(0, call.exitCode(), call.output());
     }
@@ -389,7 +392,7 @@ class FloatipTest {
     void shippedSampleLacksNothingButTheToken() throws Exception {
         String sample = ScriptCall.RESOURCES.resolve("floatip.conf").toString();
 
-        ScriptCall call = ScriptCall.script(folder, environment(), "floatip", sample, "start");
+        ScriptCall call = ScriptCall.script(directory, environment(), "floatip", sample, "start");
 
         assertEquals(6, call.exitCode());
         assertTrue(
@@ -400,7 +403,7 @@ class FloatipTest {
     @Test
     void missingConfigurationIsExplained() throws Exception {
         ScriptCall call =
-                ScriptCall.script(folder, environment(), "floatip", "/nowhere/x.conf", "start");
+                ScriptCall.script(directory, environment(), "floatip", "/nowhere/x.conf", "start");
 
         assertEquals(6, call.exitCode());
         assertTrue(call.output().contains("copy the sample"), call.output());
@@ -408,7 +411,7 @@ class FloatipTest {
 
     @Test
     void aStatusThatIsKilledWhileTheApiHangsSaysUnknown() throws Exception {
-        ScriptRunner runner = new ScriptRunner(folder, folder.resolve("output"));
+        ScriptRunner runner = new ScriptRunner(directory, directory.resolve("output"));
         JobId job = new JobId(1);
         server.createContext(PATH, _ -> runner.kill(job));
         CompletableFuture<ScriptResult> result = new CompletableFuture<>();
@@ -417,7 +420,7 @@ class FloatipTest {
                 job,
                 Path.of("resources.d/floatip").toAbsolutePath(),
                 List.of("status"),
-                Map.of("HA_DIR", folder.toString(), "PATH", System.getenv("PATH")),
+                Map.of("HA_DIR", directory.toString(), "PATH", System.getenv("PATH")),
                 Duration.ofMinutes(1),
                 result::complete);
 
@@ -426,10 +429,10 @@ class FloatipTest {
     }
 
     private ScriptCall floatip(String action) throws Exception {
-        return ScriptCall.script(folder, environment(), "floatip", action);
+        return ScriptCall.script(directory, environment(), "floatip", action);
     }
 
     private Map<String, String> environment() {
-        return Map.of("HA_DIR", folder.toString());
+        return Map.of("HA_DIR", directory.toString());
     }
 }

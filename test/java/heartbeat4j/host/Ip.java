@@ -7,7 +7,7 @@ import java.net.UnknownHostException;
 public final class Ip {
     private Ip() {}
 
-    /** Digits only: no name is looked up. */
+    /** Parses an address literal. Do not pass a host name, which would be resolved. */
     public static InetAddress of(String text) {
         try {
             return InetAddress.getByName(text);

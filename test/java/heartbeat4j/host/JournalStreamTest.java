@@ -14,21 +14,21 @@ import java.util.List;
 import java.util.Map;
 
 class JournalStreamTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
     void linesAreDuplicatesOnlyIfBothStderrAndSyslogLeadToTheJournal() throws Exception {
-        Path stderr = Files.createFile(folder.resolve("stderr"));
-        Path other = Files.createFile(folder.resolve("other"));
-        Path journal = Files.createDirectories(folder.resolve("systemd/journal/dev-log"));
-        Path syslog = Files.createSymbolicLink(folder.resolve("log"), journal);
+        Path stderr = Files.createFile(directory.resolve("stderr"));
+        Path other = Files.createFile(directory.resolve("other"));
+        Path journal = Files.createDirectories(directory.resolve("systemd/journal/dev-log"));
+        Path syslog = Files.createSymbolicLink(directory.resolve("log"), journal);
         List<String> stat = List.of("stat", "--printf=%d:%i", stderr.toString());
-        String stream = ScriptCall.run(folder, Map.of(), stat).output();
+        String stream = ScriptCall.run(directory, Map.of(), stat).output();
 
         assertTrue(JournalStream.duplicatesSyslog(stream, stderr, syslog));
         assertFalse(JournalStream.duplicatesSyslog("", stderr, syslog));
         assertFalse(JournalStream.duplicatesSyslog(stream, other, syslog));
         assertFalse(JournalStream.duplicatesSyslog(stream, stderr, other));
-        assertFalse(JournalStream.duplicatesSyslog(stream, stderr, folder.resolve("missing")));
+        assertFalse(JournalStream.duplicatesSyslog(stream, stderr, directory.resolve("missing")));
     }
 }

@@ -11,17 +11,17 @@ import java.nio.file.Path;
 import java.time.ZoneId;
 
 class LocalHoursTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private Path zone(String name) throws IOException {
-        Path file = folder.resolve("zoneinfo").resolve(name);
+        Path file = directory.resolve("zoneinfo").resolve(name);
         Files.createDirectories(file.getParent());
         return Files.createFile(file);
     }
 
     @Test
     void aZoneThatIsSetWhileTheDaemonRunsCounts() throws IOException {
-        Path link = folder.resolve("localtime");
+        Path link = directory.resolve("localtime");
         Files.createSymbolicLink(link, zone("Asia/Tokyo"));
         assertEquals(ZoneId.of("Asia/Tokyo"), LocalHours.zone(link));
 
@@ -32,11 +32,11 @@ class LocalHoursTest {
     }
 
     @Test
-    void whereNoZoneHasANameJavasOwnCounts() throws IOException {
-        Path copy = Files.createFile(folder.resolve("localtime"));
+    void unknownZoneFallsBackToTheJvmDefault() throws IOException {
+        Path copy = Files.createFile(directory.resolve("localtime"));
 
         assertEquals(ZoneId.systemDefault(), LocalHours.zone(copy));
-        assertEquals(ZoneId.systemDefault(), LocalHours.zone(folder.resolve("none")));
+        assertEquals(ZoneId.systemDefault(), LocalHours.zone(directory.resolve("none")));
         assertEquals(ZoneId.systemDefault(), LocalHours.zone(zone("posix/Nowhere")));
     }
 }

@@ -24,10 +24,10 @@ class NativeSocketTest {
 
     private final Arena arena = Arena.ofAuto();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void whatIsSentToItsAddressIsReceived() throws Exception {
+    void datagramSentToTheBoundAddressIsReceived() throws Exception {
         MemorySegment here = address("here");
         MemorySegment buffer = arena.allocate(10);
         try (NativeSocket receiver = NativeSocket.open(AF_UNIX, NativeSocket.DATAGRAM, 0);
@@ -42,7 +42,7 @@ class NativeSocketTest {
     }
 
     @Test
-    void senderIsToldWithTheMessage() throws Exception {
+    void receiveReturnsTheSenderAddress() throws Exception {
         MemorySegment there = address("there");
         MemorySegment from = arena.allocate(there.byteSize());
         try (NativeSocket receiver = NativeSocket.open(AF_UNIX, NativeSocket.DATAGRAM, 0);
@@ -58,7 +58,7 @@ class NativeSocketTest {
     }
 
     @Test
-    void nothingInTimeIsNoMistake() throws Exception {
+    void receiveTimeoutReturnsEmpty() throws Exception {
         try (NativeSocket socket = NativeSocket.open(AF_UNIX, NativeSocket.DATAGRAM, 0)) {
             socket.setReceiveTimeout(Duration.ofMillis(1));
             socket.bind(address("here"));
@@ -68,7 +68,7 @@ class NativeSocketTest {
     }
 
     @Test
-    void failureHasTheSystemsNumberAndWords() {
+    void failureHasErrnoAndItsMessage() {
         var failure =
                 assertThrows(
                         NativeCallException.class,
@@ -79,7 +79,7 @@ class NativeSocketTest {
     }
 
     private MemorySegment address(String name) {
-        byte[] path = folder.resolve(name).toString().getBytes(StandardCharsets.UTF_8);
+        byte[] path = directory.resolve(name).toString().getBytes(StandardCharsets.UTF_8);
         MemorySegment address = arena.allocate(Short.BYTES + path.length + 1L, Short.BYTES);
         address.set(JAVA_SHORT, 0, (short) AF_UNIX);
         MemorySegment.copy(path, 0, address, JAVA_BYTE, Short.BYTES, path.length);

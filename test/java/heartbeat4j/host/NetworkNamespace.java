@@ -13,30 +13,30 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Runs code of this process in the network of another: on a thread that moves there. */
+/** Runs code on a thread that has entered the network namespace of another process. */
 public final class NetworkNamespace {
     private static final int CLONE_NEWNET = 0x4000_0000;
     private static final int READ_CLOEXEC = 0x80000;
 
     private static final MethodHandle SETNS =
-            NativeCalls.capturing("setns", NativeCalls.intOfTwoInts());
+            NativeCalls.bindWithErrno("setns", NativeCalls.intOfTwoInts());
     private static final MethodHandle OPEN =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "open",
                     FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
                     Linker.Option.firstVariadicArg(2));
 
     private NetworkNamespace() {}
 
-    /** Sockets and threads that the code makes stay in that network. */
-    public static <T> T in(long process, Callable<T> code) throws Exception {
+    /** Sockets and threads that the code creates stay in that namespace. */
+    public static <T> T callIn(long process, Callable<T> code) throws Exception {
         FutureTask<T> task =
                 new FutureTask<>(
                         () -> {
                             enter(process);
                             return code.call();
                         });
-        // Never given back to a pool: it cannot return.
+        // Use a new thread, not a pooled one, because it never leaves the namespace.
         Thread.ofPlatform().name("in the network of " + process).daemon().start(task);
         try {
             return task.get();
@@ -53,9 +53,10 @@ public final class NetworkNamespace {
             MemorySegment file = arena.allocateFrom("/proc/" + process + "/ns/net");
             int descriptor =
                     (int)
-                            NativeCalls.checked(
+                            NativeCalls.callChecked(
                                     errno -> (int) OPEN.invokeExact(errno, file, READ_CLOEXEC));
-            NativeCalls.checked(errno -> (int) SETNS.invokeExact(errno, descriptor, CLONE_NEWNET));
+            NativeCalls.callChecked(
+                    errno -> (int) SETNS.invokeExact(errno, descriptor, CLONE_NEWNET));
             Libc.close(descriptor);
         }
     }

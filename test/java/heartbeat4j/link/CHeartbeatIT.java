@@ -13,12 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Hears the packets of a running Heartbeat 3.0.6, medium by medium. */
+/** Tests that packets of a running Heartbeat 3.0.6 are received on each kind of medium. */
 @Tag("lab")
-class CHeartbeatIT extends TwoMachines {
+class CHeartbeatIT extends TwoHostFixture {
     private static final Path PROGRAM = Path.of("/usr/libexec/heartbeat/heartbeat");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @BeforeEach
     void requireHeartbeat() {
@@ -43,9 +43,9 @@ class CHeartbeatIT extends TwoMachines {
     }
 
     private void startHeartbeat(String medium) throws IOException {
-        Path configuration = Files.createDirectory(folder.resolve("ha.d"));
-        Files.createDirectories(folder.resolve("run/heartbeat/rsctmp"));
-        Files.createDirectories(folder.resolve("lib"));
+        Path configuration = Files.createDirectory(directory.resolve("ha.d"));
+        Files.createDirectories(directory.resolve("run/heartbeat/rsctmp"));
+        Files.createDirectories(directory.resolve("lib"));
         Files.writeString(
                 configuration.resolve("ha.cf"),
                 "keepalive 1\ndeadtime 10\ninitdead 20\nlogfacility none\n"
@@ -59,8 +59,8 @@ class CHeartbeatIT extends TwoMachines {
                 "alice",
                 "mkdir -p /etc/ha.d /var/lib/heartbeat\n"
                         + ("mount --bind " + configuration + " /etc/ha.d\n")
-                        + ("mount --bind " + folder.resolve("lib") + " /var/lib/heartbeat\n")
-                        + ("mount --bind " + folder.resolve("run") + " /run\n")
+                        + ("mount --bind " + directory.resolve("lib") + " /var/lib/heartbeat\n")
+                        + ("mount --bind " + directory.resolve("run") + " /run\n")
                         + ("exec " + PROGRAM + " -f\n"));
     }
 }

@@ -21,33 +21,36 @@ import java.util.concurrent.TimeUnit;
 
 /** A network namespace that stands for one machine, and the probes that run in it. */
 final class Host implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final String namespace;
     private final List<Probe> probes = new ArrayList<>();
 
     Host(String name) {
         namespace = "h4j-link-" + ProcessHandle.current().pid() + "-" + name;
-        command("ip netns add " + namespace);
-        command("ip -n " + namespace + " link set lo up");
+        runCommand("ip netns add " + namespace);
+        runCommand("ip -n " + namespace + " link set lo up");
     }
 
     String namespace() {
         return namespace;
     }
 
-    /** Runs ip inside; the words are split at blanks. */
-    String ip(String words) {
-        return command("ip -n " + namespace + " " + words);
+    /** Runs ip in the namespace; the arguments are split at spaces. */
+    String ip(String commandLine) {
+        return runCommand("ip -n " + namespace + " " + commandLine);
     }
 
-    /** Runs a command inside; the words are split at blanks. */
-    String run(String words) {
-        return command("ip netns exec " + namespace + " " + words);
+    /** Runs a command in the namespace; it is split at spaces. */
+    String run(String commandLine) {
+        return runCommand("ip netns exec " + namespace + " " + commandLine);
     }
 
-    /** A cable between two machines, both ends up, with the given addresses. */
-    static void cable(Host one, String address, Host other, String otherAddress, String name) {
+    /**
+     * Connects two hosts with a veth pair, assigns the addresses and waits until both ends are up.
+     */
+    static void connectWithVeth(
+            Host one, String address, Host other, String otherAddress, String name) {
         one.ip("link add " + name + " type veth peer name " + name + " netns " + other.namespace);
         one.ip("addr add " + address + " brd + dev " + name);
         other.ip("addr add " + otherAddress + " brd + dev " + name);
@@ -57,11 +60,11 @@ final class Host implements AutoCloseable {
         other.awaitUp(name);
     }
 
-    /** The kernel may take a second to call an interface up whose cable is plugged in. */
+    /** The kernel may take a second to report an interface as up after it has carrier. */
     private void awaitUp(String name) {
         Await.until(
                 name + " of " + namespace + " is up",
-                Duration.ofSeconds(PATIENCE_SECONDS),
+                Duration.ofSeconds(TIMEOUT_SECONDS),
                 () -> ip("link show"),
                 () -> ip("-br link show dev " + name).contains(" UP "));
     }
@@ -72,7 +75,7 @@ final class Host implements AutoCloseable {
         return probe;
     }
 
-    /** Starts a program in a mount and host name space of its own, where the script prepares. */
+    /** Starts a shell script with this host name, in its own mount and UTS namespaces. */
     void start(String hostName, String script) {
         List<String> command =
                 List.of(
@@ -101,22 +104,22 @@ final class Host implements AutoCloseable {
     @Override
     public void close() {
         probes.forEach(Probe::kill);
-        // What start() left: the program may have made processes of its own.
-        for (String pid : command("ip netns pids " + namespace).split("\\s+")) {
+        // Kill the programs from start() and any processes that they have forked.
+        for (String pid : runCommand("ip netns pids " + namespace).split("\\s+")) {
             if (!pid.isBlank()) {
                 ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly);
             }
         }
-        command("ip netns del " + namespace);
+        runCommand("ip netns del " + namespace);
     }
 
-    static String command(String words) {
+    static String runCommand(String commandLine) {
         try {
             Process process =
-                    new ProcessBuilder(words.split(" ")).redirectErrorStream(true).start();
+                    new ProcessBuilder(commandLine.split(" ")).redirectErrorStream(true).start();
             String output =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertEquals(0, process.waitFor(), words + ": " + output);
+            assertEquals(0, process.waitFor(), commandLine + ": " + output);
             return output;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -130,7 +133,7 @@ final class Host implements AutoCloseable {
         private final Process process;
         private final Writer input;
         private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
-        private final List<String> heard = new ArrayList<>();
+        private final List<String> seenLines = new ArrayList<>();
 
         private Probe(String... media) {
             List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
@@ -166,15 +169,15 @@ final class Host implements AutoCloseable {
             }
         }
 
-        /** Waits for the next line that starts so; lines before it are passed over. */
-        String await(String start) {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        /** Waits for the next line with this prefix, skipping other lines. */
+        String await(String prefix) {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
             try {
                 while (System.nanoTime() < end) {
                     String line = output.poll(100, TimeUnit.MILLISECONDS);
                     if (line != null) {
-                        heard.add(line);
-                        if (line.startsWith(start)) {
+                        seenLines.add(line);
+                        if (line.startsWith(prefix)) {
                             return line;
                         }
                     }
@@ -182,30 +185,30 @@ final class Host implements AutoCloseable {
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
-            return fail("no line \"" + start + "...\" in " + heard);
+            return fail("no line \"" + prefix + "...\" in " + seenLines);
         }
 
         /** A packet is counted only after it has left, so its receiver may see it first. */
         String countsAfterSending() {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
             String counts;
             do {
-                say("counts");
+                send("counts");
                 counts = await("counts");
             } while (counts.contains("sent=0,") && System.nanoTime() < end);
             return counts;
         }
 
-        /** Does it again and again until a line starts so. */
-        String awaitAfter(Runnable again, String start) {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        /** Repeats the action until a line with this prefix appears. */
+        String awaitAfter(Runnable action, String prefix) {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
             try {
                 while (System.nanoTime() < end) {
-                    again.run();
+                    action.run();
                     String line = output.poll(100, TimeUnit.MILLISECONDS);
                     while (line != null) {
-                        heard.add(line);
-                        if (line.startsWith(start)) {
+                        seenLines.add(line);
+                        if (line.startsWith(prefix)) {
                             return line;
                         }
                         line = output.poll();
@@ -214,15 +217,15 @@ final class Host implements AutoCloseable {
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
-            return fail("no line \"" + start + "...\" in " + heard);
+            return fail("no line \"" + prefix + "...\" in " + seenLines);
         }
 
         /** Everything printed up to the last awaited line. */
-        List<String> heard() {
-            return List.copyOf(heard);
+        List<String> outputLines() {
+            return List.copyOf(seenLines);
         }
 
-        void say(String line) {
+        void send(String line) {
             try {
                 input.write(line + "\n");
                 input.flush();
@@ -231,7 +234,7 @@ final class Host implements AutoCloseable {
             }
         }
 
-        void end() {
+        void closeInput() {
             try {
                 input.close();
             } catch (IOException e) {

@@ -11,74 +11,74 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** Only the answer to one of our own last questions counts. */
+/** Tests that only a reply to one of our recent echo requests is accepted. */
 class IcmpEchoTest {
-    private static final byte[] WORDS = "words".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PAYLOAD = "words".getBytes(StandardCharsets.US_ASCII);
 
     private final IcmpEcho echo = new IcmpEcho(StandardProtocolFamily.INET, 0x71234);
 
-    /** What a host makes of a request. */
-    private static byte[] answerTo(byte[] request) {
-        byte[] answer = request.clone();
-        answer[0] = 0;
-        return answer;
+    /** Returns the echo reply to the request, without updating the checksum. */
+    private static byte[] replyTo(byte[] request) {
+        byte[] reply = request.clone();
+        reply[0] = 0;
+        return reply;
     }
 
     @Test
-    void requestIsAsItGoesOverTheWire() {
+    void requestHasTheIcmpWireFormat() {
         // type 8, code 0, checksum, identifier, number 0, payload
-        assertEquals("080088f712340000776f726473", HexFormat.of().formatHex(echo.request(WORDS)));
+        assertEquals("080088f712340000776f726473", HexFormat.of().formatHex(echo.request(PAYLOAD)));
     }
 
     @Test
-    void answerBringsBackWhatWasSent() {
-        byte[] answer = answerTo(echo.request(WORDS));
+    void replyReturnsThePayload() {
+        byte[] reply = replyTo(echo.request(PAYLOAD));
 
-        assertArrayEquals(WORDS, echo.answered(answer).orElseThrow());
+        assertArrayEquals(PAYLOAD, echo.matchReply(reply).orElseThrow());
     }
 
     @Test
-    void requestIsNoAnswer() {
-        assertEquals(Optional.empty(), echo.answered(echo.request(WORDS)));
+    void requestIsNotAcceptedAsAReply() {
+        assertEquals(Optional.empty(), echo.matchReply(echo.request(PAYLOAD)));
     }
 
     @Test
-    void answerToAnotherProcessIsNone() {
-        byte[] other = new IcmpEcho(StandardProtocolFamily.INET, 0x1235).request(WORDS);
-        echo.request(WORDS);
+    void replyToAnotherProcessIsIgnored() {
+        byte[] other = new IcmpEcho(StandardProtocolFamily.INET, 0x1235).request(PAYLOAD);
+        echo.request(PAYLOAD);
 
-        assertEquals(Optional.empty(), echo.answered(answerTo(other)));
+        assertEquals(Optional.empty(), echo.matchReply(replyTo(other)));
     }
 
     @Test
-    void changedAnswerIsNone() {
-        byte[] answer = answerTo(echo.request(WORDS));
-        answer[answer.length - 1] ^= 1;
+    void modifiedReplyIsIgnored() {
+        byte[] reply = replyTo(echo.request(PAYLOAD));
+        reply[reply.length - 1] ^= 1;
 
-        assertEquals(Optional.empty(), echo.answered(answer));
+        assertEquals(Optional.empty(), echo.matchReply(reply));
     }
 
     @Test
-    void cutOffAnswerIsNone() {
-        byte[] answer = answerTo(echo.request(WORDS));
+    void truncatedReplyIsIgnored() {
+        byte[] reply = replyTo(echo.request(PAYLOAD));
 
-        assertEquals(Optional.empty(), echo.answered(Arrays.copyOf(answer, 7)));
+        assertEquals(Optional.empty(), echo.matchReply(Arrays.copyOf(reply, 7)));
     }
 
     @Test
-    void answerThatIsTooOldIsNone() {
-        byte[] answer = answerTo(echo.request(WORDS));
+    void replyToAnOldRequestIsIgnored() {
+        byte[] reply = replyTo(echo.request(PAYLOAD));
         for (int i = 0; i < IcmpEcho.REQUESTS_MAX; i++) {
-            echo.request(WORDS);
+            echo.request(PAYLOAD);
         }
 
-        assertEquals(Optional.empty(), echo.answered(answer));
+        assertEquals(Optional.empty(), echo.matchReply(reply));
     }
 
     @Test
-    void answerThatWasNeverAskedForIsNone() {
-        byte[] request = new IcmpEcho(StandardProtocolFamily.INET, 0x71234).request(WORDS);
+    void unsolicitedReplyIsIgnored() {
+        byte[] request = new IcmpEcho(StandardProtocolFamily.INET, 0x71234).request(PAYLOAD);
 
-        assertEquals(Optional.empty(), echo.answered(answerTo(request)));
+        assertEquals(Optional.empty(), echo.matchReply(replyTo(request)));
     }
 }

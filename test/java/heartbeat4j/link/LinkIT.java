@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Links between machines that are network namespaces, joined by cables that are veth pairs. */
 @Tag("lab")
-class LinkIT extends TwoMachines {
+class LinkIT extends TwoHostFixture {
     @Test
     void unicastReachesThePeerAndSkipsOurself() {
         String[] sameOnBoth = {"ucast eth0 198.51.100.5", "ucast eth0 198.51.100.6"};
@@ -19,9 +19,9 @@ class LinkIT extends TwoMachines {
         atAlice.await("opened");
         atBob.await("opened");
 
-        atAlice.say("from alice");
+        atAlice.send("from alice");
         atBob.await("packet eth0 from alice");
-        atBob.say("from bob");
+        atBob.send("from bob");
         atAlice.await("packet eth0 from bob");
 
         String counts = atAlice.countsAfterSending();
@@ -35,7 +35,7 @@ class LinkIT extends TwoMachines {
         atAlice.await("opened");
         atBob.await("opened");
 
-        atAlice.say("hello");
+        atAlice.send("hello");
         atBob.await("packet eth0 hello");
 
         String counts = atAlice.countsAfterSending();
@@ -55,15 +55,15 @@ class LinkIT extends TwoMachines {
         atBob.await("started");
         atAlice.await("started");
 
-        atAlice.say("hello");
+        atAlice.send("hello");
 
-        // The unicast socket hears the broadcast as well: four, where three would do.
+        // Three media yield four packets, because the unicast socket also receives the broadcast.
         for (int i = 0; i < 4; i++) {
             atBob.await("packet eth0 hello");
         }
         assertTrue(
-                atBob.heard().stream().noneMatch(line -> line.startsWith("failed")),
-                "" + atBob.heard());
+                atBob.outputLines().stream().noneMatch(line -> line.startsWith("failed")),
+                "" + atBob.outputLines());
     }
 
     @Test
@@ -73,7 +73,7 @@ class LinkIT extends TwoMachines {
         atAlice.await("opened bcast eth0");
         atBob.await("opened bcast eth0");
 
-        atAlice.say("hello");
+        atAlice.send("hello");
 
         atBob.await("packet eth0 hello");
         atAlice.await("packet eth0 hello");
@@ -86,19 +86,19 @@ class LinkIT extends TwoMachines {
         atAlice.await("opened mcast eth0");
         atBob.await("opened mcast eth0");
 
-        atAlice.say("from alice");
+        atAlice.send("from alice");
         atBob.await("packet eth0 from alice");
-        atBob.say("from bob");
+        atBob.send("from bob");
         atBob.await("packet eth0 from bob");
         atAlice.await("packet eth0 from bob");
 
         assertTrue(
-                atAlice.heard().stream().noneMatch(line -> line.contains("from alice")),
-                "" + atAlice.heard());
+                atAlice.outputLines().stream().noneMatch(line -> line.contains("from alice")),
+                "" + atAlice.outputLines());
     }
 
     @Test
-    void sixthVersionOfTheProtocolCarriesUnicastAndMulticast() {
+    void unicastAndMulticastWorkOverIpv6() {
         alice.ip("addr add 2001:db8::5/64 dev eth0 nodad");
         bob.ip("addr add 2001:db8::6/64 dev eth0 nodad");
         Host.Probe atAlice =
@@ -108,7 +108,7 @@ class LinkIT extends TwoMachines {
         atAlice.await("started");
         atBob.await("started");
 
-        atAlice.say("six");
+        atAlice.send("six");
 
         atBob.await("packet eth0 six");
         atBob.await("packet eth0 six");
@@ -121,57 +121,59 @@ class LinkIT extends TwoMachines {
         atAlice.await("opened");
         atBob.await("opened");
 
-        atAlice.say("size 65508");
+        atAlice.send("size 65508");
         atAlice.await("send false");
-        atAlice.say("size 65507");
+        atAlice.send("size 65507");
 
         atBob.await("packet eth0 of 65507 bytes");
     }
 
     @Test
     void twoInterfacesAreTwoSeparateLinks() {
-        Host.cable(alice, "203.0.113.5/24", bob, "203.0.113.6/24", "eth1");
+        Host.connectWithVeth(alice, "203.0.113.5/24", bob, "203.0.113.6/24", "eth1");
         Host.Probe atAlice = alice.probe("bcast eth0", "bcast eth1");
         Host.Probe atBob = bob.probe("bcast eth0", "bcast eth1");
         atBob.await("started");
         atAlice.await("started");
-        atAlice.say("both");
+        atAlice.send("both");
         atBob.await("packet");
         atBob.await("packet");
 
         bob.ip("link set eth0 down");
         atAlice.await("failed bcast eth0 INTERFACE_DOWN");
-        atAlice.say("one");
+        atAlice.send("one");
         atBob.await("packet eth1 one");
         bob.ip("link set eth0 up");
         atAlice.await("opened bcast eth0");
-        atAlice.say("end");
+        atAlice.send("end");
         atBob.await("packet eth0 end");
 
-        assertEquals(1, atBob.heard().stream().filter("packet eth0 both"::equals).count());
-        assertEquals(1, atBob.heard().stream().filter("packet eth1 both"::equals).count());
-        assertTrue(atBob.heard().stream().noneMatch("packet eth0 one"::equals));
+        assertEquals(1, atBob.outputLines().stream().filter("packet eth0 both"::equals).count());
+        assertEquals(1, atBob.outputLines().stream().filter("packet eth1 both"::equals).count());
+        assertTrue(atBob.outputLines().stream().noneMatch("packet eth0 one"::equals));
     }
 
     @Test
-    void missingInterfaceIsToldOnceAndOpenedWhenItComes() {
+    void missingInterfaceIsReportedOnceAndOpenedWhenItComes() {
         Host.Probe atAlice = alice.probe("bcast eth9", "ucast eth0 198.51.100.6");
         Host.Probe atBob = bob.probe("ucast eth0 198.51.100.5");
         atBob.await("opened");
-        String told = atAlice.await("failed bcast eth9 NO_INTERFACE");
-        assertTrue(told.contains("interface eth9 does not exist; "), told);
+        String failure = atAlice.await("failed bcast eth9 NO_INTERFACE");
+        assertTrue(failure.contains("interface eth9 does not exist; "), failure);
         atAlice.await("opened ucast eth0");
 
-        atAlice.say("meanwhile");
+        atAlice.send("meanwhile");
         atBob.await("packet eth0 meanwhile");
-        Host.cable(alice, "203.0.113.5/24", bob, "203.0.113.6/24", "eth9");
+        Host.connectWithVeth(alice, "203.0.113.5/24", bob, "203.0.113.6/24", "eth9");
 
         atAlice.await("opened bcast eth9");
-        assertEquals(1, atAlice.heard().stream().filter(line -> line.contains("NO_INTER")).count());
+        assertEquals(
+                1,
+                atAlice.outputLines().stream().filter(line -> line.contains("NO_INTER")).count());
     }
 
     @Test
-    void removedInterfaceComesBackAsAnother() {
+    void linkReopensWhenItsInterfaceIsRecreated() {
         Host.Probe atAlice = alice.probe("mcast eth0 239.0.0.43 694 1 0");
         Host.Probe atBob = bob.probe("mcast eth0 239.0.0.43 694 1 0");
         atAlice.await("opened");
@@ -180,10 +182,10 @@ class LinkIT extends TwoMachines {
         alice.ip("link del eth0");
         atAlice.await("failed mcast eth0 239.0.0.43 694 1 0 NO_INTERFACE");
         atBob.await("failed");
-        Host.cable(alice, "198.51.100.5/24", bob, "198.51.100.6/24", "eth0");
+        Host.connectWithVeth(alice, "198.51.100.5/24", bob, "198.51.100.6/24", "eth0");
         atAlice.await("opened");
         atBob.await("opened");
-        atAlice.say("again");
+        atAlice.send("again");
 
         atBob.await("packet eth0 again");
     }
@@ -205,22 +207,23 @@ class LinkIT extends TwoMachines {
     }
 
     @Test
-    void sendFailuresAreToldOnceUntilSendingWorksAgain() {
-        // The system refuses to send to a broadcast address from a socket for one peer.
+    void sendFailuresAreReportedOnceUntilSendingWorksAgain() {
+        // The kernel refuses to send to a broadcast address from a socket without SO_BROADCAST.
         Host.Probe atAlice = alice.probe("ucast eth0 198.51.100.255");
         atAlice.await("opened");
 
         for (int i = 0; i < 10; i++) {
-            atAlice.say("into the void");
+            atAlice.send("into the void");
         }
-        String told = atAlice.await("failed ucast eth0 198.51.100.255 SENDING_FAILS");
-        assertTrue(told.contains("cannot send to 198.51.100.255 on eth0: Permission"), told);
-        // In the wider network it is the address of one machine.
+        String failure = atAlice.await("failed ucast eth0 198.51.100.255 SENDING_FAILS");
+        assertTrue(failure.contains("cannot send to 198.51.100.255 on eth0: Permission"), failure);
+        // With the shorter prefix, the same address is an ordinary host address.
         alice.ip("addr add 198.51.100.5/16 dev eth0");
         alice.ip("addr del 198.51.100.5/24 dev eth0");
-        atAlice.say("to one machine");
+        atAlice.send("to one machine");
 
         atAlice.await("opened");
-        assertEquals(List.of(told), atAlice.heard().stream().filter(told::equals).toList());
+        assertEquals(
+                List.of(failure), atAlice.outputLines().stream().filter(failure::equals).toList());
     }
 }

@@ -14,10 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A program that opens links and prints what they tell, so that a test can run it in a network
- * namespace. Its arguments are media as in ha.cf, one each; its input are texts to send, and "size
- * N" for a packet of N bytes; the word "counts" prints the counters. An argument "floating ADDRESS"
- * names an address that moves between the machines.
+ * Opens links and prints their events, so that a test can run them in a network namespace. Each
+ * argument is a medium as in ha.cf, or "floating ADDRESS" for a virtual IP. Each input line is sent
+ * as a packet, except that "size N" sends N bytes and "counts" prints the counters.
  */
 final class LinkProbe {
     static final int PORT = 694;
@@ -47,7 +46,7 @@ final class LinkProbe {
             BufferedReader in =
                     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
-                obey(line, links);
+                execute(line, links);
             }
         }
         print("closed");
@@ -70,7 +69,7 @@ final class LinkProbe {
         };
     }
 
-    private static void obey(String line, LinkSet links) {
+    private static void execute(String line, LinkSet links) {
         if (line.equals("counts")) {
             links.links().forEach(link -> print("counts " + link + " " + link.counts()));
         } else if (line.startsWith("size ")) {
@@ -88,7 +87,7 @@ final class LinkProbe {
 
     private static final class Printer implements LinkListener {
         @Override
-        public void packet(Datagram packet) {
+        public void onPacket(Datagram packet) {
             String text = new String(packet.bytes(), StandardCharsets.ISO_8859_1);
             Matcher type = TYPE.matcher(text);
             String shown =
@@ -98,18 +97,19 @@ final class LinkProbe {
             if (type.find()) {
                 shown = "type " + (type.group(1) == null ? type.group(2) : type.group(1));
             }
-            // Nothing comes in between, though each link has a thread.
+            // Print both lines in one call, so that output of other link threads cannot separate
+            // them.
             String from = packet.sender().getHostAddress();
             print("packet " + packet.link() + " " + shown + "\nfrom " + from);
         }
 
         @Override
-        public void opened(Link link) {
+        public void onOpened(Link link) {
             print("opened " + link);
         }
 
         @Override
-        public void failed(Link link, LinkFailure failure) {
+        public void onFailed(Link link, LinkFailure failure) {
             print("failed " + link + " " + failure.kind() + " " + failure.text());
         }
     }

@@ -23,17 +23,17 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Links over the loopback interface; they are not tied to the device, which may need root. */
+/** Tests links on the loopback interface, without SO_BINDTODEVICE, which may need root. */
 class LinkSetTest {
-    private static final Devices UNTIED = new Untied();
-    private static final long PATIENCE_SECONDS = 30;
+    private static final Devices UNBOUND = new UnboundDevices();
+    private static final long TIMEOUT_SECONDS = 30;
 
-    // Not an address of this machine by name, yet the loopback interface answers for it.
+    // This address is not assigned to an interface, but loopback accepts all of 127.0.0.0/8.
     private static final String PEER = "127.0.0.77";
 
     private final Recorder recorder = new Recorder();
 
-    private static class Untied implements Devices {
+    private static class UnboundDevices implements Devices {
         private final Devices real = new LinkDevices(_ -> false);
 
         @Override
@@ -59,25 +59,25 @@ class LinkSetTest {
     private static final class Recorder implements LinkListener {
         private final BlockingQueue<Datagram> packets = new LinkedBlockingQueue<>();
         private final BlockingQueue<String> states = new LinkedBlockingQueue<>();
-        private final Set<String> carriers = new ConcurrentSkipListSet<>();
+        private final Set<String> threadNames = new ConcurrentSkipListSet<>();
 
         @Override
         public void onThreadStart() {
-            carriers.add(Thread.currentThread().getName());
+            threadNames.add(Thread.currentThread().getName());
         }
 
         @Override
-        public void packet(Datagram packet) {
+        public void onPacket(Datagram packet) {
             packets.add(packet);
         }
 
         @Override
-        public void opened(Link link) {
+        public void onOpened(Link link) {
             states.add("opened " + link);
         }
 
         @Override
-        public void failed(Link link, LinkFailure failure) {
+        public void onFailed(Link link, LinkFailure failure) {
             states.add("failed " + link + " " + failure.kind());
         }
     }
@@ -93,14 +93,14 @@ class LinkSetTest {
     }
 
     private static <T> T await(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        T next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertTrue(next != null, "nothing came");
         return next;
     }
 
     @Test
     void packetArrivesWithItsLinkAndTheTimeOfTheGivenClock() throws Exception {
-        try (LinkSet links = links(UNTIED, new Medium.Ucast("lo", PEER, freePort()))) {
+        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
             assertEquals(List.of(), links.start());
             assertEquals("opened ucast lo " + PEER, await(recorder.states));
 
@@ -114,26 +114,27 @@ class LinkSetTest {
     }
 
     @Test
-    void threadsThatSendAndReceiveSaySoBeforeTheFirstPacket() throws Exception {
-        try (LinkSet links = links(UNTIED, new Medium.Ucast("lo", PEER, freePort()))) {
+    void linkThreadsCallOnThreadStartBeforeTheFirstPacket() throws Exception {
+        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
             links.start();
             links.send(new byte[] {1});
             await(recorder.packets);
 
             String link = links.links().getFirst().toString();
-            assertEquals(Set.of("receive " + link, "send " + link), recorder.carriers);
+            assertEquals(Set.of("receive " + link, "send " + link), recorder.threadNames);
         }
     }
 
     @Test
     void sendingPortStaysTheSame() throws Exception {
         int port = freePort();
-        try (LinkSet links = links(UNTIED, new Medium.Ucast("lo", PEER, port));
+        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, port));
                 DatagramSocket observer = new DatagramSocket(null)) {
             observer.setReuseAddress(true);
-            // The more exact address wins over the link's own socket.
+            // A socket bound to the specific address takes precedence over the link's wildcard
+            // socket.
             observer.bind(new InetSocketAddress(InetAddress.getByName(PEER), port));
-            observer.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+            observer.setSoTimeout((int) TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
             links.start();
 
             links.send(new byte[] {1});
@@ -154,7 +155,7 @@ class LinkSetTest {
         Medium one = new Medium.Ucast("lo", PEER, port);
         Medium other = new Medium.Ucast("lo", "127.0.0.78", port);
 
-        try (LinkSet links = links(UNTIED, one, other, one)) {
+        try (LinkSet links = links(UNBOUND, one, other, one)) {
             assertEquals(1, links.links().size());
             assertEquals(List.of(one, other), links.links().getFirst().media());
             links.start();
@@ -171,7 +172,7 @@ class LinkSetTest {
     void ownAddressAsPeerIsSkipped() throws Exception {
         int port = freePort();
         Medium own = new Medium.Ucast("lo", "127.0.0.1", port);
-        LinkSet links = links(UNTIED, own, new Medium.Ucast("lo", PEER, port));
+        LinkSet links = links(UNBOUND, own, new Medium.Ucast("lo", PEER, port));
         assertEquals(List.of(), links.start());
 
         links.send(new byte[] {7});
@@ -182,17 +183,17 @@ class LinkSetTest {
     }
 
     @Test
-    void portOfAnotherProgramIsNamedAndTakenWhenItIsFree() throws Exception {
+    void portInUseIsReportedAndBoundOnceItIsFree() throws Exception {
         LinkSet links;
         try (DatagramChannel other = DatagramChannel.open()) {
             other.bind(new InetSocketAddress("0.0.0.0", 0));
             int port = ((InetSocketAddress) other.getLocalAddress()).getPort();
-            links = links(UNTIED, new Medium.Ucast("lo", PEER, port));
+            links = links(UNBOUND, new Medium.Ucast("lo", PEER, port));
 
             LinkFailure failure = links.start().getFirst().failure();
 
             assertEquals(LinkFailure.Kind.PORT_IN_USE, failure.kind());
-            assertTrue(failure.kind().fatalAtStart());
+            assertTrue(failure.kind().isFatalAtStart());
             assertTrue(failure.cause().contains("udp port " + port), failure.cause());
             assertEquals("failed ucast lo " + PEER + " PORT_IN_USE", await(recorder.states));
         }
@@ -203,7 +204,7 @@ class LinkSetTest {
     @Test
     void refusedPermissionIsNamed() throws Exception {
         Devices refusing =
-                new Untied() {
+                new UnboundDevices() {
                     @Override
                     public void bind(DatagramChannel socket, Device device) throws IOException {
                         throw new IOException("Operation not permitted");
@@ -221,7 +222,7 @@ class LinkSetTest {
     void brokenLinkDropsAndDoesNotHoldUpTheOther() throws Exception {
         int port = freePort();
         Medium missing = new Medium.Bcast("nosuch0", port);
-        try (LinkSet links = links(UNTIED, missing, new Medium.Ucast("lo", PEER, port))) {
+        try (LinkSet links = links(UNBOUND, missing, new Medium.Ucast("lo", PEER, port))) {
             List<LinkSet.Unopened> unopened = links.start();
             assertEquals(1, unopened.size());
             assertEquals(LinkFailure.Kind.NO_INTERFACE, unopened.getFirst().failure().kind());
@@ -230,7 +231,7 @@ class LinkSetTest {
 
             assertArrayEquals(new byte[] {9}, await(recorder.packets).bytes());
         }
-        // The queue was worked off at close.
+        // close() has drained the send queue.
         assertEquals("failed bcast nosuch0 NO_INTERFACE", await(recorder.states));
         assertEquals("opened ucast lo " + PEER, await(recorder.states));
         assertTrue(recorder.states.isEmpty(), "" + recorder.states);
@@ -238,7 +239,7 @@ class LinkSetTest {
 
     @Test
     void packetsForAClosedLinkAreCountedAsDropped() throws Exception {
-        LinkSet links = links(UNTIED, new Medium.Bcast("nosuch0", freePort()));
+        LinkSet links = links(UNBOUND, new Medium.Bcast("nosuch0", freePort()));
         links.start();
         links.send(new byte[] {1});
         links.send(new byte[] {2});
@@ -249,7 +250,7 @@ class LinkSetTest {
 
     @Test
     void fullQueueDropsTheOldest() throws Exception {
-        LinkSet links = links(UNTIED, new Medium.Ucast("lo", PEER, freePort()));
+        LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()));
         for (int i = 0; i < Link.QUEUE_PACKETS_MAX + 3; i++) {
             links.send(new byte[] {(byte) i});
         }
@@ -262,7 +263,7 @@ class LinkSetTest {
 
     @Test
     void queuedPacketsLeaveBeforeTheLinkCloses() throws Exception {
-        LinkSet links = links(UNTIED, new Medium.Ucast("lo", PEER, freePort()));
+        LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()));
         links.start();
         for (int i = 0; i < 50; i++) {
             links.send(new byte[] {(byte) i});
@@ -273,10 +274,10 @@ class LinkSetTest {
     }
 
     @Test
-    void unknownHostIsToldWhileTheOtherPeersAreServed() throws Exception {
+    void unknownHostIsReportedWhileTheOtherPeersAreServed() throws Exception {
         int port = freePort();
         Medium unknown = new Medium.Ucast("lo", "no-such-host.invalid", port);
-        try (LinkSet links = links(UNTIED, unknown, new Medium.Ucast("lo", PEER, port))) {
+        try (LinkSet links = links(UNBOUND, unknown, new Medium.Ucast("lo", PEER, port))) {
             links.start();
             String state = await(recorder.states);
             while (state.startsWith("opened")) {
@@ -292,7 +293,7 @@ class LinkSetTest {
 
     @Test
     void emptyAndTooLongPacketsAreRefused() throws Exception {
-        try (LinkSet links = links(UNTIED, new Medium.Ucast("lo", PEER, freePort()))) {
+        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
             assertFalse(links.send(new byte[Datagram.BYTES_MAX + 1]));
             assertFalse(links.send(new byte[0]));
         }

@@ -5,17 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** From which address a link speaks on an interface that has, or had, floating ones. */
+/** Tests the source address of a link on an interface that has, or had, virtual IPs. */
 @Tag("lab")
-class LinkSourceIT extends TwoMachines {
+class LinkSourceIT extends TwoHostFixture {
     private static final String FLOATING = "floating 198.51.100.100";
     private static final String ELSEWHERE = "floating 203.0.113.100";
     private static final String MULTICAST = "mcast eth0 239.0.0.43 694 1 0";
 
     @Test
-    void bothHaveTheFloatingAddressAsTheirFirstAndHearEachOther() {
-        floatingComesFirst(alice, "198.51.100.5");
-        floatingComesFirst(bob, "198.51.100.6");
+    void ownAddressIsTheSourceEvenIfTheVirtualIpIsPrimary() {
+        makeVirtualIpPrimary(alice, "198.51.100.5");
+        makeVirtualIpPrimary(bob, "198.51.100.6");
         String[] media = {
             FLOATING, "ucast eth0 198.51.100.5", "ucast eth0 198.51.100.6", "bcast eth0", MULTICAST
         };
@@ -24,7 +24,7 @@ class LinkSourceIT extends TwoMachines {
         atAlice.await("started");
         atBob.await("started");
 
-        atAlice.say("hello");
+        atAlice.send("hello");
 
         // Unicast, multicast, and the broadcast at two sockets.
         for (int i = 0; i < 4; i++) {
@@ -33,8 +33,8 @@ class LinkSourceIT extends TwoMachines {
         }
     }
 
-    /** As after a loss of all addresses: the kernel speaks from the one that came first. */
-    private static void floatingComesFirst(Host host, String own) {
+    /** Adds the virtual IP first, which makes it the kernel's default source address. */
+    private static void makeVirtualIpPrimary(Host host, String own) {
         host.ip("addr flush dev eth0");
         host.ip("addr add 198.51.100.100/24 brd + dev eth0");
         host.ip("addr add " + own + "/24 brd + dev eth0");
@@ -45,17 +45,17 @@ class LinkSourceIT extends TwoMachines {
         alice.ip("addr flush dev eth0");
         alice.ip("addr add 203.0.113.100/24 brd + dev eth0");
         alice.ip("addr add 198.51.100.5/24 brd + dev eth0");
-        // On the other one it came later.
+        // On bob, the virtual IP is added after the host's own address.
         bob.ip("addr add 203.0.113.100/24 brd + dev eth0");
         Host.Probe atAlice = alice.probe(ELSEWHERE, "bcast eth0");
         Host.Probe atBob = bob.probe(ELSEWHERE, "bcast eth0");
         atAlice.await("opened");
         atBob.await("opened");
 
-        atAlice.say("from alice");
+        atAlice.send("from alice");
         atBob.await("packet eth0 from alice");
         assertEquals("from 198.51.100.5", atBob.await("from"));
-        atBob.say("from bob");
+        atBob.send("from bob");
         atAlice.await("packet eth0 from bob");
         assertEquals("from 198.51.100.6", atAlice.await("from"));
     }
@@ -69,14 +69,14 @@ class LinkSourceIT extends TwoMachines {
         atBob.await("opened");
 
         alice.ip("addr del 198.51.100.100/24 dev eth0");
-        atAlice.say("still here");
+        atAlice.send("still here");
         atBob.await("packet eth0 still here");
-        atBob.say("so am I");
+        atBob.send("so am I");
         atAlice.await("packet eth0 so am I");
     }
 
     @Test
-    void floatingAddressAloneIsBetterThanSilence() {
+    void virtualIpIsTheSourceIfThereIsNoOtherAddress() {
         alice.ip("addr flush dev eth0");
         alice.ip("addr add 198.51.100.100/24 brd + dev eth0");
         Host.Probe atAlice = alice.probe(FLOATING, "bcast eth0");
@@ -84,48 +84,48 @@ class LinkSourceIT extends TwoMachines {
         atAlice.await("opened");
         atBob.await("opened");
 
-        atAlice.say("without my own");
+        atAlice.send("without my own");
         atBob.await("packet eth0 without my own");
         assertEquals("from 198.51.100.100", atBob.await("from"));
     }
 
     @Test
-    void anotherOwnAddressIsSpokenFromAsSoonAsItIsThere() {
+    void sourceAddressFollowsAnAddressChange() {
         Host.Probe atAlice = alice.probe("ucast eth0 198.51.100.6");
         Host.Probe atBob = bob.probe("ucast eth0 198.51.100.5", "ucast eth0 198.51.100.7");
         atAlice.await("opened");
         atBob.await("opened");
-        atAlice.say("old");
+        atAlice.send("old");
         atBob.await("packet eth0 old");
 
         alice.ip("addr add 198.51.100.7/24 brd + dev eth0");
         alice.run("sysctl -qw net.ipv4.conf.eth0.promote_secondaries=1");
         alice.ip("addr del 198.51.100.5/24 dev eth0");
-        atBob.awaitAfter(() -> atAlice.say("new"), "packet eth0 new");
+        atBob.awaitAfter(() -> atAlice.send("new"), "packet eth0 new");
         assertEquals("from 198.51.100.7", atBob.await("from"));
-        atBob.say("and back");
+        atBob.send("and back");
         atAlice.await("packet eth0 and back");
     }
 
     @Test
-    void theAddressThatHaCfNamesIsSpokenFrom() {
+    void addressNamedInHaCfIsTheSource() {
         alice.ip("addr add 198.51.100.7/24 brd + dev eth0");
         Host.Probe atAlice = alice.probe("ucast eth0 198.51.100.7", "ucast eth0 198.51.100.6");
         Host.Probe atBob = bob.probe("ucast eth0 198.51.100.7");
         atAlice.await("opened");
         atBob.await("opened");
 
-        atAlice.say("hello");
+        atAlice.send("hello");
 
         atBob.await("packet eth0 hello");
         assertEquals("from 198.51.100.7", atBob.await("from"));
     }
 
     @Test
-    void sixthVersionOfTheProtocolKeepsToTheSameRule() {
+    void ownAddressIsTheSourceForIpv6() {
         alice.ip("addr add 2001:db8::5/64 dev eth0 nodad");
         bob.ip("addr add 2001:db8::6/64 dev eth0 nodad");
-        // The kernel prefers the latest.
+        // For IPv6, the kernel prefers the most recently added address as the source.
         alice.ip("addr add 2001:db8::100/64 dev eth0 nodad");
         bob.ip("addr add 2001:db8::100/64 dev eth0 nodad");
         String floating = "floating 2001:db8::100";
@@ -134,14 +134,14 @@ class LinkSourceIT extends TwoMachines {
         atAlice.await("opened");
         atBob.await("opened");
 
-        atAlice.say("six");
+        atAlice.send("six");
 
         atBob.await("packet eth0 six");
         assertEquals("from 2001:db8:0:0:0:0:0:5", atBob.await("from"));
     }
 
     @Test
-    void interfaceIsFoundByItsOtherName() {
+    void interfaceIsFoundByItsAltname() {
         alice.ip("link property add dev eth0 altname enp3s0");
         Host.Probe atAlice = alice.probe("bcast enp3s0", "ucast enp3s0 198.51.100.6");
         Host.Probe atBob = bob.probe("bcast eth0", "ucast eth0 198.51.100.5");
@@ -149,7 +149,7 @@ class LinkSourceIT extends TwoMachines {
         atAlice.await("opened ucast enp3s0");
         atBob.await("started");
 
-        atBob.say("hello");
+        atBob.send("hello");
 
         atAlice.await("packet enp3s0 hello");
     }

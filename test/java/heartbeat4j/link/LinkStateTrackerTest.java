@@ -11,64 +11,65 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A link's troubles are told once per change. */
+/** Tests that each change of a link's state is reported once. */
 class LinkStateTrackerTest {
     private static final Optional<LinkFailure> DOWN = failure(Kind.INTERFACE_DOWN);
     private static final Optional<LinkFailure> GONE = failure(Kind.NO_INTERFACE);
     private static final Optional<LinkFailure> UNSENT = failure(Kind.SENDING_FAILS);
     private static final Optional<LinkFailure> FINE = Optional.empty();
 
-    private final List<String> told = new ArrayList<>();
-    private final LinkStateTracker condition =
+    private final List<String> reports = new ArrayList<>();
+    private final LinkStateTracker tracker =
             new LinkStateTracker(
-                    () -> told.add("opened"), failure -> told.add("" + failure.kind()));
+                    () -> reports.add("opened"), failure -> reports.add("" + failure.kind()));
 
     private static Optional<LinkFailure> failure(Kind kind) {
         return Optional.of(new LinkFailure(kind, "cause", "fix"));
     }
 
     @Test
-    void sameTroubleIsToldOnceAndAnotherAnew() {
-        condition.monitored(DOWN);
-        condition.monitored(DOWN);
-        condition.monitored(GONE);
-        condition.monitored(FINE);
-        condition.monitored(FINE);
-        condition.monitored(DOWN);
+    void failureIsReportedOnlyWhenItChanges() {
+        tracker.recordMonitorResult(DOWN);
+        tracker.recordMonitorResult(DOWN);
+        tracker.recordMonitorResult(GONE);
+        tracker.recordMonitorResult(FINE);
+        tracker.recordMonitorResult(FINE);
+        tracker.recordMonitorResult(DOWN);
 
-        assertEquals(List.of("INTERFACE_DOWN", "NO_INTERFACE", "opened", "INTERFACE_DOWN"), told);
+        assertEquals(
+                List.of("INTERFACE_DOWN", "NO_INTERFACE", "opened", "INTERFACE_DOWN"), reports);
     }
 
     @Test
-    void onlySeveralFailedSendsInARowAreToldAndOneGoodSendEndsIt() {
-        condition.monitored(FINE);
-        condition.sent(UNSENT);
-        condition.sent(UNSENT);
-        condition.sent(FINE);
-        condition.sent(UNSENT);
-        condition.sent(UNSENT);
-        assertEquals(List.of("opened"), told);
+    void consecutiveSendFailuresAreReportedAndOneSuccessClearsThem() {
+        tracker.recordMonitorResult(FINE);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordSendResult(FINE);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordSendResult(UNSENT);
+        assertEquals(List.of("opened"), reports);
 
-        condition.sent(UNSENT);
-        condition.sent(UNSENT);
-        condition.monitored(FINE);
-        condition.sent(FINE);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordMonitorResult(FINE);
+        tracker.recordSendResult(FINE);
 
-        assertEquals(List.of("opened", "SENDING_FAILS", "opened"), told);
+        assertEquals(List.of("opened", "SENDING_FAILS", "opened"), reports);
     }
 
     @Test
     void interfaceThatIsDownExplainsTheFailedSends() {
-        condition.monitored(FINE);
-        condition.sent(UNSENT);
-        condition.sent(UNSENT);
-        condition.monitored(DOWN);
-        condition.sent(UNSENT);
-        condition.sent(UNSENT);
-        condition.sent(UNSENT);
-        condition.monitored(FINE);
+        tracker.recordMonitorResult(FINE);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordMonitorResult(DOWN);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordSendResult(UNSENT);
+        tracker.recordMonitorResult(FINE);
 
-        assertEquals(List.of("opened", "INTERFACE_DOWN", "opened"), told);
+        assertEquals(List.of("opened", "INTERFACE_DOWN", "opened"), reports);
     }
 
     @Test

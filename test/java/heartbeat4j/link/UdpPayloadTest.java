@@ -31,7 +31,7 @@ class UdpPayloadTest {
         "4200 " + IPV4 + " 8000 02b6 000b 0000 616263, ''",
         "5500 " + IPV4 + " 8000 02b6 000b 0000 616263, ''",
     })
-    void contentIsWhatTheLengthSays(String hex, String content) {
+    void payloadIsDelimitedByTheUdpLength(String hex, String content) {
         byte[] packet = HexFormat.of().parseHex(hex.replace(" ", ""));
 
         assertEquals(content, new String(UdpPayload.of(packet), StandardCharsets.US_ASCII));

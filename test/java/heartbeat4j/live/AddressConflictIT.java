@@ -37,7 +37,7 @@ class AddressConflictIT {
     }
 
     /** The client plays a host outside the cluster. */
-    private static void conflictingHost(Cluster cluster, String verb, String address) {
+    private static void changeConflictingAddress(Cluster cluster, String verb, String address) {
         String prefix = address.equals(V6) ? "/64" : "/24";
         cluster.lab.client().run("ip", "addr", verb, address + prefix, "dev", "br0").mustSucceed();
     }
@@ -66,7 +66,7 @@ class AddressConflictIT {
     private static void addressesOfBothFamiliesAreNotAcquiredUntilTheyAreFree(Cluster cluster) {
         List<String> addresses = List.of(Cluster.FLOATING, V6);
         cluster.lab.client().run("sysctl", "-w", "net.ipv6.conf.br0.dad_transmits=0");
-        addresses.forEach(address -> conflictingHost(cluster, "add", address));
+        addresses.forEach(address -> changeConflictingAddress(cluster, "add", address));
         String mac = mac(cluster.lab.client());
         cluster.lab.hosts().forEach(LabHost::startDaemon);
 
@@ -91,7 +91,7 @@ class AddressConflictIT {
         Safety.check(() -> assertEquals(List.of(), cluster.owners("p")));
         Safety.check(() -> assertEquals(List.of(), cluster.owners("q")));
 
-        addresses.forEach(address -> conflictingHost(cluster, "del", address));
+        addresses.forEach(address -> changeConflictingAddress(cluster, "del", address));
         cluster.primary.command("hb_takeover", "local").mustSucceed();
         cluster.awaitOwner("p", cluster.primary);
         cluster.awaitOwner("q", cluster.primary);
@@ -106,7 +106,7 @@ class AddressConflictIT {
     private static void addressConflictTakeAcquiresTheAddressAnyway(Cluster cluster) {
         cluster.awaitRscStatus("local", "local");
         reloadWithConflictTake(cluster);
-        conflictingHost(cluster, "add", Cluster.FLOATING);
+        changeConflictingAddress(cluster, "add", Cluster.FLOATING);
 
         cluster.primary.command("hb_standby", "all").mustSucceed();
 
@@ -146,7 +146,7 @@ class AddressConflictIT {
                 host.write("ha.d/resource.d/IPv6addr", "rwxr-xr-x", DAD_SCRIPT);
             }
             cluster.lab.client().run("sysctl", "-w", "net.ipv6.conf.br0.dad_transmits=0");
-            conflictingHost(cluster, "add", V6);
+            changeConflictingAddress(cluster, "add", V6);
             cluster.lab.hosts().forEach(LabHost::startDaemon);
 
             String found = "another host uses " + V6 + " on eth0 (duplicate address detection); ";
@@ -172,7 +172,7 @@ class AddressConflictIT {
         RowCluster.run(
                 () -> RowCluster.build(Pair.CJ, "off"),
                 rows -> {
-                    rows.resources(Cluster.RESOURCES);
+                    rows.writeResources(Cluster.RESOURCES);
                     rows.start();
                     rows.awaitRscStatus("local", "local");
                     rows.assertAddressOn(rows.primary);
@@ -217,15 +217,15 @@ class AddressConflictIT {
             installBundledScripts(cluster.primary);
             // The Linux default: each interface answers for all addresses of the host.
             cluster.secondary.run("sysctl", "-w", "net.ipv4.conf.all.arp_ignore=0").mustSucceed();
-            cluster.started();
-            String place = Cluster.FLOATING + "/24";
+            cluster.startAndAwaitGroups();
+            String cidr = Cluster.FLOATING + "/24";
 
-            cluster.secondary.run("ip", "addr", "add", place, "dev", "eth0").mustSucceed();
-            cluster.primary.run("ip", "addr", "del", place, "dev", "eth0").mustSucceed();
+            cluster.secondary.run("ip", "addr", "add", cidr, "dev", "eth0").mustSucceed();
+            cluster.primary.run("ip", "addr", "del", cidr, "dev", "eth0").mustSucceed();
 
             String who = " still used by 02:00:00:00:00:02, secondary on eth0; ";
             cluster.lab.await("it is known", () -> log(cluster.primary).contains(who + WAITED));
-            cluster.secondary.run("ip", "addr", "del", place, "dev", "eth0").mustSucceed();
+            cluster.secondary.run("ip", "addr", "del", cidr, "dev", "eth0").mustSucceed();
             cluster.awaitOwner("p", cluster.primary);
         }
     }
@@ -245,7 +245,7 @@ class AddressConflictIT {
     @Test
     void theWaitEndsWhenADeadMemberReleasesTheAddress() {
         try (Cluster cluster = cluster(Pair.JJ, Cluster.FLOATING)) {
-            cluster.started();
+            cluster.startAndAwaitGroups();
             killAndLeaveTheAddress(cluster.primary);
             cluster.lab.await("secondary waits", () -> log(cluster.secondary).contains(WAITED));
             cluster.primary
@@ -270,7 +270,7 @@ class AddressConflictIT {
                         "rw-r--r--",
                         host.read("ha.d/ha.cf").replace("eth0 eth1", "eth1"));
             }
-            cluster.started();
+            cluster.startAndAwaitGroups();
             cluster.primary.silence("eth1");
             cluster.lab.await(
                     "secondary waits", () -> log(cluster.secondary).contains("for its release"));

@@ -14,11 +14,11 @@ class AddressIT {
     @ParameterizedTest
     @Pairs
     void addressAndServiceMoveTogether(Pair pair) {
-        RowCluster.run(() -> RowCluster.build(pair, "on"), AddressIT::live);
+        RowCluster.run(() -> RowCluster.build(pair, "on"), AddressIT::scenario);
     }
 
-    private static void live(RowCluster rows) {
-        rows.resources(Cluster.RESOURCES);
+    private static void scenario(RowCluster rows) {
+        rows.writeResources(Cluster.RESOURCES);
         rows.start();
         rows.await("p runs", () -> rows.runsOnce("p") && rows.runsOnce("s"));
         rows.awaitRscStatus("local", "local");
@@ -35,7 +35,7 @@ class AddressIT {
         probe.awaitAnswerFrom("secondary");
         rows.awaitRscStatus("none", "all");
         rows.assertAddressOn(rows.secondary);
-        rows.await("secondary has announced it", () -> announced(rows));
+        rows.await("secondary has announced it", () -> hasAnnounced(rows));
 
         rows.secondary.powerCut();
         rows.await("p and s run", () -> rows.runsOnce("p") && rows.runsOnce("s"));
@@ -43,29 +43,33 @@ class AddressIT {
         rows.awaitAll(rows.primary);
         rows.assertAddressOn(rows.primary);
         assertEquals(List.of("primary", "secondary", "primary"), probe.owners());
-        serviceFollowsAddress(rows);
+        assertServiceFollowsAddress(rows);
         CLog.assertClean(rows.lab);
         rows.record(31, "ok");
     }
 
-    /** A packet of secondary's card that tells everybody who has the address now. */
-    private static boolean announced(RowCluster rows) {
+    /** Whether secondary has broadcast a gratuitous ARP for the virtual IP. */
+    private static boolean hasAnnounced(RowCluster rows) {
         String seen = rows.lab.client().log("arp");
-        String tell = "who-has " + Cluster.FLOATING + " .*tell " + Cluster.FLOATING;
+        String gratuitousRequest = "who-has " + Cluster.FLOATING + " .*tell " + Cluster.FLOATING;
         return seen.lines()
                 .filter(l -> l.contains("02:00:00:00:00:02 > ff:ff:ff:ff:ff:ff"))
-                .anyMatch(l -> l.matches(".*(" + tell + "|is-at 02:00:00:00:00:02).*"));
+                .anyMatch(
+                        l -> l.matches(".*(" + gratuitousRequest + "|is-at 02:00:00:00:00:02).*"));
     }
 
-    /** An address that came later than its lease allows is added once more. */
-    private static void addNew(List<String> runs, String run) {
+    /**
+     * Skips a repeated call: the daemon adds an address again if the first attempt was too late for
+     * its lease.
+     */
+    private static void addUnlessRepeated(List<String> runs, String run) {
         if (runs.isEmpty() || !runs.getLast().equals(run)) {
             runs.add(run);
         }
     }
 
     /** In the daemon's log the service starts after its address and stops before it. */
-    private static void serviceFollowsAddress(RowCluster rows) {
+    private static void assertServiceFollowsAddress(RowCluster rows) {
         for (LabHost host : rows.lab.hosts()) {
             List<String> runs =
                     host.log("ha-log")
@@ -74,7 +78,7 @@ class AddressIT {
                             .filter(l -> l.matches(".*(IPaddr|Svc p ).*(start|stop)"))
                             .map(l -> l.replaceFirst(".*resource.d/", ""))
                             .map(l -> l.replaceFirst("(IPaddr|Svc p).* (start|stop)$", "$1 $2"))
-                            .collect(ArrayList::new, AddressIT::addNew, List::addAll);
+                            .collect(ArrayList::new, AddressIT::addUnlessRepeated, List::addAll);
             assertTrue(runs.size() >= 2, rows.lab::diagnostics);
             for (int i = 0; i < runs.size(); i += 2) {
                 List<String> two = runs.subList(i, Math.min(i + 2, runs.size()));

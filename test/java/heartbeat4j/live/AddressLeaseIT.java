@@ -107,7 +107,7 @@ class AddressLeaseIT {
     @CsvSource({"198.51.100.24, 24", "2001:db8::24, 64"})
     void aRefreshGivesAPermanentAddressALifetime(String text, int prefix) {
         alice.run("ip", "addr", "add", text + "/" + prefix, "dev", "eth0", "nodad").mustSucceed();
-        assertTrue(network.find(text).orElseThrow().permanent());
+        assertTrue(network.find(text).orElseThrow().isPermanent());
 
         assertEquals(MADE, network.refresh(address(text, prefix, SHORT)));
 
@@ -124,9 +124,9 @@ class AddressLeaseIT {
         alice.run(add.formatted(own).split(" ")).mustSucceed();
         alice.run("ip", "addr", "add", "2001:db8:5::31/64", "dev", "eth0", "nodad").mustSucceed();
 
-        InterfaceAddress apart = apart("2001:db8:5::31");
-        assertEquals(MADE, network.refresh(apart.withLifetime(Lifetime.ofSeconds(2))));
-        assertEquals(MADE, network.refresh(apart.withLifetime(SHORT)));
+        InterfaceAddress detached = detachPrefixRoute("2001:db8:5::31");
+        assertEquals(MADE, network.refresh(detached.withLifetime(Lifetime.ofSeconds(2))));
+        assertEquals(MADE, network.refresh(detached.withLifetime(SHORT)));
 
         awaitGone("2001:db8:5::31");
         String route = alice.run("ip", "-6", "route", "show", "2001:db8:5::/64").line();
@@ -139,17 +139,17 @@ class AddressLeaseIT {
     void anAddressAloneInItsNetworkKeepsARouteToItForAsLongAsItLives() {
         alice.run("ip", "addr", "add", "2001:db8:6::32/64", "dev", "eth0", "nodad").mustSucceed();
 
-        InterfaceAddress apart = apart("2001:db8:6::32");
-        assertEquals(MADE, network.refresh(apart.withLifetime(LONG)));
+        InterfaceAddress detached = detachPrefixRoute("2001:db8:6::32");
+        assertEquals(MADE, network.refresh(detached.withLifetime(LONG)));
 
         String route = alice.run("ip", "-6", "route", "show", "2001:db8:6::/64").line();
         assertTrue(route.matches(".* expires (5\\d\\d|600)sec .*"), route);
-        assertEquals(MADE, network.delete(apart));
+        assertEquals(MADE, network.delete(detached));
     }
 
-    private static InterfaceAddress apart(String address) {
+    private static InterfaceAddress detachPrefixRoute(String address) {
         InterfaceAddress there = network.find(address).orElseThrow();
-        return network.ask(netlink -> netlink.detachPrefixRoute(there));
+        return network.withNetlink(netlink -> netlink.detachPrefixRoute(there));
     }
 
     @ParameterizedTest
@@ -157,12 +157,12 @@ class AddressLeaseIT {
     void anAddressThatIsNotPreferredIsDeprecated(String text, int prefix) {
         InterfaceAddress address = address(text, prefix, LONG);
         assertEquals(MADE, network.add(address));
-        assertFalse(network.find(text).orElseThrow().deprecated());
+        assertFalse(network.find(text).orElseThrow().isDeprecated());
 
         assertEquals(
                 MADE, network.refresh(address.withLifetime(new Lifetime(LONG.validSeconds(), 0))));
 
-        assertTrue(network.find(text).orElseThrow().deprecated());
+        assertTrue(network.find(text).orElseThrow().isDeprecated());
         assertEquals(MADE, network.delete(address));
     }
 
@@ -171,12 +171,12 @@ class AddressLeaseIT {
         alice.run("sysctl", "-w", "net.ipv4.conf.eth0.promote_secondaries=0").mustSucceed();
         int index = network.eth0().index();
 
-        assertEquals(new Outcome.Done(), network.ask(n -> n.promoteSecondaries(index)));
+        assertEquals(new Outcome.Done(), network.withNetlink(n -> n.promoteSecondaries(index)));
 
         assertEquals(MADE, network.add(address("203.0.113.129", 25, SHORT)));
         assertEquals(MADE, network.add(address("203.0.113.130", 25, LONG)));
         awaitGone("203.0.113.129");
-        assertFalse(network.find("203.0.113.130").orElseThrow().secondary());
+        assertFalse(network.find("203.0.113.130").orElseThrow().isSecondary());
         assertEquals(MADE, network.delete(address("203.0.113.130", 25, LONG)));
     }
 
@@ -218,39 +218,39 @@ class AddressLeaseIT {
         InterfaceAddress own = address("203.0.113.5", 24, Lifetime.FOREVER);
         assertEquals(MADE, network.add(floating));
         assertEquals(MADE, network.add(own));
-        assertTrue(network.find("203.0.113.5").orElseThrow().secondary());
+        assertTrue(network.find("203.0.113.5").orElseThrow().isSecondary());
 
-        assertEquals(MADE, network.ask(n -> n.putLast(floating)));
+        assertEquals(MADE, network.withNetlink(n -> n.putLast(floating)));
 
-        assertFalse(network.find("203.0.113.5").orElseThrow().secondary());
+        assertFalse(network.find("203.0.113.5").orElseThrow().isSecondary());
         InterfaceAddress moved = network.find("203.0.113.60").orElseThrow();
-        assertTrue(moved.secondary());
+        assertTrue(moved.isSecondary());
         assertEquals(24, moved.prefix());
-        assertFalse(moved.permanent());
+        assertFalse(moved.isPermanent());
         assertEquals(MADE, network.delete(floating));
         assertFalse(network.has("203.0.113.60"), "a stand-in was left");
-        assertEquals(NOT_THERE, network.ask(n -> n.putLast(floating)));
+        assertEquals(NOT_THERE, network.withNetlink(n -> n.putLast(floating)));
         assertFalse(network.has("203.0.113.60"), "it was brought back");
         assertEquals(MADE, network.delete(own));
     }
 
     @Test
     void routesSayWhereAnAddressBelongs() {
-        OptionalInt unsaid = OptionalInt.empty();
+        OptionalInt unspecified = OptionalInt.empty();
         int eth0 = network.eth0().index();
 
         var asked = Stream.of("198.51.100.99", "192.0.2.1", "2001:db8::99").map(Ip::of).toList();
-        var routes = network.ask(n -> LabNetwork.told(n.routes(asked)));
+        var routes = network.withNetlink(n -> LabNetwork.requireSuccess(n.routes(asked)));
 
         assertEquals(
                 new InterfaceSelector.Found(eth0, 24),
-                InterfaceSelector.find(Ip.of("198.51.100.99"), unsaid, unsaid, routes));
+                InterfaceSelector.find(Ip.of("198.51.100.99"), unspecified, unspecified, routes));
         assertEquals(
                 new InterfaceSelector.Found(eth0, 32),
-                InterfaceSelector.find(Ip.of("192.0.2.1"), unsaid, unsaid, routes));
+                InterfaceSelector.find(Ip.of("192.0.2.1"), unspecified, unspecified, routes));
         assertEquals(
                 new InterfaceSelector.Found(eth0, 64),
-                InterfaceSelector.find(Ip.of("2001:db8::99"), unsaid, unsaid, routes));
+                InterfaceSelector.find(Ip.of("2001:db8::99"), unspecified, unspecified, routes));
     }
 
     @Test
@@ -260,14 +260,14 @@ class AddressLeaseIT {
         int index = spare().index();
         assertFalse(spare().up());
 
-        assertEquals(new Outcome.Done(), network.ask(n -> n.bringUp(index)));
+        assertEquals(new Outcome.Done(), network.withNetlink(n -> n.bringUp(index)));
 
         assertTrue(spare().up());
         assertEquals("veth", spare().kind());
     }
 
     private static InterfaceState spare() {
-        return network.ask(n -> LabNetwork.told(n.interfaces())).stream()
+        return network.withNetlink(n -> LabNetwork.requireSuccess(n.interfaces())).stream()
                 .filter(i -> i.name().equals("spare"))
                 .findFirst()
                 .orElseThrow();
@@ -275,21 +275,21 @@ class AddressLeaseIT {
 
     @Test
     void anIpv6AddressIsTentativeUntilDuplicateDetectionEnds() {
-        // So many questions that the answer cannot come before we look.
+        // With this many probes, duplicate address detection cannot end before the assertions.
         alice.run("sysctl", "-w", "net.ipv6.conf.eth0.dad_transmits=60").mustSucceed();
         int index = network.eth0().index();
         InterfaceAddress asked = InterfaceAddress.of(index, Ip.of("2001:db8::27"), 64, LONG);
-        InterfaceAddress unasked =
+        InterfaceAddress withoutDetection =
                 InterfaceAddress.of(index, Ip.of("2001:db8::28"), 64, LONG)
                         .withoutDuplicateDetection();
 
         assertEquals(MADE, network.add(asked));
-        assertEquals(MADE, network.add(unasked));
+        assertEquals(MADE, network.add(withoutDetection));
 
-        assertTrue(network.find("2001:db8::27").orElseThrow().tentative());
-        assertTrue(network.find("2001:db8::28").orElseThrow().usable());
+        assertTrue(network.find("2001:db8::27").orElseThrow().isTentative());
+        assertTrue(network.find("2001:db8::28").orElseThrow().isUsable());
         assertEquals(MADE, network.delete(asked));
-        assertEquals(MADE, network.delete(unasked));
+        assertEquals(MADE, network.delete(withoutDetection));
     }
 
     @Test
@@ -305,8 +305,8 @@ class AddressLeaseIT {
 
         lab.await(
                 "the kernel finds the duplicate",
-                () -> network.find("2001:db8::29").orElseThrow().duplicate());
-        assertFalse(network.find("2001:db8::29").orElseThrow().usable());
+                () -> network.find("2001:db8::29").orElseThrow().isDuplicate());
+        assertFalse(network.find("2001:db8::29").orElseThrow().isUsable());
         assertEquals(MADE, network.delete(wanted));
         assertEquals(MADE, network.add(wanted.withLifetime(LONG)));
         awaitGone("2001:db8::29");

@@ -16,7 +16,7 @@ import java.util.List;
 /** The agents of Debian's resource-agents, with and without the scripts of Heartbeat's package. */
 @LabTest
 class AgentsIT {
-    /** Of the secondary, as tcpdump shows a sender. */
+    /** The secondary's MAC address, as tcpdump prints a sender. */
     private static final String MAC = "02:00:00:00:00:02 >";
 
     private static final String MOUNT = "/run/shared";
@@ -45,7 +45,7 @@ class AgentsIT {
                                     "-lnei",
                                     "br0",
                                     "arp and arp[14:4] = 0xc6336464");
-                    cluster.started();
+                    cluster.startAndAwaitGroups();
                     assertRuns(cluster, cluster.primary);
 
                     cluster.primary.powerCut();
@@ -66,7 +66,7 @@ class AgentsIT {
                             "nothing is left of the group",
                             () ->
                                     !cluster.secondary.holds(Cluster.FLOATING)
-                                            && !mounted(cluster.secondary));
+                                            && !isMounted(cluster.secondary));
                     Interop.record(31, pair, "ok");
                 });
     }
@@ -87,14 +87,14 @@ class AgentsIT {
                         echo $OCF_RESKEY_CRM_meta_timeout >>/var/log/timeouts
                         """);
             }
-            cluster.started();
+            cluster.startAndAwaitGroups();
             assertRuns(cluster, cluster.primary);
 
             cluster.primary.command("hb_standby").mustSucceed();
 
             cluster.awaitOwner("p", cluster.secondary);
             assertRuns(cluster, cluster.secondary);
-            assertFalse(mounted(cluster.primary));
+            assertFalse(isMounted(cluster.primary));
             assertEquals(
                     List.of("60000", "120000", "120000"),
                     cluster.primary.log("timeouts").lines().toList());
@@ -116,18 +116,18 @@ class AgentsIT {
     }
 
     private static String arpLog(Cluster cluster) {
-        return cluster.lab.folder().resolve("switch/log/arp.log").toString();
+        return cluster.lab.directory().resolve("switch/log/arp.log").toString();
     }
 
     private static void prepare(LabHost host) {
         host.write("ha.d/haresources", "rw-r--r--", RESOURCES);
         host.write("ha.d/conf/OCF/Dummy/one", "rw-r--r--", "state=/run/dummy.state\n");
-        // Debian's does not find the agents, under either program.
-        host.write("ha.d/resource.d/OCF", "rwxr-xr-x", shipped("OCF"));
+        // Debian's OCF script does not find the agents, with either daemon.
+        host.write("ha.d/resource.d/OCF", "rwxr-xr-x", bundledScript("OCF"));
         host.run("mkdir", "-p", MOUNT).mustSucceed();
     }
 
-    private static String shipped(String script) {
+    private static String bundledScript(String script) {
         try {
             return Files.readString(Path.of("resources.d", script));
         } catch (IOException e) {
@@ -135,13 +135,13 @@ class AgentsIT {
         }
     }
 
-    private static boolean mounted(LabHost host) {
+    private static boolean isMounted(LabHost host) {
         return host.run("findmnt", "-n", MOUNT).exit() == 0;
     }
 
     private static void assertRuns(Cluster cluster, LabHost owner) {
         cluster.assertAddressOn(owner);
-        assertEquals(FILE_SYSTEMS, mounted(owner), cluster.lab::diagnostics);
+        assertEquals(FILE_SYSTEMS, isMounted(owner), cluster.lab::diagnostics);
         assertEquals(
                 0, owner.run("test", "-e", "/run/dummy.state").exit(), cluster.lab::diagnostics);
     }

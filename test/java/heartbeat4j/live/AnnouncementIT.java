@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What neighbours know of an address that has moved, and what the daemon says of them. */
+/** The neighbours' cache entries for an address that has moved, and the daemon's report on them. */
 @LabTest
 class AnnouncementIT {
     private static final String V6 = "2001:db8::100";
     private static final List<String> BOTH = List.of(Cluster.FLOATING, V6);
-    private static final String NOBODY = "02:00:00:00:00:99";
+    private static final String UNUSED_MAC = "02:00:00:00:00:99";
 
     /** This many polls take about a second. */
     private static final int POLLS = 8;
@@ -44,7 +44,7 @@ class AnnouncementIT {
                     "primary %s/24/eth0 IPv6addr::%s/64/eth0 Svc::p\nsecondary Svc::s\n"
                             .formatted(Cluster.FLOATING, V6));
         }
-        cluster.started();
+        cluster.startAndAwaitGroups();
     }
 
     @AfterAll
@@ -79,7 +79,7 @@ class AnnouncementIT {
                 () -> line(host, address).matches(regex));
     }
 
-    private static String known(String address) {
+    private static String cachedMac(String address) {
         String[] fields = client.run("ip", "neigh", "show", address).line().split(" ", -1);
         for (int i = 0; i + 1 < fields.length; i++) {
             if (fields[i].equals("lladdr")) {
@@ -103,19 +103,29 @@ class AnnouncementIT {
     }
 
     private static void setWrongEntry(String address, String state) {
-        client.run("ip", "neigh", "replace", address, "lladdr", NOBODY, "dev", "br0", "nud", state)
+        client.run(
+                        "ip",
+                        "neigh",
+                        "replace",
+                        address,
+                        "lladdr",
+                        UNUSED_MAC,
+                        "dev",
+                        "br0",
+                        "nud",
+                        state)
                 .mustSucceed();
     }
 
-    private static void awaitKnown(String address, String mac) {
+    private static void awaitCachedMac(String address, String mac) {
         cluster.lab.await(
-                "the client finds " + address + " at " + mac, () -> known(address).equals(mac));
+                "the client finds " + address + " at " + mac, () -> cachedMac(address).equals(mac));
     }
 
     private static void aNeighbourWithAWrongEntryIsCorrected() {
         for (String address : BOTH) {
             setWrongEntry(address, "reachable");
-            awaitKnown(address, "02:00:00:00:00:01");
+            awaitCachedMac(address, "02:00:00:00:00:01");
         }
     }
 
@@ -134,16 +144,16 @@ class AnnouncementIT {
     }
 
     private static void theAddressIsAnnouncedWhenTheCableIsBack() {
-        slowAnnouncements("off");
+        setAnnounceRefresh("off");
         cluster.primary.cut("eth0", "both");
         setWrongEntry(Cluster.FLOATING, "reachable");
         cluster.primary.heal("eth0");
 
-        awaitKnown(Cluster.FLOATING, "02:00:00:00:00:01");
+        awaitCachedMac(Cluster.FLOATING, "02:00:00:00:00:01");
     }
 
     /** Reloads, and waits until the announcements of before have come to their end. */
-    private static void slowAnnouncements(String interval) {
+    private static void setAnnounceRefresh(String interval) {
         LabHost host = cluster.primary;
         String config = host.read("ha.d/ha.cf").replaceFirst("announce_refresh .*", "");
         host.write("ha.d/ha.cf", "rw-r--r--", config + "announce_refresh " + interval + "\n");
@@ -166,7 +176,7 @@ class AnnouncementIT {
         cluster.primary.powerCut();
 
         for (String address : BOTH) {
-            awaitKnown(address, "02:00:00:00:00:02");
+            awaitCachedMac(address, "02:00:00:00:00:02");
             awaitLine(cluster.secondary, address, ".* confirmed +announced .*, confirmed by .*");
         }
         String json = cluster.secondary.command("ha", "status", "--json").text();

@@ -44,7 +44,7 @@ final class AnswerTimeline {
             return new Stretch(Math.max(from, since), Math.min(to, until), owners);
         }
 
-        private boolean touches(long since, long until) {
+        private boolean overlaps(long since, long until) {
             return from < until && since < to;
         }
     }
@@ -59,7 +59,7 @@ final class AnswerTimeline {
     }
 
     /** Records the result of a sample that began at the given time. */
-    synchronized void note(long now, Set<String> owners) {
+    synchronized void addSample(long now, Set<String> owners) {
         if (!stretches.isEmpty()) {
             check(last <= now, "a look at %d after one at %d", now, last);
             extend(now);
@@ -85,11 +85,11 @@ final class AnswerTimeline {
         return new Part(
                 since,
                 stretches.stream()
-                        .filter(s -> s.touches(since, until))
+                        .filter(s -> s.overlaps(since, until))
                         .map(s -> s.within(since, until))
                         .toList(),
                 pauses.stream()
-                        .filter(s -> s.touches(since, until))
+                        .filter(s -> s.overlaps(since, until))
                         .map(Stretch::length)
                         .max(Duration::compareTo)
                         .orElse(Duration.ZERO));
@@ -102,7 +102,7 @@ final class AnswerTimeline {
     }
 
     /** The hosts that answered in the latest sample. */
-    synchronized Set<String> now() {
+    synchronized Set<String> currentOwners() {
         return lastOwners;
     }
 
@@ -114,35 +114,35 @@ final class AnswerTimeline {
      */
     record Part(long zero, List<Stretch> stretches, Duration longestPause) {
         /** How long two or more hosts answered. */
-        Duration twice() {
+        Duration overlapTime() {
             return sum(s -> s.owners().size() > 1);
         }
 
         /** How long no host answered. */
-        Duration nobody() {
+        Duration outageTime() {
             return sum(s -> s.owners().isEmpty());
         }
 
         /** How long that host answered, alone or not. */
-        Duration of(String owner) {
+        Duration answeredTime(String owner) {
             return sum(s -> s.owners().contains(owner));
         }
 
         /** Whether that host, and no other, answered in every sample. */
-        boolean only(String owner) {
+        boolean isAnsweredOnlyBy(String owner) {
             return !stretches.isEmpty()
                     && stretches.stream().allMatch(s -> s.owners().equals(Set.of(owner)));
         }
 
         /** Whether only that host answered, with no gap longer than {@code missed}. */
-        boolean only(String owner, Duration missed) {
-            return of(owner).isPositive()
-                    && longestNobody().compareTo(missed) <= 0
+        boolean isAnsweredOnlyBy(String owner, Duration missed) {
+            return answeredTime(owner).isPositive()
+                    && longestOutage().compareTo(missed) <= 0
                     && stretches.stream().allMatch(s -> Set.of(owner).containsAll(s.owners()));
         }
 
         /** The longest time without any answer. */
-        Duration longestNobody() {
+        Duration longestOutage() {
             return stretches.stream()
                     .filter(s -> s.owners().isEmpty())
                     .map(Stretch::length)

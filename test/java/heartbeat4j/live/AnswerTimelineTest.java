@@ -24,87 +24,88 @@ class AnswerTimelineTest {
         return Duration.ofMillis(millis);
     }
 
-    private void looks(long fromMillis, long toMillis, String... owners) {
-        for (long look = fromMillis; look < toMillis; look += 10) {
-            timeline.note(at(look), Set.of(owners));
+    private void addSamples(long fromMillis, long toMillis, String... owners) {
+        for (long sampleMillis = fromMillis; sampleMillis < toMillis; sampleMillis += 10) {
+            timeline.addSample(at(sampleMillis), Set.of(owners));
         }
     }
 
     /** alice until 100, both until 130, nobody until 200, bob until 300 inclusive. */
-    private void aTakeover() {
-        looks(0, 100, "alice");
-        looks(100, 130, "alice", "bob");
-        looks(130, 200);
-        looks(200, 310, "bob");
+    private void recordTakeover() {
+        addSamples(0, 100, "alice");
+        addSamples(100, 130, "alice", "bob");
+        addSamples(130, 200);
+        addSamples(200, 310, "bob");
     }
 
     @Test
     void timesWithTwoOwnersAndWithNoneAreSummedUp() {
-        aTakeover();
+        recordTakeover();
 
         AnswerTimeline.Part all = timeline.all();
 
-        assertEquals(millis(30), all.twice());
-        assertEquals(millis(70), all.nobody());
-        assertEquals(millis(130), all.of("alice"));
-        assertEquals(millis(130), all.of("bob"));
-        assertEquals(Set.of("bob"), timeline.now());
+        assertEquals(millis(30), all.overlapTime());
+        assertEquals(millis(70), all.outageTime());
+        assertEquals(millis(130), all.answeredTime("alice"));
+        assertEquals(millis(130), all.answeredTime("bob"));
+        assertEquals(Set.of("bob"), timeline.currentOwners());
     }
 
     @Test
     void severalStretchesCountTogetherAndTheLongestIsKnown() {
-        looks(0, 20);
-        looks(20, 50, "alice");
-        looks(50, 100);
-        looks(100, 110, "alice", "bob");
-        looks(110, 120, "alice");
-        looks(120, 140, "carol", "bob", "alice");
-        looks(140, 150, "alice");
+        addSamples(0, 20);
+        addSamples(20, 50, "alice");
+        addSamples(50, 100);
+        addSamples(100, 110, "alice", "bob");
+        addSamples(110, 120, "alice");
+        addSamples(120, 140, "carol", "bob", "alice");
+        addSamples(140, 150, "alice");
 
-        assertEquals(millis(30), timeline.all().twice());
-        assertEquals(millis(70), timeline.all().nobody());
-        assertEquals(millis(50), timeline.all().longestNobody());
+        assertEquals(millis(30), timeline.all().overlapTime());
+        assertEquals(millis(70), timeline.all().outageTime());
+        assertEquals(millis(50), timeline.all().longestOutage());
     }
 
     @Test
-    void aPartCountsWhatLiesInIt() {
-        aTakeover();
+    void partCountsOnlyItsOwnInterval() {
+        recordTakeover();
 
         AnswerTimeline.Part part = timeline.between(at(115), at(150));
 
-        assertEquals(millis(15), part.twice());
-        assertEquals(millis(20), part.nobody());
-        assertEquals(millis(15), part.of("alice"));
+        assertEquals(millis(15), part.overlapTime());
+        assertEquals(millis(20), part.outageTime());
+        assertEquals(millis(15), part.answeredTime("alice"));
         assertEquals("0 to 15: alice and bob\n15 to 35: nobody", part.toString());
     }
 
     @Test
-    void whatWasNotLookedAtIsInNoSum() {
-        aTakeover();
+    void unsampledTimeIsNotCounted() {
+        recordTakeover();
 
-        assertEquals(millis(100), timeline.between(at(200), at(900)).of("bob"));
-        assertEquals(Duration.ZERO, timeline.between(at(400), at(900)).nobody());
+        assertEquals(millis(100), timeline.between(at(200), at(900)).answeredTime("bob"));
+        assertEquals(Duration.ZERO, timeline.between(at(400), at(900)).outageTime());
         assertEquals("", timeline.between(at(400), at(900)).toString());
         assertEquals("", new AnswerTimeline(millis(100)).all().toString());
     }
 
     @Test
     void aSoleOwnerIsOneThatAnsweredAloneAllTheTime() {
-        aTakeover();
+        recordTakeover();
 
-        assertTrue(timeline.between(at(210), at(300)).only("bob"));
-        assertFalse(timeline.between(at(210), at(300)).only("alice"));
-        assertFalse(timeline.between(at(110), at(120)).only("bob"));
-        assertFalse(timeline.between(at(190), at(300)).only("bob"));
-        assertFalse(timeline.between(at(400), at(500)).only("bob"));
-        assertFalse(timeline.all().only("bob", Duration.ofHours(1)), "alice answered too");
+        assertTrue(timeline.between(at(210), at(300)).isAnsweredOnlyBy("bob"));
+        assertFalse(timeline.between(at(210), at(300)).isAnsweredOnlyBy("alice"));
+        assertFalse(timeline.between(at(110), at(120)).isAnsweredOnlyBy("bob"));
+        assertFalse(timeline.between(at(190), at(300)).isAnsweredOnlyBy("bob"));
+        assertFalse(timeline.between(at(400), at(500)).isAnsweredOnlyBy("bob"));
+        assertFalse(
+                timeline.all().isAnsweredOnlyBy("bob", Duration.ofHours(1)), "alice answered too");
     }
 
     @Test
-    void thePauseOfALookerIsTold() {
-        looks(0, 50, "alice");
-        timeline.note(at(290), Set.of("alice"));
-        looks(300, 330, "alice");
+    void gapBetweenSamplesIsReported() {
+        addSamples(0, 50, "alice");
+        timeline.addSample(at(290), Set.of("alice"));
+        addSamples(300, 330, "alice");
 
         assertEquals(millis(250), timeline.all().longestPause());
         assertEquals(
@@ -113,9 +114,10 @@ class AnswerTimelineTest {
     }
 
     @Test
-    void looksComeInOrder() {
-        looks(0, 50, "alice");
+    void sampleOutOfOrderIsRejected() {
+        addSamples(0, 50, "alice");
 
-        assertThrows(IllegalStateException.class, () -> timeline.note(at(30), Set.of("alice")));
+        assertThrows(
+                IllegalStateException.class, () -> timeline.addSample(at(30), Set.of("alice")));
     }
 }

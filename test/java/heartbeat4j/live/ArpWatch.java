@@ -4,7 +4,7 @@ import heartbeat4j.host.Ip;
 import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.MacAddress;
 import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.packet.AddressQuestions;
+import heartbeat4j.host.packet.NeighbourQuerier;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,7 +24,7 @@ final class ArpWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(10);
 
     /** The tolerated gap: on a busy machine, replies may arrive after the next probe. */
-    static final Duration MISSED = INTERVAL.multipliedBy(10);
+    static final Duration TOLERATED_GAP = INTERVAL.multipliedBy(10);
 
     /** A longer gap between two probes is reported as a pause of the watcher itself. */
     private static final Duration PAUSE_MAX = Duration.ofMillis(100);
@@ -47,34 +47,35 @@ final class ArpWatch implements AutoCloseable {
     /** A gratuitous ARP or unsolicited neighbour advertisement for the address. */
     record Announcement(long at, String owner) {}
 
-    private ArpWatch(AddressQuestions questions, Function<MacAddress, String> names) {
+    private ArpWatch(NeighbourQuerier prober, Function<MacAddress, String> names) {
         this.names = names;
-        this.thread =
-                Thread.ofPlatform().name("arp watch").daemon().unstarted(() -> run(questions));
+        this.thread = Thread.ofPlatform().name("arp watch").daemon().unstarted(() -> run(prober));
     }
 
     /** Watches an address on the network of eth0. Owners are identified by host name. */
     static ArpWatch start(Lab lab, String address) {
-        String seat = lab.script("seat").mustSucceed().line();
+        String interfaceName = lab.script("seat").mustSucceed().line();
         ArpWatch watch =
                 lab.client()
                         .inNetwork(
                                 () ->
                                         new ArpWatch(
-                                                questions(seat, address), mac -> name(lab, mac)));
+                                                openProber(interfaceName, address),
+                                                mac -> name(lab, mac)));
         watch.thread.start();
         return watch;
     }
 
-    private static AddressQuestions questions(String seat, String address) throws IOException {
+    private static NeighbourQuerier openProber(String interfaceName, String address)
+            throws IOException {
         InetAddress watched = Ip.of(address);
         try (Netlink netlink = Netlink.open()) {
             InterfaceState on =
-                    LabNetwork.told(netlink.interfaces()).stream()
-                            .filter(state -> state.name().equals(seat))
+                    LabNetwork.requireSuccess(netlink.interfaces()).stream()
+                            .filter(state -> state.name().equals(interfaceName))
                             .findFirst()
                             .orElseThrow();
-            return AddressQuestions.open(
+            return NeighbourQuerier.open(
                     on, watched.getAddress().length == 4 ? FROM_V4 : FROM_V6, watched);
         }
     }
@@ -83,14 +84,15 @@ final class ArpWatch implements AutoCloseable {
     private static String name(Lab lab, MacAddress mac) {
         List<LabHost> hosts = lab.hosts();
         int number = (int) (mac.value() & 0xff);
-        boolean ours = mac.value() >>> 16 == 0x0200_0000L && number > 0 && number <= hosts.size();
-        return ours ? hosts.get(number - 1).name() : mac.toString();
+        boolean isLabHost =
+                mac.value() >>> 16 == 0x0200_0000L && number > 0 && number <= hosts.size();
+        return isLabHost ? hosts.get(number - 1).name() : mac.toString();
     }
 
-    private void run(AddressQuestions questions) {
-        try (questions) {
+    private void run(NeighbourQuerier prober) {
+        try (prober) {
             while (!closing) {
-                look(questions);
+                sample(prober);
             }
         } catch (IOException | RuntimeException e) {
             failure = e;
@@ -98,27 +100,27 @@ final class ArpWatch implements AutoCloseable {
     }
 
     /** Takes one sample. Replies normally arrive well within the interval. */
-    private void look(AddressQuestions questions) throws IOException {
+    private void sample(NeighbourQuerier prober) throws IOException {
         long begin = System.nanoTime();
         Set<String> owners = new TreeSet<>();
-        questions.ask();
+        prober.sendRequest();
         long end = begin + INTERVAL.toNanos();
         for (long left = INTERVAL.toNanos(); left > 0; left = end - System.nanoTime()) {
-            Optional<AddressQuestions.Word> word = questions.hear(Duration.ofNanos(left));
-            word.ifPresent(w -> note(w, owners));
+            Optional<NeighbourQuerier.AddressClaim> packet = prober.receive(Duration.ofNanos(left));
+            packet.ifPresent(w -> recordPacket(w, owners));
         }
-        timeline.note(begin, owners);
+        timeline.addSample(begin, owners);
     }
 
-    private void note(AddressQuestions.Word word, Set<String> owners) {
-        String owner = names.apply(word.mac());
-        switch (word) {
-            case AddressQuestions.Word.Answer _ -> owners.add(owner);
-            case AddressQuestions.Word.Announcement _ -> announced(owner);
+    private void recordPacket(NeighbourQuerier.AddressClaim packet, Set<String> owners) {
+        String owner = names.apply(packet.mac());
+        switch (packet) {
+            case NeighbourQuerier.AddressClaim.Answer _ -> owners.add(owner);
+            case NeighbourQuerier.AddressClaim.Announcement _ -> recordAnnouncement(owner);
         }
     }
 
-    private void announced(String owner) {
+    private void recordAnnouncement(String owner) {
         synchronized (announcements) {
             if (announcements.size() < ANNOUNCEMENTS_MAX) {
                 announcements.add(new Announcement(System.nanoTime(), owner));
@@ -133,19 +135,19 @@ final class ArpWatch implements AutoCloseable {
 
     /** Everything since the watch began. */
     AnswerTimeline.Part all() {
-        check();
+        assertNotFailed();
         return timeline.all();
     }
 
     /** A safety assertion: two hosts have never answered at the same time. */
     void assertNeverOnTwoHosts() {
         Safety.assertNoOverlap(Safety.Subject.ADDRESS, overlaps());
-        check();
+        assertNotFailed();
     }
 
     private List<String> overlaps() {
         AnswerTimeline.Part all = timeline.all();
-        return all.twice().isZero() ? List.of() : List.of("two hosts answered:\n" + all);
+        return all.overlapTime().isZero() ? List.of() : List.of("two hosts answered:\n" + all);
     }
 
     AnswerTimeline.Part since(long mark) {
@@ -153,7 +155,7 @@ final class ArpWatch implements AutoCloseable {
     }
 
     AnswerTimeline.Part between(long mark, long end) {
-        check();
+        assertNotFailed();
         return timeline.between(mark, end);
     }
 
@@ -161,12 +163,12 @@ final class ArpWatch implements AutoCloseable {
     Optional<String> soleOwner(Duration time) {
         long now = System.nanoTime();
         AnswerTimeline.Part part = between(now - time.toNanos(), now);
-        return timeline.now().stream().findFirst().filter(part::only);
+        return timeline.currentOwners().stream().findFirst().filter(part::isAnsweredOnlyBy);
     }
 
     /** The announcements of all hosts since the watch began. */
     List<Announcement> announcements() {
-        check();
+        assertNotFailed();
         synchronized (announcements) {
             return List.copyOf(announcements);
         }
@@ -178,13 +180,13 @@ final class ArpWatch implements AutoCloseable {
                 "the address is answered by " + List.of(owners),
                 () -> all().toString(),
                 () -> {
-                    check();
-                    return timeline.now().equals(Set.of(owners));
+                    assertNotFailed();
+                    return timeline.currentOwners().equals(Set.of(owners));
                 });
     }
 
     /** A watch that has failed must not be mistaken for one that saw no violation. */
-    private void check() {
+    private void assertNotFailed() {
         if (failure != null) {
             throw new AssertionError("the watch has failed", failure);
         }
@@ -193,7 +195,7 @@ final class ArpWatch implements AutoCloseable {
     @Override
     public void close() {
         closing = true;
-        Safety.observed(Safety.Subject.ADDRESS, overlaps());
+        Safety.recordOverlaps(Safety.Subject.ADDRESS, overlaps());
         try {
             thread.join(Await.GENEROUS);
         } catch (InterruptedException e) {

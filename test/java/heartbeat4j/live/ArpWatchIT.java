@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 
-/** The watch at the switch sees what it is there for. */
+/** Tests that {@link ArpWatch} detects two owners, no owner, and announcements. */
 @LabTest
 class ArpWatchIT {
     private static Lab lab;
@@ -41,9 +41,9 @@ class ArpWatchIT {
         }
     }
 
-    private static void address(String order, LabHost host, String address) {
+    private static void changeAddress(String verb, LabHost host, String address) {
         String prefix = address.contains(":") ? "/64" : "/24";
-        String[] command = {"ip", "addr", order, address + prefix, "dev", "eth0"};
+        String[] command = {"ip", "addr", verb, address + prefix, "dev", "eth0"};
         host.run(command).mustSucceed();
     }
 
@@ -55,22 +55,22 @@ class ArpWatchIT {
             host.run("sysctl", "-q", "-w", "net.ipv6.conf.eth0.accept_dad=0").mustSucceed();
         }
         try (ArpWatch watch = ArpWatch.start(lab, address)) {
-            address("add", alice, address);
+            changeAddress("add", alice, address);
             watch.awaitOwners("alice");
-            assertEquals(Duration.ZERO, watch.all().twice());
+            assertEquals(Duration.ZERO, watch.all().overlapTime());
 
-            address("add", bob, address);
+            changeAddress("add", bob, address);
             watch.awaitOwners("alice", "bob");
-            address("del", alice, address);
+            changeAddress("del", alice, address);
             watch.awaitOwners("bob");
-            assertTrue(watch.all().twice().isPositive(), watch.all()::toString);
+            assertTrue(watch.all().overlapTime().isPositive(), watch.all()::toString);
 
             long mark = ArpWatch.mark();
-            address("del", bob, address);
+            changeAddress("del", bob, address);
             watch.awaitOwners();
-            assertTrue(watch.since(mark).of("bob").isPositive(), watch.all()::toString);
-            assertEquals(Duration.ZERO, watch.since(mark).of("alice"));
-            assertEquals(Duration.ZERO, watch.since(mark).twice());
+            assertTrue(watch.since(mark).answeredTime("bob").isPositive(), watch.all()::toString);
+            assertEquals(Duration.ZERO, watch.since(mark).answeredTime("alice"));
+            assertEquals(Duration.ZERO, watch.since(mark).overlapTime());
         }
     }
 
@@ -82,7 +82,7 @@ class ArpWatchIT {
 
             lab.await("it is heard", () -> !watch.announcements().isEmpty());
             assertEquals("alice", watch.announcements().getFirst().owner());
-            assertEquals(Duration.ZERO, watch.all().of("alice"));
+            assertEquals(Duration.ZERO, watch.all().answeredTime("alice"));
         }
     }
 

@@ -57,7 +57,7 @@ final class BalancerLab {
     }
 
     /** Leaves a real server only its route through the load balancers. */
-    static void behind(LabHost server) {
+    static void routeThroughBalancers(LabHost server) {
         server.run("ip", "link", "set", "eth0", "down").mustSucceed();
         server.run("ip", "route", "replace", "default", "via", "192.0.2.100").mustSucceed();
     }
@@ -86,12 +86,12 @@ final class BalancerLab {
         bob.startDaemon();
         lab.await(
                 "both nodes are active",
-                () -> alice.sees(bob).equals("active") && bob.sees(alice).equals("active"));
+                () -> alice.statusOf(bob).equals("active") && bob.statusOf(alice).equals("active"));
     }
 
     /** What {@code ha director} prints on a running host. */
     static String view(Lab lab, LabHost host) {
-        HostNamespaces namespaces = new HostNamespaces(lab.folder().resolve(host.name()));
+        HostNamespaces namespaces = new HostNamespaces(lab.directory().resolve(host.name()));
         return DirectorText.of(namespaces.file("/run/heartbeat/control").orElseThrow());
     }
 

@@ -17,10 +17,10 @@ final class BalancerProbe {
     private static final long PERIOD_MILLIS = 5;
 
     /** The connect timeout; well below the second after which a SYN is retransmitted. */
-    private static final Duration PROMPT_MAX = Duration.ofMillis(300);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(300);
 
     /** The probe stops by itself after this time. */
-    private static final Duration LIFE_MAX = Duration.ofMinutes(1);
+    private static final Duration RUN_MAX = Duration.ofMinutes(1);
 
     private final InetSocketAddress server;
     private final Selector selector;
@@ -29,15 +29,15 @@ final class BalancerProbe {
     private final List<Long> lost = new ArrayList<>();
 
     private final Thread thread = Thread.ofPlatform().daemon().name("probe").unstarted(this::run);
-    private volatile boolean ends;
+    private volatile boolean stopping;
 
     private BalancerProbe(String address) throws IOException {
         this.server = new InetSocketAddress(address, 80);
         this.selector = Selector.open();
     }
 
-    static BalancerProbe start(LabHost seat, String address) {
-        return seat.inNetwork(
+    static BalancerProbe start(LabHost client, String address) {
+        return client.inNetwork(
                 () -> {
                     BalancerProbe probe = new BalancerProbe(address);
                     probe.thread.start();
@@ -48,16 +48,16 @@ final class BalancerProbe {
     private void run() {
         long start = System.nanoTime();
         try (selector) {
-            while (!ends && System.nanoTime() - start < LIFE_MAX.toNanos()) {
+            while (!stopping && System.nanoTime() - start < RUN_MAX.toNanos()) {
                 SocketChannel channel = SocketChannel.open();
                 channel.configureBlocking(false);
                 channel.connect(server);
                 channel.register(selector, SelectionKey.OP_CONNECT, System.nanoTime());
                 long next = System.nanoTime() + PERIOD_MILLIS * 1_000_000;
                 while (System.nanoTime() - next < 0) {
-                    selector.select(this::answered, 1);
+                    selector.select(this::finishConnect, 1);
                 }
-                giveUp();
+                expireConnections();
             }
             for (SelectionKey key : selector.keys()) {
                 key.channel().close();
@@ -67,7 +67,7 @@ final class BalancerProbe {
         }
     }
 
-    private void answered(SelectionKey key) {
+    private void finishConnect(SelectionKey key) {
         try (SocketChannel channel = (SocketChannel) key.channel()) {
             channel.finishConnect();
         } catch (IOException _) {
@@ -75,10 +75,10 @@ final class BalancerProbe {
         }
     }
 
-    private void giveUp() throws IOException {
+    private void expireConnections() throws IOException {
         for (SelectionKey key : selector.keys()) {
             long since = (Long) key.attachment();
-            if (key.isValid() && System.nanoTime() - since > PROMPT_MAX.toNanos()) {
+            if (key.isValid() && System.nanoTime() - since > CONNECT_TIMEOUT.toNanos()) {
                 lost.add(since);
                 key.channel().close();
             }
@@ -87,8 +87,8 @@ final class BalancerProbe {
 
     /** Stops the probe and returns the time from the first to the last failed connection. */
     Duration end() throws InterruptedException {
-        Thread.sleep(PROMPT_MAX.plusMillis(200));
-        ends = true;
+        Thread.sleep(CONNECT_TIMEOUT.plusMillis(200));
+        stopping = true;
         thread.join();
         return lost.isEmpty()
                 ? Duration.ZERO

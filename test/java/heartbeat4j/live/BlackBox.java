@@ -67,7 +67,7 @@ final class BlackBox implements AutoCloseable {
 
     /** Ends the host's process 1 directly: a watchdog does not wait for a script to start. */
     private void reset(LabHost host) {
-        new HostNamespaces(lab.folder().resolve(host.name()))
+        new HostNamespaces(lab.directory().resolve(host.name()))
                 .process()
                 .flatMap(ProcessHandle::of)
                 .ifPresent(ProcessHandle::destroyForcibly);
@@ -173,7 +173,7 @@ final class BlackBox implements AutoCloseable {
                             "out");
             case SERVICE_DEATH -> {
                 target.setBehavior("web", "start", "exit", "1");
-                note(target.run("rm", "-f", "/run/svc-web"));
+                logIfFailed(target.run("rm", "-f", "/run/svc-web"));
                 yield () -> target.clearBehavior("web", "start", "exit");
             }
             case RELOAD -> {
@@ -187,9 +187,9 @@ final class BlackBox implements AutoCloseable {
             }
             case MOVE -> {
                 Shell.Output move = target.command("ha", "move", webGroup(), peer.name());
-                note(move);
+                logIfFailed(move);
                 if (move.exit() != 0) {
-                    note(target.command("hb_standby", "all"));
+                    logIfFailed(target.command("hb_standby", "all"));
                 }
                 yield () -> {};
             }
@@ -202,7 +202,7 @@ final class BlackBox implements AutoCloseable {
         if (output.exit() != 0 && cluster.daemonRuns(host)) {
             output.mustSucceed();
         }
-        note(output);
+        logIfFailed(output);
     }
 
     /** A command on that host would wait for its timeout. */
@@ -212,12 +212,12 @@ final class BlackBox implements AutoCloseable {
 
     /** Begins a clean shutdown of the daemon, if one runs. */
     void terminate(LabHost host) {
-        note(host.run("sh", "-c", "read -r pid </run/lab-daemon.pid && kill $pid"));
+        logIfFailed(host.run("sh", "-c", "read -r pid </run/lab-daemon.pid && kill $pid"));
     }
 
     private static Runnable cut(LabHost target, List<LabHost> from, String direction) {
-        from.forEach(other -> target.part(other, direction));
-        return () -> from.forEach(target::join);
+        from.forEach(other -> target.partitionFrom(other, direction));
+        return () -> from.forEach(target::reconnectTo);
     }
 
     private void renameGroups(List<LabHost> hosts) {
@@ -227,7 +227,7 @@ final class BlackBox implements AutoCloseable {
 
     private void reload(LabHost host) {
         updateFiles(host);
-        note(host.command("heartbeat", "-r"));
+        logIfFailed(host.command("heartbeat", "-r"));
     }
 
     /** Writes the present names of the groups and their preferred node. */
@@ -238,7 +238,7 @@ final class BlackBox implements AutoCloseable {
     }
 
     /** A node may refuse a command, or be down. */
-    void note(Shell.Output output) {
+    void logIfFailed(Shell.Output output) {
         if (output.exit() != 0) {
             journal.accept("    exit " + output.exit() + ": " + output.line());
         }

@@ -141,10 +141,10 @@ final class BlackBoxMembers {
             return;
         }
         switch (loading) {
-            case RELOAD -> box.note(host.command("ha", "reload"));
+            case RELOAD -> box.logIfFailed(host.command("ha", "reload"));
             case RELOAD_AND_RESTART -> {
-                box.note(host.command("ha", "reload"));
-                box.note(host.command("ha", "restart"));
+                box.logIfFailed(host.command("ha", "reload"));
+                box.logIfFailed(host.command("ha", "restart"));
             }
             case STOP_AND_START -> {
                 box.terminate(host);
@@ -175,13 +175,13 @@ final class BlackBoxMembers {
             return false;
         }
         if (!listed.text().lines().collect(Collectors.toSet()).equals(Set.copyOf(names(members)))) {
-            box.note(host.command("ha", "reload"));
+            box.logIfFailed(host.command("ha", "reload"));
             return false;
         }
         String status = host.command("ha", "status", "--json").text();
         if (removed.isPresent() && status.contains(StatusProblem.Code.NODE_UNACCOUNTED.id())) {
             journal.accept("    " + host.name() + " is told that the removed node is off");
-            box.note(host.command("ha", "fence-confirm", removed.get().name()));
+            box.logIfFailed(host.command("ha", "fence-confirm", removed.get().name()));
         }
         return status.contains("\"problems\"") && OBSTACLES.stream().noneMatch(status::contains);
     }

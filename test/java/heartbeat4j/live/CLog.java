@@ -68,14 +68,14 @@ final class CLog {
      * Logged when two of C's own scripts write to its FIFO at the same time. The message that C
      * then reads has a line that is not a field, no field at all, or no type.
      */
-    private static final Pattern SPOILED =
+    private static final Pattern CORRUPTED_MESSAGE =
             Pattern.compile(
                     "ERROR: NV failure \\(msgfromsteam\\)"
                             + "|ERROR: msg2string: Message with zero fields"
                             + "|ERROR: Invalid message in send_cluster_msg");
 
     /** Complaints of C about its own host, which do not depend on the peer. */
-    private static final Pattern ABOUT_ITSELF =
+    private static final Pattern LOCAL_COMPLAINT =
             Pattern.compile(
                     // Where the limit for locked memory is low, as in containers.
                     "ERROR: Cannot lock ourselves into memory"
@@ -84,7 +84,7 @@ final class CLog {
                             // C was slow to answer, and the peer repeated its message.
                             + "|ERROR: Received 'starting' message in state \\d"
                             + "|"
-                            + SPOILED);
+                            + CORRUPTED_MESSAGE);
 
     private CLog() {}
 
@@ -93,7 +93,7 @@ final class CLog {
      * request or report of its scripts was lost.
      */
     static long corruptedMessages(LabHost host) {
-        return SPOILED.matcher(host.log("ha-log")).results().count();
+        return CORRUPTED_MESSAGE.matcher(host.log("ha-log")).results().count();
     }
 
     /**
@@ -115,7 +115,7 @@ final class CLog {
     }
 
     private static Stream<LabHost> checkedHosts(Lab lab) {
-        return lab.hosts().stream().filter(h -> h.program() == Program.C && lab.pair().mixed());
+        return lab.hosts().stream().filter(h -> h.program() == Program.C && lab.pair().isMixed());
     }
 
     static void assertClean(LabHost host, Tolerated... tolerated) {
@@ -128,7 +128,7 @@ final class CLog {
                         .lines()
                         .skip(position)
                         .filter(l -> COMPLAINT.matcher(l).find())
-                        .filter(l -> !ABOUT_ITSELF.matcher(l).find())
+                        .filter(l -> !LOCAL_COMPLAINT.matcher(l).find())
                         .filter(l -> List.of(tolerated).stream().noneMatch(t -> t.covers(l)))
                         .toList();
         assertEquals(List.of(), complaints, () -> "complaints of " + host.name());

@@ -12,7 +12,7 @@ import java.util.List;
  * Started by test/bench/calm.sh.
  */
 final class CalmBench {
-    private static final int LOOKS = 10;
+    private static final int SAMPLES = 10;
 
     private CalmBench() {}
 
@@ -21,16 +21,17 @@ final class CalmBench {
         Duration time = Duration.ofMinutes(Integer.parseInt(arguments[0]));
         Product.Settings settings =
                 Trial.of(Trial.Course.POWER_CUT, Integer.parseInt(arguments[1]), 1).settings();
-        try (Lab ours = Product.HEARTBEAT4J.build(settings);
-                Lab theirs = Product.KEEPALIVED.build(settings)) {
-            for (Lab lab : List.of(ours, theirs)) {
+        try (Lab heartbeat4jLab = Product.HEARTBEAT4J.build(settings);
+                Lab keepalivedLab = Product.KEEPALIVED.build(settings)) {
+            for (Lab lab : List.of(heartbeat4jLab, keepalivedLab)) {
                 lab.hosts().forEach(LabHost::startDaemon);
                 lab.await(
                         "the address is up", () -> lab.hosts().getFirst().holds(Cluster.FLOATING));
             }
             Thread.sleep(Duration.ofSeconds(10));
             for (int i = 0; i < Integer.parseInt(arguments[2]); i++) {
-                ours.client()
+                heartbeat4jLab
+                        .client()
                         .runInBackground(
                                 "busy",
                                 "timeout",
@@ -41,19 +42,19 @@ final class CalmBench {
             }
             print("| second | RSS MB | PSS MB | false deaths so far | of keepalived |");
             print("| ---: | ---: | ---: | ---: | ---: |");
-            look(Duration.ZERO, ours, theirs);
-            for (int i = 1; i <= LOOKS; i++) {
-                Thread.sleep(time.dividedBy(LOOKS));
-                look(time.multipliedBy(i).dividedBy(LOOKS), ours, theirs);
+            printSample(Duration.ZERO, heartbeat4jLab, keepalivedLab);
+            for (int i = 1; i <= SAMPLES; i++) {
+                Thread.sleep(time.dividedBy(SAMPLES));
+                printSample(time.multipliedBy(i).dividedBy(SAMPLES), heartbeat4jLab, keepalivedLab);
             }
         }
     }
 
-    private static void look(Duration after, Lab ours, Lab theirs) {
-        IdleBench.Cost cost = IdleBench.Cost.of(ours.hosts().getFirst());
+    private static void printSample(Duration after, Lab heartbeat4jLab, Lab keepalivedLab) {
+        IdleBench.Cost cost = IdleBench.Cost.of(heartbeat4jLab.hosts().getFirst());
         // A node that stalls for deadtime declares itself dead.
         long deaths =
-                ours.hosts().stream()
+                heartbeat4jLab.hosts().stream()
                         .flatMap(host -> host.log("ha-log").lines())
                         .filter(
                                 line ->
@@ -62,7 +63,8 @@ final class CalmBench {
                                                         ProductText.NO_LOCAL_HEARTBEAT.text()))
                         .count();
         long takeovers =
-                theirs.hosts()
+                keepalivedLab
+                        .hosts()
                         .getLast()
                         .log("console")
                         .lines()

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Heartbeat's cl_status and ours say the same of the same daemon, Heartbeat's or ours: standard
- * output, standard error and exit code of every sub-command, in each state of the cluster.
+ * Compares the cl_status of Heartbeat 3 with that of heartbeat4j, against either daemon. Standard
+ * output, standard error and exit code must match for every sub-command in each cluster state.
  */
 @LabTest
 @Order(2)
@@ -33,10 +33,12 @@ class ClStatusIT {
     private static final Pattern LOG_HEAD =
             Pattern.compile("(?m)^\\w{3} \\d\\d [\\d:]{8} \\S+ cl_status: \\[\\d+]: ");
 
-    /** Hosts share /tmp and have the same process ids: their files there would be in the way. */
+    /**
+     * Hosts share /tmp and have the same process ids, so their JVMs' perf data files would collide.
+     */
     private static final String NO_PERF_DATA = "-XX:-UsePerfData";
 
-    /** A folder for JAVA_HOME whose Java only says that it was started. */
+    /** A JAVA_HOME whose java command only prints that it was started. */
     private static final String NO_JAVA = "/var/lib/heartbeat/java";
 
     private static final List<String> UP =
@@ -140,9 +142,9 @@ class ClStatusIT {
 
     @ParameterizedTest
     @Pairs
-    void bothProgramsSayTheSameOfTheSameDaemon(Pair pair) {
+    void bothImplementationsPrintTheSameForTheSameDaemon(Pair pair) {
         ScenarioRetry.run(
-                () -> Cluster.build(pair, "off", 2).started(),
+                () -> Cluster.build(pair, "off", 2).startAndAwaitGroups(),
                 cluster -> {
                     LabHost primary = cluster.primary;
                     assertSame(primary, UP);
@@ -170,7 +172,7 @@ class ClStatusIT {
 
                     primary.pause();
                     assertSame(primary, List.of("rscstatus"));
-                    assertEquals(12, heartbeats(primary, "rscstatus").exit());
+                    assertEquals(12, runHeartbeat3ClStatus(primary, "rscstatus").exit());
                     primary.resume();
 
                     primary.kill();
@@ -179,7 +181,7 @@ class ClStatusIT {
     }
 
     private static void assertSame(LabHost host, List<String> rows) {
-        String theirs = theirs(host, rows);
+        String theirs = heartbeat3Output(host, rows);
         String ours =
                 table(
                         host,
@@ -194,7 +196,10 @@ class ClStatusIT {
         assertSame(rows, theirs, ours);
     }
 
-    /** Our daemon does the work itself for the installed command, which then needs no Java. */
+    /**
+     * The heartbeat4j daemon produces the output for the installed command, which then starts no
+     * JVM.
+     */
     private static void assertSameWithoutJava(LabHost host, List<String> rows) {
         host.write("lib/java/release", "rw-r--r--", "JAVA_VERSION=\"99\"\n");
         host.write("lib/java/bin/java", "rwxr-xr-x", "#!/bin/sh\necho a Java was started\n");
@@ -208,10 +213,10 @@ class ClStatusIT {
                         "-c",
                         RUN_TABLE,
                         Program.JAVA.command("cl_status"));
-        assertSame(rows, theirs(host, rows), ours);
+        assertSame(rows, heartbeat3Output(host, rows), ours);
     }
 
-    private static String theirs(LabHost host, List<String> rows) {
+    private static String heartbeat3Output(LabHost host, List<String> rows) {
         return table(host, rows, "/bin/sh", "-c", RUN_TABLE, "/usr/bin/cl_status");
     }
 
@@ -229,7 +234,7 @@ class ClStatusIT {
         return ProcessHandle.current().info().command().orElseThrow();
     }
 
-    /** Absolute: the host's programs run in another folder. */
+    /** The entries are absolute, because the host's programs run in another directory. */
     private static String classPath() {
         return Stream.of(System.getProperty("java.class.path").split(":"))
                 .map(entry -> Path.of(entry).toAbsolutePath().toString())
@@ -264,8 +269,8 @@ class ClStatusIT {
                 resources.text().endsWith("ERROR: REASON: client failed authorization\n"),
                 resources::text);
 
-        // Ours is a script, which cannot be set-group-id: our daemon answers it all the same.
-        // The build may lie in a folder that is closed to others.
+        // The bundled cl_status is a script and cannot be set-group-id, but heartbeat4j still
+        // answers it. The build directory may be inaccessible to other users.
         host.run(
                         "mount",
                         "--mkdir",
@@ -292,7 +297,7 @@ class ClStatusIT {
         return host.run(words);
     }
 
-    private static Shell.Output heartbeats(LabHost host, String... arguments) {
+    private static Shell.Output runHeartbeat3ClStatus(LabHost host, String... arguments) {
         String[] words = new String[arguments.length + 1];
         words[0] = "/usr/bin/cl_status";
         System.arraycopy(arguments, 0, words, 1, arguments.length);

@@ -44,7 +44,7 @@ final class ClientProbe {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 Matcher answer = ANSWER.matcher(line);
                 if (answer.matches()) {
-                    note(answer);
+                    recordAnswer(answer);
                 }
             }
         } catch (IOException e) {
@@ -53,7 +53,7 @@ final class ClientProbe {
         }
     }
 
-    private synchronized void note(Matcher answer) {
+    private synchronized void recordAnswer(Matcher answer) {
         int number = Integer.parseInt(answer.group(3)) - TTL_BASE;
         long micros =
                 Long.parseLong(answer.group(1)) * 1_000_000L + Long.parseLong(answer.group(2));

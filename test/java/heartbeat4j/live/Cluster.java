@@ -18,7 +18,7 @@ final class Cluster implements ScenarioRetry.Fixture {
     /** The range of the virtual IPs; it contains no host's own address. */
     static final String FLOATING_ALL = "198.51.100.96/28";
 
-    private static final int STARTS_AGAIN_MAX = 3;
+    private static final int START_RETRIES_MAX = 3;
     static final String RESOURCES = "primary " + FLOATING + "/24/eth0 Svc::p\nsecondary Svc::s\n";
 
     final Lab lab;
@@ -67,24 +67,24 @@ final class Cluster implements ScenarioRetry.Fixture {
             host.write("ha.d/ha.cf", "rw-r--r--", config + damping);
             host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
             host.write("ha.d/haresources", "rw-r--r--", RESOURCES);
-            host.write("ha.d/resource.d/Svc", "rwxr-xr-x", svc());
+            host.write("ha.d/resource.d/Svc", "rwxr-xr-x", serviceScript());
         }
         return cluster;
     }
 
     /** Builds the hosts, starts both daemons and waits until each holds its own group. */
     static Cluster running(String failback, String... moreLines) {
-        return build(failback, 1, moreLines).started();
+        return build(failback, 1, moreLines).startAndAwaitGroups();
     }
 
     static Cluster running(Pair pair, String failback, String... moreLines) {
-        return build(pair, failback, 1, moreLines).started();
+        return build(pair, failback, 1, moreLines).startAndAwaitGroups();
     }
 
-    Cluster started() {
+    Cluster startAndAwaitGroups() {
         try {
             startDaemons();
-            for (int again = 0; again < STARTS_AGAIN_MAX && !startedWell(); again++) {
+            for (int retry = 0; retry < START_RETRIES_MAX && !awaitInitialPlacement(); retry++) {
                 // Start again with rebooted hosts, empty logs and the same configuration.
                 for (LabHost host : lab.hosts()) {
                     host.powerCut();
@@ -110,17 +110,17 @@ final class Cluster implements ScenarioRetry.Fixture {
     }
 
     /** False if a C node corrupted a message of its own scripts before all groups were up. */
-    private boolean startedWell() {
+    private boolean awaitInitialPlacement() {
         lab.await(
                 "each holds its own group",
                 () ->
-                        eachHasItsOwn()
+                        doesEachHoldItsOwnGroup()
                                 || CLog.corruptedMessages(primary) > 0
                                 || CLog.corruptedMessages(secondary) > 0);
-        return eachHasItsOwn();
+        return doesEachHoldItsOwnGroup();
     }
 
-    private boolean eachHasItsOwn() {
+    private boolean doesEachHoldItsOwnGroup() {
         return primary.rscStatus().equals("local")
                 && secondary.rscStatus().equals("local")
                 && owners("p").equals(List.of("primary"))
@@ -143,9 +143,9 @@ final class Cluster implements ScenarioRetry.Fixture {
                 .formatted(failback, lines);
     }
 
-    static String svc() {
+    static String serviceScript() {
         try {
-            return Files.readString(Lab.FOLDER.resolve("Svc"));
+            return Files.readString(Lab.DIRECTORY.resolve("Svc"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -22,17 +22,17 @@ class ConnectivityIT {
                         "deadping 2",
                         "ping " + ROUTER,
                         "respawn hacluster /usr/libexec/heartbeat/ipfail")
-                .started();
+                .startAndAwaitGroups();
     }
 
-    /** Acceptance row 43: the second link lives, and the way to the router is lost on one side. */
+    /** Acceptance row 43: one node loses its path to the router while the second link stays up. */
     @ParameterizedTest
     @Pairs
     void groupsMoveOnceToTheNodeThatReachesTheRouter(Pair pair) {
         try (Cluster cluster = running(pair)) {
             awaitRouter(cluster, cluster.primary, "ping");
             awaitRouter(cluster, cluster.secondary, "ping");
-            long balancedBefore = balanced(cluster.secondary);
+            long balancedBefore = countBalancedMessages(cluster.secondary);
 
             long cut = System.nanoTime();
             cluster.primary.cut("eth0", "both");
@@ -46,7 +46,7 @@ class ConnectivityIT {
             awaitRouter(cluster, cluster.primary, "ping");
             cluster.lab.await(
                     "the counts are compared again",
-                    () -> balanced(cluster.secondary) > balancedBefore);
+                    () -> countBalancedMessages(cluster.secondary) > balancedBefore);
 
             cluster.awaitRscStatus("none", "all");
             SvcLog log = SvcLog.of(cluster.lab);
@@ -86,7 +86,7 @@ class ConnectivityIT {
                         "secondary p start",
                         "secondary p stop",
                         "secondary s start"),
-                SvcLog.of(cluster.lab).done().stream().sorted().toList(),
+                SvcLog.of(cluster.lab).completedCalls().stream().sorted().toList(),
                 cluster.lab::diagnostics);
     }
 
@@ -107,7 +107,7 @@ class ConnectivityIT {
         return host.command("cl_status", "nodestatus", node).line();
     }
 
-    private static long balanced(LabHost host) {
+    private static long countBalancedMessages(LabHost host) {
         return host.log("ha-log").lines().filter(line -> line.contains(BALANCED)).count();
     }
 }

@@ -101,7 +101,7 @@ class DaemonControlIT {
     @Test
     void commandsWorkThroughSymlinksInAnotherDirectory() throws IOException {
         try (Sandbox sandbox = new Sandbox()) {
-            Path sbin = sandbox.folder("sbin");
+            Path sbin = sandbox.directory("sbin");
             for (String name :
                     List.of("heartbeat", "cl_status", "hb_standby", "hb_takeover", "ha")) {
                 Files.createSymbolicLink(sbin.resolve(name), Path.of(Program.JAVA.command(name)));
@@ -141,7 +141,7 @@ class DaemonControlIT {
                     start) [ -e %1$s/quick ] || sleep 600 ;;
                     esac
                     """
-                            .formatted(sandbox.folder));
+                            .formatted(sandbox.directory));
             sandbox.start();
             Await.until(
                     "the start runs",

@@ -6,17 +6,17 @@ import heartbeat4j.core.message.Body;
 
 import org.junit.jupiter.api.Test;
 
-/** Each node says how long a silence proves it dead, and the other one goes by that. */
+/** Each node advertises its deadtime, and its peer uses that value to declare it dead. */
 @LabTest
 class DeadtimeIT {
     @Test
-    void eachIsJudgedByTheDeadtimeThatItAnnounced() {
+    void eachNodeTimesOutAfterItsAdvertisedDeadtime() {
         try (Cluster cluster = Cluster.build(Pair.CJ, "off", 1)) {
             LabHost c = cluster.primary;
             LabHost java = cluster.secondary;
             c.write("ha.d/ha.cf", "rw-r--r--", config(12));
             java.write("ha.d/ha.cf", "rw-r--r--", config(3));
-            cluster.started();
+            cluster.startAndAwaitGroups();
             WireTap tap = WireTap.open(cluster.lab);
             cluster.lab.await("a beat", () -> tap.count(java, Body.Status.class) > 0);
 

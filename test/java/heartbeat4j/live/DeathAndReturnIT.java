@@ -40,7 +40,7 @@ class DeathAndReturnIT {
         rows.assertNotBefore(INITDEAD);
         assertEquals("dead", rows.nodeStatus(rows.primary, "secondary"));
         rows.awaitAll(rows.primary);
-        rows.record(2, rows.took());
+        rows.record(2, rows.elapsedRemark());
         rows.record(2, rows.primary, "all at once, not in transition for ten seconds more");
     }
 
@@ -50,7 +50,7 @@ class DeathAndReturnIT {
         rows.awaitMoves("s", "primary s1 stop", "secondary s1 start");
         rows.awaitRscStatus("local", "local");
         rows.awaitMoves("p");
-        rows.record(3, rows.took());
+        rows.record(3, rows.elapsedRemark());
     }
 
     private static void powerCutOfPrimaryAndReturn(RowCluster rows) {
@@ -65,16 +65,16 @@ class DeathAndReturnIT {
         rows.recordPowerCut(rows.primary);
         rows.mark();
         rows.primary.startDaemon();
-        rows.awaitMoves("p", PlannedMovesIT.HOME);
+        rows.awaitMoves("p", PlannedMovesIT.TO_PRIMARY);
         rows.awaitRscStatus("local", "local");
         rows.awaitMoves("s");
-        rows.record(5, rows.took());
+        rows.record(5, rows.elapsedRemark());
     }
 
     private static void standbyIsNoReasonToFailBack(RowCluster rows) {
         rows.mark();
         rows.primary.command("hb_standby", "all").mustSucceed();
-        rows.awaitMoves("p", PlannedMovesIT.AWAY);
+        rows.awaitMoves("p", PlannedMovesIT.TO_SECONDARY);
         rows.awaitRscStatus("none", "all");
         rows.assertMovedAfter(Duration.ofSeconds(8), 4);
         rows.awaitRscStatus("none", "all");
@@ -120,7 +120,7 @@ class DeathAndReturnIT {
                 rows -> {
                     rows.coldStart();
                     killAndReturn(rows);
-                    if (pair.mixed()) {
+                    if (pair.isMixed()) {
                         failBackManually(rows);
                         killOfSecondaryAndReturn(rows);
                     }
@@ -136,7 +136,7 @@ class DeathAndReturnIT {
         rows.awaitAll(rows.secondary);
         rows.awaitMoves("s");
         rows.awaitLog(rows.secondary, "node primary: is dead");
-        rows.record(4, rows.took());
+        rows.record(4, rows.elapsedRemark());
 
         rows.mark();
         rows.primary.startDaemon();

@@ -50,7 +50,7 @@ class DemoIT {
                         + "  for at in $(type -ap $tool | xargs -r readlink -f | sort -u); do"
                         + "    mount --bind /dev/null $at || exit 9; done; done;"
                         + "! ping -c1 127.0.0.1 && exec \"$@\"";
-        long before = demoFolders();
+        long before = countDemoDirectories();
 
         String text = demo("unshare", "-m", "bash", "-c", hide, "bash").mustSucceed().text();
 
@@ -60,10 +60,10 @@ class DemoIT {
         assertTrue(end.contains("client: answered by primary"), text);
         String manual = end.lines().toList().getLast().replaceAll(".* in ", "");
         assertTrue(Files.readString(Path.of(manual)).contains("\n## Two hosts\n"), manual);
-        assertEquals(before, demoFolders());
+        assertEquals(before, countDemoDirectories());
     }
 
-    private static long demoFolders() throws IOException {
+    private static long countDemoDirectories() throws IOException {
         try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
             return files.filter(f -> f.getFileName().toString().startsWith("heartbeat-demo-"))
                     .filter(f -> Files.isReadable(f.resolve("demo/names")))

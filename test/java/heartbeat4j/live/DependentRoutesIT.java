@@ -38,7 +38,7 @@ class DependentRoutesIT {
                 writeResources(host, 24);
             }
             String original = routes(primary, "main");
-            cluster.started();
+            cluster.startAndAwaitGroups();
             lab.await("both routes have a backup", () -> backups(primary) == 2);
 
             for (LabHost host : lab.hosts()) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.IOException;
 import java.util.List;
 
-/** Only a part of Bouncy Castle is installed: it has what each method of signing needs. */
+/** The installed subset of Bouncy Castle supports every signing method. */
 class DigestsIT {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CRC")

@@ -42,7 +42,7 @@ final class DirectorBench {
             """;
 
     /** The configuration for timing health checks; ldirectord accepts it too. */
-    private static final String LOOKS =
+    private static final String DETECTION_SERVICES =
             """
             checkinterval = 1
             checktimeout = 2
@@ -73,16 +73,16 @@ final class DirectorBench {
             return;
         }
         try (Lab lab = BalancerLab.build()) {
-            BalancerLab.behind(lab.host("web1"));
-            BalancerLab.behind(lab.host("web2"));
+            BalancerLab.routeThroughBalancers(lab.host("web1"));
+            BalancerLab.routeThroughBalancers(lab.host("web2"));
             BalancerLab.start(lab, SMALL.formatted("wrr"));
             lab.await("web1 serves", () -> serves(lab, "web1"));
             lab.await("web2 serves", () -> serves(lab, "web2"));
             DirectorBench bench = new DirectorBench(lab);
             if (parts.contains("scale")) {
-                bench.scale();
+                bench.measureScale();
             } else {
-                bench.all();
+                bench.measureAll();
             }
         }
     }
@@ -92,64 +92,65 @@ final class DirectorBench {
         return page.equals(name);
     }
 
-    private void all() throws Exception {
-        say("requests by weight 5 : 3, scheduler wrr", "" + requests().all());
+    private void measureAll() throws Exception {
+        printResult("requests by weight 5 : 3, scheduler wrr", "" + requests().awaitAll());
         setFile(SMALL.formatted("random"));
         reload(alice);
-        say("requests by weight 5 : 3, scheduler random", "" + requests().all());
+        printResult("requests by weight 5 : 3, scheduler random", "" + requests().awaitAll());
         setFile(SMALL.formatted("wrr"));
         reload(alice);
-        during("a server is drained and made ready", this::drain);
-        during("the file is read anew with other weights", this::changeWeights);
-        during("hb_standby all", this::handOver);
-        deadServers("", "");
-        deadServers("passive = yes\n", ", with passive");
-        looks();
-        scale();
+        measureFailuresDuring("a server is drained and made ready", this::drain);
+        measureFailuresDuring("the file is read anew with other weights", this::changeWeights);
+        measureFailuresDuring("hb_standby all", this::handOver);
+        measureDeadServers("", "");
+        measureDeadServers("passive = yes\n", ", with passive");
+        measureDetection();
+        measureScale();
     }
 
     // --- dead servers --------------------------------------------------------------------------
 
-    private void deadServers(String words, String which) throws Exception {
-        setFile(words + SMALL.formatted("wrr"));
+    private void measureDeadServers(String directives, String titleSuffix) throws Exception {
+        setFile(directives + SMALL.formatted("wrr"));
         reload(alice);
         reload(bob);
         LabHost web = lab.host("web1");
         for (int i = 0; i < ROUNDS; i++) {
-            connectionsTo("a server that refuses" + which, () -> WebServer.run(web, "-s", "stop"));
+            measureLostConnections(
+                    "a server that refuses" + titleSuffix, () -> WebServer.run(web, "-s", "stop"));
             BalancerLab.serve(web, "200 ok");
-            awaitIn(true);
+            awaitInService(true);
         }
         for (int i = 0; i < ROUNDS; i++) {
-            connectionsTo("a server without power" + which, web::powerCut);
+            measureLostConnections("a server without power" + titleSuffix, web::powerCut);
             web.powerOn();
             BalancerLab.serve(web, "200 ok");
-            BalancerLab.behind(web);
-            awaitIn(true);
+            BalancerLab.routeThroughBalancers(web);
+            awaitInService(true);
         }
     }
 
-    private void connectionsTo(String what, Runnable death) throws Exception {
+    private void measureLostConnections(String what, Runnable death) throws Exception {
         BalancerProbe probe = BalancerProbe.start(lab.client(), VIRTUAL);
         // The load balancer must first learn the normal response time.
         pause(2000);
         death.run();
-        awaitIn(false);
-        say("new connections go to " + what + " for", probe.end().toMillis() + " ms");
+        awaitInService(false);
+        printResult("new connections go to " + what + " for", probe.end().toMillis() + " ms");
     }
 
-    private void awaitIn(boolean expected) {
-        until(() -> isIn() == expected);
+    private void awaitInService(boolean expected) {
+        until(() -> isInService() == expected);
     }
 
     /** Asks the owner whether the first real server is enabled; its log omits repetitions. */
-    private boolean isIn() {
+    private boolean isInService() {
         LabHost owner = alice.holds(VIRTUAL) ? alice : bob;
         long process =
-                new HostNamespaces(lab.folder().resolve(owner.name())).process().orElseThrow();
+                new HostNamespaces(lab.directory().resolve(owner.name())).process().orElseThrow();
         String inHost = RuntimePaths.of(Map.of()).controlSocket().toString();
         Path socket = Path.of("/proc", Long.toString(process), "root", inHost);
-        return ControlClient.ask(socket, new ControlRequest.Balancer())
+        return ControlClient.send(socket, new ControlRequest.Balancer())
                         instanceof ControlResult.Answered(List<String> lines)
                 && JsonParser.parseString(String.join("", lines))
                         .getAsJsonObject()
@@ -165,19 +166,19 @@ final class DirectorBench {
     }
 
     /** Times the detection of a stopped real server, with and without unresponsive others. */
-    private void looks() {
+    private void measureDetection() {
         for (String others : List.of("", "    real = 192.0.2.201->192.0.2.205:80 masq\n")) {
-            String file = LOOKS.formatted(others);
+            String file = DETECTION_SERVICES.formatted(others);
             String what =
                     "a stopped server is out after" + (others.isEmpty() ? "" : ", 5 others silent");
             setFile(file);
             reload(alice);
             reload(bob);
-            say(what, slowest(this::isIn));
-            if (LdirectordRunner.installed(alice)) {
-                LdirectordRunner rival = LdirectordRunner.start(alice, file);
-                say(what + ": ldirectord", slowest(() -> rival.has("192.0.2.7:80")));
-                rival.end();
+            printResult(what, slowest(this::isInService));
+            if (LdirectordRunner.isInstalled(alice)) {
+                LdirectordRunner ldirectord = LdirectordRunner.start(alice, file);
+                printResult(what + ": ldirectord", slowest(() -> ldirectord.has("192.0.2.7:80")));
+                ldirectord.end();
             }
         }
     }
@@ -200,7 +201,7 @@ final class DirectorBench {
 
     // --- requests ------------------------------------------------------------------------------
 
-    static void say(String what, String figure) {
+    static void printResult(String what, String figure) {
         System.out.printf("%-58s %s%n", what, figure);
     }
 
@@ -210,10 +211,10 @@ final class DirectorBench {
 
     /** A change that is made under load; it receives the number of the round. */
     private interface Change {
-        void make(int turn) throws Exception;
+        void make(int round) throws Exception;
     }
 
-    private void during(String what, Change change) throws Exception {
+    private void measureFailuresDuring(String what, Change change) throws Exception {
         RequestLoad load = RequestLoad.start(lab.client(), VIRTUAL, LOAD_MAX);
         for (int i = 0; i < ROUNDS; i++) {
             change.make(i);
@@ -221,23 +222,23 @@ final class DirectorBench {
         int answered = load.end().values().stream().mapToInt(Integer::intValue).sum();
         Map<String, Integer> failed = load.failures();
         int failures = failed.values().stream().mapToInt(Integer::intValue).sum();
-        say(
+        printResult(
                 "failed requests, %d times %s".formatted(ROUNDS, what),
                 "%d of %d %s"
                         .formatted(failures, answered + failures, failed.isEmpty() ? "" : failed));
     }
 
-    private void drain(int turn) {
+    private void drain(int round) {
         alice.command("ha", "director", "drain", "192.0.2.7").mustSucceed();
         alice.command("ha", "director", "ready", "192.0.2.7").mustSucceed();
     }
 
-    private void changeWeights(int turn) {
-        setFile(SMALL.formatted("wrr").replace("masq 5", "masq " + (turn + 1)));
+    private void changeWeights(int round) {
+        setFile(SMALL.formatted("wrr").replace("masq 5", "masq " + (round + 1)));
         reload(alice);
     }
 
-    private void handOver(int turn) {
+    private void handOver(int round) {
         LabHost owner = alice.holds(VIRTUAL) ? alice : bob;
         LabHost next = owner == alice ? bob : alice;
         owner.command("hb_standby", "all").mustSucceed();
@@ -257,28 +258,30 @@ final class DirectorBench {
 
     // --- thousands of services -----------------------------------------------------------------
 
-    private void scale() throws Exception {
+    private void measureScale() throws Exception {
         // The daemon sizes its memory for the real servers that are configured when it starts.
         String before = alice.read("ha.d/ldirectord.cf");
-        setFile(large(1));
+        setFile(largeConfiguration(1));
         alice.command("ha", "restart", "--within", "60").mustSucceed();
         setFile(before);
         reload(alice);
         alice.runInBackground("rules", "stdbuf", "-oL", "nft", "monitor", "rules");
         pause(5000);
-        say("heartbeat -r itself takes", seconds(() -> reload(alice)));
+        printResult("heartbeat -r itself takes", seconds(() -> reload(alice)));
         String all = "%d services with %d servers".formatted(SERVICES, SERVICES * SERVERS_EACH);
-        say(all + " are loaded within", seconds(() -> readLarge(1)));
-        say("the same file with one other weight is in force after", seconds(() -> readLarge(7)));
+        printResult(all + " are loaded within", seconds(() -> loadLargeConfiguration(1)));
+        printResult(
+                "the same file with one other weight is in force after",
+                seconds(() -> loadLargeConfiguration(7)));
     }
 
     /**
      * Reloads, and waits for the last service's new rule. It reads the output of nft monitor,
      * because nft loads all real servers before it lists a rule.
      */
-    private void readLarge(int lastWeight) {
+    private void loadLargeConfiguration(int lastWeight) {
         long before = lastRules();
-        setFile(large(lastWeight));
+        setFile(largeConfiguration(lastWeight));
         reload(alice);
         until(() -> lastRules() > before);
     }
@@ -289,7 +292,7 @@ final class DirectorBench {
     }
 
     /** A large configuration without health checks: its real servers do not exist. */
-    private static String large(int lastWeight) {
+    private static String largeConfiguration(int lastWeight) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < SERVICES; i++) {
             text.append("virtual = 198.51.%d.%d:80\n".formatted(101 + i / 250, 1 + i % 250));

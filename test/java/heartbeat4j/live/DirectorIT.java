@@ -2,7 +2,7 @@ package heartbeat4j.live;
 
 import static heartbeat4j.live.BalancerLab.HARESOURCES;
 import static heartbeat4j.live.BalancerLab.VIRTUAL;
-import static heartbeat4j.live.BalancerLab.behind;
+import static heartbeat4j.live.BalancerLab.routeThroughBalancers;
 import static heartbeat4j.live.BalancerLab.serve;
 import static heartbeat4j.live.BalancerLab.start;
 import static heartbeat4j.live.BalancerLab.view;
@@ -100,8 +100,8 @@ class DirectorIT {
             LabHost alice = lab.host("alice");
             LabHost first = lab.host("web1");
             LabHost second = lab.host("web2");
-            behind(first);
-            behind(second);
+            routeThroughBalancers(first);
+            routeThroughBalancers(second);
             start(lab, SERVICES);
             awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
 
@@ -167,7 +167,7 @@ class DirectorIT {
             }
             """;
 
-    private static String imported(LabHost host) {
+    private static String importKeepalived(LabHost host) {
         host.write("ha.d/keepalived.conf", BalancerLab.READABLE, KEEPALIVED);
         host.command("ha", "import", "-o", "/run/made", "/etc/ha.d/keepalived.conf").mustSucceed();
         return host.run("cat", "/run/made/ldirectord.cf").text();
@@ -176,8 +176,8 @@ class DirectorIT {
     @Test
     void passiveChecksAndAnImportedKeepalivedConfigurationRemoveFailedServers() {
         try (Lab lab = build()) {
-            behind(lab.host("web1"));
-            behind(lab.host("web2"));
+            routeThroughBalancers(lab.host("web1"));
+            routeThroughBalancers(lab.host("web2"));
             // No fallback yet: the imported one must not depend on what another has set up.
             String services = SERVICES.replaceFirst(" +fallback = .*\n", "");
             start(lab, "passive = yes\n" + services.replace("interval = 1", "interval = 3600"));
@@ -206,7 +206,7 @@ class DirectorIT {
     private static void keepalivedConfigurationServesUnchanged(Lab lab) {
         LabHost alice = lab.host("alice");
         LabHost first = lab.host("web1");
-        reloadBoth(lab, imported(alice), VIRTUAL + ":80 tcp lc");
+        reloadBoth(lab, importKeepalived(alice), VIRTUAL + ":80 tcp lc");
         alice.command("ha", "check").mustSucceed();
         lab.await("both serve", () -> answers(lab).keySet().equals(Set.of("web1", "web2")));
 
@@ -229,12 +229,12 @@ class DirectorIT {
         for (LabHost host : List.of(lab.host("alice"), lab.host("bob"))) {
             reload(host, services);
             awaitView(lab, host, newService);
-            lab.await("all are checked", () -> allChecked(view(lab, host)));
+            lab.await("all are checked", () -> areAllChecked(view(lab, host)));
         }
     }
 
     /** Whether all real servers have a health check result. */
-    private static boolean allChecked(String view) {
+    private static boolean areAllChecked(String view) {
         return view.contains(" weight ") && !view.contains(ProductText.SERVER_UNKNOWN.text());
     }
 
@@ -246,8 +246,8 @@ class DirectorIT {
     @Test
     void connectionsSurvivePlannedMovesAndAPowerCut() throws Exception {
         try (Lab lab = build()) {
-            behind(lab.host("web1"));
-            behind(lab.host("web2"));
+            routeThroughBalancers(lab.host("web1"));
+            routeThroughBalancers(lab.host("web2"));
             start(
                     lab,
                     HARESOURCES.replace(" 192.", " " + SECOND_VIRTUAL + "/24/eth0 192."),
@@ -356,8 +356,8 @@ class DirectorIT {
         try (Lab lab = build()) {
             LabHost alice = lab.host("alice");
             LabHost bob = lab.host("bob");
-            behind(lab.host("web1"));
-            behind(lab.host("web2"));
+            routeThroughBalancers(lab.host("web1"));
+            routeThroughBalancers(lab.host("web2"));
             lab.host("web2")
                     .run("ip", "route", "replace", "default", "via", "192.0.2.101")
                     .mustSucceed();
@@ -395,7 +395,7 @@ class DirectorIT {
         assertEquals("{web2=10}", answers(lab).toString(), "as before, without a gap");
         awaitView(lab, alice, "active here");
         // Until then the kernel has the old daemon's rules, and no server is shown as drained.
-        lab.await("all are checked", () -> allChecked(view(lab, alice)));
+        lab.await("all are checked", () -> areAllChecked(view(lab, alice)));
         awaitAnswers(lab, "the override still applies", "{web2=10}");
         String view = alice.command("ha", "director").text();
         assertTrue(view.contains(ProductText.SERVER_DRAINED.text()), view);
@@ -431,7 +431,7 @@ class DirectorIT {
                 () -> {
                     String view = view(lab, alice);
                     return view.contains("standby here")
-                            && allChecked(view)
+                            && areAllChecked(view)
                             && !view.contains(ProductText.SERVER_DRAINED.text());
                 });
     }

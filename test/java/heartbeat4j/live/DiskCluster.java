@@ -43,7 +43,7 @@ final class DiskCluster implements AutoCloseable {
         List<String> names = NAMES.subList(0, nodes);
         lab = Lab.build(Pair.JJ, 1, NAMES.subList(0, nodes + spares).toArray(String[]::new));
         members = lab.hosts().subList(0, nodes);
-        disk = lab.folder().resolve("shared-disk");
+        disk = lab.directory().resolve("shared-disk");
         List<String> owners =
                 names.stream().filter(n -> !directives.contains("witness " + n)).toList();
         String config =
@@ -61,12 +61,12 @@ final class DiskCluster implements AutoCloseable {
                         .formatted(String.join(" ", owners), directives);
         try {
             Files.createFile(disk);
-            String writer = Files.readString(Lab.FOLDER.resolve("Writer"));
+            String writer = Files.readString(Lab.DIRECTORY.resolve("Writer"));
             for (LabHost host : lab.hosts()) {
                 host.write("ha.d/ha.cf", "rw-r--r--", config);
                 host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
                 host.write("ha.d/haresources", "rw-r--r--", haresources);
-                host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.svc());
+                host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.serviceScript());
                 host.write("ha.d/resource.d/Writer", "rwxr-xr-x", writer);
                 host.run("ln", "-s", disk.toString(), "/etc/ha.d/shared-disk").mustSucceed();
             }
@@ -120,14 +120,14 @@ final class DiskCluster implements AutoCloseable {
 
     /** Starts no process, unlike {@link LabHost#daemonRuns}: every recovery polls it. */
     boolean daemonRuns(LabHost host) {
-        HostNamespaces inside = new HostNamespaces(lab.folder().resolve(host.name()));
+        HostNamespaces inside = new HostNamespaces(lab.directory().resolve(host.name()));
         return inside.read("/run/lab-daemon.pid")
                 .filter(pid -> inside.has("/proc/" + pid.strip() + "/cwd"))
                 .isPresent();
     }
 
     private boolean seesAll(LabHost host) {
-        return others(host).stream().allMatch(other -> host.sees(other).equals("active"));
+        return others(host).stream().allMatch(other -> host.statusOf(other).equals("active"));
     }
 
     /** Whether records have arrived since the file was last read. */

@@ -64,8 +64,10 @@ class DopdIT {
             cluster.lab.await(
                     "the nodes see each other",
                     () ->
-                            cluster.primary.sees(cluster.secondary).equals("active")
-                                    && cluster.secondary.sees(cluster.primary).equals("active"));
+                            cluster.primary.statusOf(cluster.secondary).equals("active")
+                                    && cluster.secondary
+                                            .statusOf(cluster.primary)
+                                            .equals("active"));
             return cluster;
         } catch (Throwable e) {
             cluster.close();
@@ -206,7 +208,7 @@ class DopdIT {
     private static void deadPeerAndMissingDopdAreFailures(Cluster cluster) {
         LabHost host = cluster.primary;
         cluster.secondary.powerCut();
-        cluster.lab.await("it is dead", () -> host.sees(cluster.secondary).equals("dead"));
+        cluster.lab.await("it is dead", () -> host.statusOf(cluster.secondary).equals("dead"));
         Shell.Output dead = host.run(OUTDATER, "-p", "secondary", "-r", "exit0");
         assertEquals(5, dead.exit());
         assertFalse(dead.text().contains(ProductText.DOPD_TIMED_OUT.text()), dead::text);

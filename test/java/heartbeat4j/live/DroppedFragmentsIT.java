@@ -30,7 +30,7 @@ class DroppedFragmentsIT {
                 host.run("nft", RULES).mustSucceed();
                 host.write("ha.d/haresources", "rw-r--r--", lines);
             }
-            cluster.started();
+            cluster.startAndAwaitGroups();
 
             for (LabHost host : cluster.lab.hosts()) {
                 host.write(

@@ -38,7 +38,7 @@ class DualStackIT {
     }
 
     /** The client plays a host outside the cluster. */
-    private void conflictingHost(String verb, String address) {
+    private void changeConflictingAddress(String verb, String address) {
         String prefix = address.equals(V6) ? "/64" : "/24";
         cluster.lab.client().run("ip", "addr", verb, address + prefix, "dev", "br0").mustSucceed();
     }
@@ -53,8 +53,8 @@ class DualStackIT {
 
     @Test
     void theGroupStartsWithoutItsIpv4Address() {
-        conflictingHost("add", V4);
-        cluster.started();
+        changeConflictingAddress("add", V4);
+        cluster.startAndAwaitGroups();
 
         theMissingAddressIsAddedWithoutARestart(V4, 0);
     }
@@ -64,7 +64,7 @@ class DualStackIT {
         withoutBothAddressesTheGroupDoesNotStart();
 
         int logged = cluster.primary.log("ha-log").length();
-        conflictingHost("del", V4);
+        changeConflictingAddress("del", V4);
         cluster.primary.command("hb_takeover", "local").mustSucceed();
         cluster.awaitOwner("p", cluster.primary);
         cluster.awaitRscStatus("local", "local");
@@ -84,7 +84,7 @@ class DualStackIT {
         String explained = ha("explain");
         assertTrue(explained.contains("address " + taken + " " + MISSING), explained);
 
-        conflictingHost("del", taken);
+        changeConflictingAddress("del", taken);
 
         cluster.lab.await("it has both", () -> has(V4) && has(V6));
         cluster.lab.await(
@@ -104,8 +104,8 @@ class DualStackIT {
     }
 
     private void withoutBothAddressesTheGroupDoesNotStart() {
-        conflictingHost("add", V4);
-        conflictingHost("add", V6);
+        changeConflictingAddress("add", V4);
+        changeConflictingAddress("add", V6);
         cluster.primary.startDaemon();
         cluster.secondary.startDaemon();
 

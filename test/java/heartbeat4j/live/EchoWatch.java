@@ -1,7 +1,7 @@
 package heartbeat4j.live;
 
 import heartbeat4j.host.Ip;
-import heartbeat4j.host.packet.EchoQuestions;
+import heartbeat4j.host.packet.EchoQuerier;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,9 +41,9 @@ final class EchoWatch implements AutoCloseable {
     static EchoWatch start(Lab lab, List<String> addresses, Duration interval) {
         EchoWatch watch = new EchoWatch(interval);
         addresses.forEach(address -> watch.seen.put(Ip.of(address), new Seen()));
-        EchoQuestions questions = lab.client().inNetwork(EchoQuestions::open);
-        watch.begin("asks", () -> watch.ask(questions));
-        watch.begin("hears", () -> watch.hear(questions));
+        EchoQuerier pinger = lab.client().inNetwork(EchoQuerier::open);
+        watch.begin("asks", () -> watch.sendRequests(pinger));
+        watch.begin("hears", () -> watch.receiveReplies(pinger));
         return watch;
     }
 
@@ -64,31 +64,30 @@ final class EchoWatch implements AutoCloseable {
     }
 
     /** Spreads the echo requests over the interval, like those of many clients. */
-    private void ask(EchoQuestions questions) {
+    private void sendRequests(EchoQuerier pinger) {
         List<InetAddress> addresses = List.copyOf(seen.keySet());
         long next = System.nanoTime();
         for (int i = 0; !closing; i++) {
-            questions.ask(addresses.get(i % addresses.size()));
+            pinger.sendRequest(addresses.get(i % addresses.size()));
             next += interval.toNanos() / addresses.size();
             LockSupport.parkNanos(next - System.nanoTime());
         }
     }
 
-    private void hear(EchoQuestions questions) throws IOException {
-        try (questions) {
+    private void receiveReplies(EchoQuerier pinger) throws IOException {
+        try (pinger) {
             while (!closing) {
-                questions
-                        .hear()
+                pinger.receive()
                         .ifPresent(
                                 answer ->
-                                        note(
+                                        recordReply(
                                                 answer.address(),
                                                 answer.timeToLive() - TIME_TO_LIVE_OF_FIRST));
             }
         }
     }
 
-    private synchronized void note(InetAddress address, int host) {
+    private synchronized void recordReply(InetAddress address, int host) {
         Seen one = seen.get(address);
         long now = System.nanoTime();
         if (host != one.host) {
@@ -106,8 +105,8 @@ final class EchoWatch implements AutoCloseable {
     }
 
     /** Whether all addresses are answered by that host of the lab, counted from 0. */
-    synchronized boolean all(int host) {
-        check();
+    synchronized boolean areAllAnsweredBy(int host) {
+        assertNotFailed();
         long old = System.nanoTime() - 10 * interval.toNanos();
         return seen.values().stream().allMatch(one -> one.host == host && one.last - old > 0);
     }
@@ -123,7 +122,7 @@ final class EchoWatch implements AutoCloseable {
     }
 
     /** A watch that has failed must not be mistaken for one that is still waiting. */
-    private void check() {
+    private void assertNotFailed() {
         if (failure != null) {
             throw new AssertionError("the client has failed", failure);
         }

@@ -13,20 +13,20 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** An update exchanges Java and heartbeat's own jars below a running daemon. */
+/** An update replaces the JVM and the daemon's jars while the daemon runs. */
 @LabTest
 class ExchangedFilesIT {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void daemonWhoseJavaAndJarsAreGoneTakesOverAnswersAndStops() throws IOException {
         try (Cluster cluster =
                 Cluster.build("off", 1, "compression bz2", "metrics 127.0.0.1:9694")) {
             LabHost survivor = cluster.secondary;
-            survivor.setDaemon(ownCopies());
-            cluster.started();
+            survivor.setDaemon(installPrivateCopies());
+            cluster.startAndAwaitGroups();
 
-            exchange();
+            replaceFiles();
             cluster.primary.powerCut();
 
             cluster.awaitAll(survivor);
@@ -44,27 +44,29 @@ class ExchangedFilesIT {
         }
     }
 
-    /** A daemon from a program and a Java that nobody else uses. */
-    private List<String> ownCopies() {
+    /**
+     * Copies the build and the JVM, and returns the command that starts a daemon from these copies.
+     */
+    private List<String> installPrivateCopies() {
         copy(Path.of(System.getProperty("java.home")), "java");
         copy(Program.HOME.toAbsolutePath(), "heartbeat");
         return List.of(
                 "env",
-                "JAVA_HOME=" + folder.resolve("java"),
-                folder.resolve("heartbeat/bin/heartbeat").toString(),
+                "JAVA_HOME=" + directory.resolve("java"),
+                directory.resolve("heartbeat/bin/heartbeat").toString(),
                 "-f");
     }
 
     private void copy(Path from, String name) {
-        Shell.run(List.of("cp", "-a", from.toString(), folder.resolve(name).toString()))
+        Shell.run(List.of("cp", "-a", from.toString(), directory.resolve(name).toString()))
                 .mustSucceed();
     }
 
-    /** Java as a package manager does it, the jars as "cp" does it: in place. */
-    private void exchange() throws IOException {
-        Shell.run(List.of("rm", "-r", folder.resolve("java").toString())).mustSucceed();
+    /** Deletes the JVM, as a package manager does, and overwrites the jars in place, as cp does. */
+    private void replaceFiles() throws IOException {
+        Shell.run(List.of("rm", "-r", directory.resolve("java").toString())).mustSucceed();
         try (DirectoryStream<Path> jars =
-                Files.newDirectoryStream(folder.resolve("heartbeat/lib"), "*.jar")) {
+                Files.newDirectoryStream(directory.resolve("heartbeat/lib"), "*.jar")) {
             for (Path jar : jars) {
                 byte[] other = new byte[(int) Files.size(jar)];
                 Arrays.fill(other, (byte) 'x');

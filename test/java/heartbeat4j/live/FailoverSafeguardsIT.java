@@ -84,7 +84,7 @@ class FailoverSafeguardsIT {
 
     @Test
     void localFaultsAreReportedUntilTheNodeHasRecovered() {
-        try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2).started()) {
+        try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2).startAndAwaitGroups()) {
             aStalledEventLoopDegradesLocalHealthForAWhile(cluster);
             aMissingCarrierIsReportedWhileItLasts(cluster);
         }
@@ -92,7 +92,7 @@ class FailoverSafeguardsIT {
 
     private static void aStalledEventLoopDegradesLocalHealthForAWhile(Cluster cluster) {
         for (int i = 0; i < 2; i++) {
-            Fault.STALL.strike(cluster.primary);
+            Fault.STALL.inject(cluster.primary);
             cluster.primary.run("sleep", "1");
             Fault.STALL.repair(cluster.primary);
             cluster.primary.run("sleep", "1");
@@ -123,10 +123,10 @@ class FailoverSafeguardsIT {
     @Test
     void failbackOfAFlappingGroupIsDeferred() {
         try (Cluster cluster = Cluster.running(Pair.JJ, "on", "flap_damping 3 60")) {
-            diesAndReturns(cluster);
+            powerCyclePrimary(cluster);
             cluster.awaitRscStatus("local", "local");
 
-            diesAndReturns(cluster);
+            powerCyclePrimary(cluster);
 
             cluster.lab.await("it is held", () -> shows(cluster.secondary, "3 moves in 1 min"));
             cluster.awaitOwner("p", cluster.secondary);
@@ -136,7 +136,7 @@ class FailoverSafeguardsIT {
         }
     }
 
-    private static void diesAndReturns(Cluster cluster) {
+    private static void powerCyclePrimary(Cluster cluster) {
         cluster.primary.powerCut();
         cluster.awaitOwner("p", cluster.secondary);
         cluster.primary.powerOn();

@@ -15,28 +15,31 @@ enum Fault {
     CLUSTER_CUT("cable of the cluster network pulled", cut("eth1", "both"), heal("eth1")),
     SERVICE_CUT("cable of the service network pulled", cut("eth0", "both"), heal("eth0")),
     ALL_CUT("both cables pulled", Fault::cutAll, Fault::healAll),
-    PARTED("cluster network loses everything, carrier stays", Fault::part, heal("eth1")),
+    PARTED("cluster network loses everything, carrier stays", Fault::partition, heal("eth1")),
     MUTE("cluster network one-way: the owner is not heard", cut("eth1", "out"), heal("eth1")),
     DEAF("cluster network one-way: the owner hears nothing", cut("eth1", "in"), heal("eth1")),
-    ALL_MUTE("all networks one-way: nothing leaves the owner", Fault::muteAll, Fault::healAll),
+    ALL_MUTE(
+            "all networks one-way: nothing leaves the owner",
+            Fault::cutAllOutbound,
+            Fault::healAll),
     DOWN("ip link set eth0 down", Fault::down, Fault::up),
     RENAMED("eth0 is renamed", Fault::rename, Fault::renameBack),
-    REMOVED("eth0 is taken out", host -> host.removeCard("eth0"), Fault::insert),
+    REMOVED("eth0 is taken out", host -> host.removeInterface("eth0"), Fault::insert),
     LATE_CARD("boots without eth0", Fault::bootWithoutCard, Fault::insert),
     ADDRESSES_DELETED("ip addr del of its floating addresses", Fault::deleteAddresses, _ -> {});
 
     private final String text;
-    private final Consumer<LabHost> strike;
+    private final Consumer<LabHost> injection;
     private final Consumer<LabHost> repair;
 
-    Fault(String text, Consumer<LabHost> strike, Consumer<LabHost> repair) {
+    Fault(String text, Consumer<LabHost> injection, Consumer<LabHost> repair) {
         this.text = text;
-        this.strike = strike;
+        this.injection = injection;
         this.repair = repair;
     }
 
-    void strike(LabHost host) {
-        strike.accept(host);
+    void inject(LabHost host) {
+        injection.accept(host);
     }
 
     /** Repairs the fault, and restarts the daemon if the fault has terminated it. */
@@ -44,8 +47,8 @@ enum Fault {
         repair.accept(host);
     }
 
-    private static Consumer<LabHost> cut(String link, String way) {
-        return host -> host.cut(link, way);
+    private static Consumer<LabHost> cut(String link, String direction) {
+        return host -> host.cut(link, direction);
     }
 
     private static Consumer<LabHost> heal(String link) {
@@ -57,7 +60,7 @@ enum Fault {
         host.startDaemon();
     }
 
-    private static void part(LabHost host) {
+    private static void partition(LabHost host) {
         host.cut("eth1", "out");
         host.cut("eth1", "in");
     }
@@ -67,7 +70,7 @@ enum Fault {
         host.cut("eth0", "both");
     }
 
-    private static void muteAll(LabHost host) {
+    private static void cutAllOutbound(LabHost host) {
         host.cut("eth1", "out");
         host.cut("eth0", "out");
     }
@@ -99,13 +102,13 @@ enum Fault {
     }
 
     private static void insert(LabHost host) {
-        host.insertCard("eth0");
+        host.restoreInterface("eth0");
     }
 
     private static void bootWithoutCard(LabHost host) {
         host.powerCut();
         host.powerOn();
-        host.removeCard("eth0");
+        host.removeInterface("eth0");
         host.startDaemon();
     }
 

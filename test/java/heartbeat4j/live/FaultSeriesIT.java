@@ -17,19 +17,19 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Two daemons, two addresses, and one fault after the other on a host that chance picks. In the end
- * of each one host answers for each address; only where the hosts could not hear each other may two
- * have answered meanwhile.
+ * Injects a series of faults into random hosts of a pair with two addresses. After each fault,
+ * exactly one host must answer for each address. Two may have answered meanwhile only during a
+ * partition.
  */
 @LabTest
 class FaultSeriesIT {
     private static final String OTHER = "198.51.100.101";
     private static final Path REPORT = Path.of("target/fault-series.txt");
 
-    /** An address that is answered so long by one host alone does not move by itself any more. */
+    /** An address counts as stable once a single host has answered for it for this long. */
     private static final Duration STABLE = Duration.ofSeconds(2);
 
-    /** No node can hear the other one: without a third opinion both own everything. */
+    /** These faults interrupt the heartbeats on all links, so both nodes may own every group. */
     private static final Set<Fault> PARTITIONS = Set.of(Fault.ALL_CUT, Fault.ALL_MUTE);
 
     /** Short, and begun by an owner's lost address; then death by kill, freeze and stop. */
@@ -67,7 +67,7 @@ class FaultSeriesIT {
                     "rw-r--r--",
                     "primary %s/24/eth0 Svc::p\nsecondary %s/24/eth0 Svc::s\n"
                             .formatted(Cluster.FLOATING, OTHER));
-            host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.svc());
+            host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.serviceScript());
         }
         return lab;
     }
@@ -75,7 +75,7 @@ class FaultSeriesIT {
     private void play(Lab lab, Map<String, ArpWatch> watches, Step step) throws IOException {
         LabHost host = lab.host(step.host());
         long begin = ArpWatch.mark();
-        step.fault().strike(host);
+        step.fault().inject(host);
         sleepUntil(begin + step.length().toNanos());
         step.fault().repair(host);
         long repaired = ArpWatch.mark();
@@ -95,7 +95,7 @@ class FaultSeriesIT {
                         () ->
                                 assertEquals(
                                         Duration.ZERO,
-                                        seen.twice(),
+                                        seen.overlapTime(),
                                         () -> context + lab.diagnostics()));
             }
         }
@@ -103,7 +103,7 @@ class FaultSeriesIT {
 
     private static String summary(String address, AnswerTimeline.Part seen) {
         return "; %s: two owners %d ms, none %d ms"
-                .formatted(address, seen.twice().toMillis(), seen.nobody().toMillis());
+                .formatted(address, seen.overlapTime().toMillis(), seen.outageTime().toMillis());
     }
 
     private static void awaitOneOwnerEach(Lab lab, Map<String, ArpWatch> watches, String after) {
@@ -111,10 +111,10 @@ class FaultSeriesIT {
                 "each address has one owner, after " + after,
                 () ->
                         watches.values().stream().allMatch(w -> w.soleOwner(STABLE).isPresent())
-                                && lab.hosts().stream().allMatch(FaultSeriesIT::settled));
+                                && lab.hosts().stream().allMatch(FaultSeriesIT::isSettled));
     }
 
-    private static boolean settled(LabHost host) {
+    private static boolean isSettled(LabHost host) {
         return host.daemonRuns()
                 && Set.of("all", "local", "foreign", "none").contains(host.rscStatus());
     }

@@ -36,7 +36,7 @@ class FaultSeriesTest {
     }
 
     @Test
-    void aStepTellsHowItIsPlayedAgain() {
+    void replayCommandNamesSeedCountAndExcludedFaults() {
         FaultSeries series = new FaultSeries(7, 100, Set.of(Fault.STALL, Fault.KILL));
 
         assertEquals(

@@ -82,7 +82,7 @@ class FenceAgentIT {
 
     private static void startBmc(Cluster cluster) {
         LabHost host = cluster.lab.client();
-        String folder = cluster.lab.folder().resolve("bmc").toString();
+        String folder = cluster.lab.directory().resolve("bmc").toString();
         host.run("mkdir", folder).mustSucceed();
         host.runInBackground("bmc.log", "sh", "-c", BMC, folder, "1", Lab.ROUTER, PASSWORD);
         cluster.lab.await(
@@ -90,7 +90,7 @@ class FenceAgentIT {
     }
 
     private static List<String> requests(Cluster cluster) {
-        String file = cluster.lab.folder().resolve("bmc/requests").toString();
+        String file = cluster.lab.directory().resolve("bmc/requests").toString();
         return cluster.lab.client().run("cat", file).text().lines().toList();
     }
 
@@ -107,7 +107,7 @@ class FenceAgentIT {
             cluster.lab.hosts().forEach(host -> host.write("ha.d/ipmitool", "rwxr-xr-x", IPMITOOL));
             haCheckFindsAMisspelledOption(cluster.primary);
             startBmc(cluster);
-            cluster.started();
+            cluster.startAndAwaitGroups();
 
             aDryRunWaitsForADeviceThatIsSlowerThanOtherCommandsMayBe(cluster);
             aDeviceThatReportsARunningNodeAsOffIsCritical(cluster);
@@ -144,7 +144,7 @@ class FenceAgentIT {
     }
 
     private static void setPower(Cluster cluster, String state) {
-        String power = cluster.lab.folder().resolve("bmc/power").toString();
+        String power = cluster.lab.directory().resolve("bmc/power").toString();
         cluster.lab.client().run("sh", "-c", "echo $1 >\"$0\"", power, state).mustSucceed();
     }
 
@@ -194,7 +194,7 @@ class FenceAgentIT {
     void takeoverWaitsUntilAWrongPasswordIsCorrected() {
         try (Cluster cluster = cluster(WRONG_PASSWORD)) {
             startBmc(cluster);
-            cluster.started();
+            cluster.startAndAwaitGroups();
 
             aWrongPasswordIsReportedBeforeItIsNeededAndNothingIsTakenOver(cluster);
             anOwnerThatIsOffAlreadyIsTakenOver(cluster);

@@ -14,7 +14,7 @@ class FenceCommandIT {
     private static Cluster pair(String... lines) {
         Cluster cluster = Cluster.build(Pair.JJ, "off", 1, lines);
         PowerSwitch.install(cluster.lab);
-        return cluster.started();
+        return cluster.startAndAwaitGroups();
     }
 
     /** Boots the fenced primary and gives its group back to it. */
@@ -53,7 +53,7 @@ class FenceCommandIT {
         cluster.secondary.remove("ha.d/fence-fails");
         cluster.awaitAll(cluster.secondary);
 
-        assertEquals(List.of("primary"), power.cut());
+        assertEquals(List.of("primary"), power.fencedHosts());
         assertTrue(
                 cluster.secondary
                         .log("fence")
@@ -71,7 +71,7 @@ class FenceCommandIT {
             cluster.lab.await("primary is off", () -> cluster.primary.power().equals("off"));
             cluster.awaitAll(cluster.secondary);
 
-            assertEquals(List.of("primary"), power.cut());
+            assertEquals(List.of("primary"), power.fencedHosts());
             assertEquals("on", cluster.secondary.power());
         }
     }
@@ -84,12 +84,12 @@ class FenceCommandIT {
         assertNotEquals(0, secondary.command("ha", "fence", "primary").exit());
         Shell.Output own = secondary.command("ha", "fence", "--yes", "secondary");
         assertTrue(own.text().contains("cannot fence itself"), own.text());
-        assertEquals(List.of("primary"), power.cut(), "only the earlier fencing");
+        assertEquals(List.of("primary"), power.fencedHosts(), "only the earlier fencing");
 
         secondary.command("ha", "fence", "--yes", "primary").mustSucceed();
 
         cluster.awaitAll(secondary);
-        assertEquals(List.of("primary", "primary"), power.cut());
+        assertEquals(List.of("primary", "primary"), power.fencedHosts());
     }
 
     @Test
@@ -120,7 +120,7 @@ class FenceCommandIT {
 
         assertTrue(
                 cluster.primary.log("ha-log").contains("Resource STOP failure. Reboot required!"));
-        assertEquals(List.of("primary"), power.cut());
+        assertEquals(List.of("primary"), power.fencedHosts());
     }
 
     private static void aStopFailureRequestsFencingWithFenceMe(Cluster cluster, PowerSwitch power) {
@@ -130,7 +130,7 @@ class FenceCommandIT {
 
         cluster.awaitAll(cluster.secondary);
 
-        assertEquals(List.of("primary", "primary"), power.cut());
+        assertEquals(List.of("primary", "primary"), power.fencedHosts());
         String requests = cluster.secondary.log("fence").substring(logged);
         assertTrue(requests.contains("primary: it asks for it"), requests);
     }
@@ -146,7 +146,7 @@ class FenceCommandIT {
                         host.read("ha.d/ha.cf") + PowerSwitch.LINE + "\n");
             }
             lab.hosts().forEach(LabHost::startDaemon);
-            ThreeNodesIT.awaitHome(lab);
+            ThreeNodesIT.awaitPreferredOwners(lab);
             try (PowerSwitch power = PowerSwitch.of(lab)) {
                 lab.host("alpha").write("ha.d/fence-fails", "rw-r--r--", "");
                 lab.host("gamma").kill();
@@ -159,7 +159,7 @@ class FenceCommandIT {
                 lab.host("alpha").remove("ha.d/fence-fails");
                 ThreeNodesIT.awaitOwner(lab, "c", "alpha");
 
-                assertEquals(List.of("gamma"), power.cut());
+                assertEquals(List.of("gamma"), power.fencedHosts());
                 lab.await(
                         "beta knows",
                         () -> lab.host("beta").log("ha-log").contains("Node gamma is off"));

@@ -26,7 +26,7 @@ class FencingIT {
         for (LabHost host : cluster.lab.hosts()) {
             host.write("ha.d/rc.d/stonith", "rwxr-xr-x", HANDLER);
         }
-        return cluster.started();
+        return cluster.startAndAwaitGroups();
     }
 
     private static List<String> results(LabHost host) {
@@ -35,7 +35,7 @@ class FencingIT {
 
     private static double firstStart(Cluster cluster, String host) {
         return SvcLog.of(cluster.lab).lines().stream()
-                .filter(l -> l.begins() && l.what().equals(host + " p start"))
+                .filter(l -> l.isBegin() && l.call().equals(host + " p start"))
                 .mapToDouble(SvcLog.Line::at)
                 .findFirst()
                 .orElseThrow();

@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The devices, commands and the script of the manual's page on fencing reach their device: a
- * program in the place of ipmitool notes what it is asked.
+ * Tests the devices, commands and script of the manual's fencing page against a mock ipmitool that
+ * records its arguments.
  */
 class FencingPageIT {
     private static final Path PAGE = Path.of("src/site/markdown/fencing.md");
@@ -26,19 +26,19 @@ class FencingPageIT {
     private static final Pattern DEVICE =
             Pattern.compile("^stonith_host +\\S+ +(\\S+) +(.+)$", Pattern.MULTILINE);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private String page;
 
     @BeforeEach
     void installDevice() throws IOException {
         page = Files.readString(PAGE);
-        Path tool = folder.resolve("ipmitool");
+        Path tool = directory.resolve("ipmitool");
         String text = "#!/bin/sh\necho \"$*\" >>%s\necho Chassis Power is on\n";
-        Files.writeString(tool, text.formatted(folder.resolve("asked")));
+        Files.writeString(tool, text.formatted(directory.resolve("asked")));
         Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** The text of the block that begins so. */
+    /** The text of the first code block with this info string. */
     private String block(String kind) {
         int begin = page.indexOf("```" + kind + "\n") + kind.length() + 4;
         assertTrue(begin > kind.length() + 4, kind + " is not in " + PAGE);
@@ -46,12 +46,12 @@ class FencingPageIT {
     }
 
     private void run(String... command) {
-        Map<String, String> path = Map.of("PATH", folder + ":/usr/sbin:/usr/bin:/sbin:/bin");
+        Map<String, String> path = Map.of("PATH", directory + ":/usr/sbin:/usr/bin:/sbin:/bin");
         Shell.run(path, List.of(command)).mustSucceed();
     }
 
-    private List<String> asked() throws IOException {
-        return Files.readAllLines(folder.resolve("asked"));
+    private List<String> recordedCalls() throws IOException {
+        return Files.readAllLines(directory.resolve("asked"));
     }
 
     @Test
@@ -60,7 +60,7 @@ class FencingPageIT {
         Matcher device = DEVICE.matcher(page);
 
         while (device.find()) {
-            Path parameters = folder.resolve("parameters");
+            Path parameters = directory.resolve("parameters");
             Files.writeString(parameters, device.group(2) + "\n");
             // By env, which searches the given PATH: an ordinary user's own lacks /usr/sbin.
             run("env", "stonith", "-t", device.group(1), "-F", parameters.toString(), "-S");
@@ -70,23 +70,25 @@ class FencingPageIT {
                 List.of(
                         "-I lanplus -H 192.0.2.61 -U admin -P SECRET power status",
                         "-I lanplus -H 192.0.2.60 -U admin -P SECRET power status"),
-                asked());
+                recordedCalls());
     }
 
     @Test
     void commandsThatTryTheDeviceResetTheOtherNode() throws IOException {
         LabCondition.need("stonith", "cluster-glue");
-        Path parameters = folder.resolve("parameters");
+        Path parameters = directory.resolve("parameters");
         Files.writeString(parameters, block("text " + PARAMETERS));
 
         run("sh", "-ec", block("sh alice").replace(PARAMETERS, parameters.toString()));
 
-        assertEquals("-I lanplus -H 192.0.2.61 -U admin -P SECRET power reset", asked().getLast());
+        assertEquals(
+                "-I lanplus -H 192.0.2.61 -U admin -P SECRET power reset",
+                recordedCalls().getLast());
     }
 
     @Test
     void scriptWaitsUntilTheNodeIsOffAlthoughTheBmcRefusesToPowerItOff() throws IOException {
-        Path script = folder.resolve("fence");
+        Path script = directory.resolve("fence");
         Files.writeString(script, block("text /usr/local/sbin/fence"));
         String bmc =
                 """
@@ -95,11 +97,13 @@ class FencingPageIT {
                 case $* in *status) ;; *) exit 1 ;; esac
                 [ "$(grep -c status asked)" = 2 ] && echo Chassis Power is off || echo is on
                 """;
-        Files.writeString(folder.resolve("ipmitool"), bmc.formatted(folder));
+        Files.writeString(directory.resolve("ipmitool"), bmc.formatted(directory));
 
         run("sh", script.toString(), "bob", "silent for 30 s");
 
         String call = "-I lanplus -H bob-bmc -U admin -f /etc/ha.d/bmc-password chassis power ";
-        assertEquals(List.of(call + "off", call + "status", call + "status", call + "on"), asked());
+        assertEquals(
+                List.of(call + "off", call + "status", call + "status", call + "on"),
+                recordedCalls());
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import java.nio.file.Path;
 import java.util.List;
 
-/** One node beside a Heartbeat 3.0.6 is flooded at full speed with what it must drop. */
+/** A node with a Heartbeat 3.0.6 peer is flooded at full speed with invalid packets. */
 @LabTest
 @Isolated("the flood takes all the processor time that it can get")
 class FloodIT {
@@ -32,7 +32,7 @@ class FloodIT {
         try (Cluster cluster = Cluster.running(Pair.CJ, "off")) {
             LabHost flooded = cluster.secondary;
             String pid = cluster.lab.script("daemon", flooded.name()).mustSucceed().line();
-            List<String> before = SvcLog.of(cluster.lab).done();
+            List<String> before = SvcLog.of(cluster.lab).completedCalls();
             long lines = flooded.log("ha-log").lines().count();
             long memory = memoryKilobytes(flooded, pid);
 
@@ -47,7 +47,7 @@ class FloodIT {
                             + " kB");
             assertEquals(pid, cluster.lab.script("daemon", flooded.name()).line());
             cluster.awaitRscStatus("local", "local");
-            assertEquals(before, SvcLog.of(cluster.lab).done());
+            assertEquals(before, SvcLog.of(cluster.lab).completedCalls());
             for (LabHost host : cluster.lab.hosts()) {
                 String log = host.log("ha-log");
                 assertFalse(log.contains(ProductText.NODE_DEAD.text()), log);

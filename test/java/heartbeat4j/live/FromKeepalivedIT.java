@@ -37,8 +37,8 @@ class FromKeepalivedIT {
             LabCloud cloud = LabCloud.openAlone(pair.lab);
             pair.lab.hosts().forEach(cloud::addAnchor);
             switch (origin) {
-                case BY_HAND -> floatip(pair);
-                case IMPORTED -> masterScript(pair);
+                case BY_HAND -> installFloatip(pair);
+                case IMPORTED -> importWithMasterScript(pair);
             }
             pair.start();
             pair.awaitPageOf(LabCloud.RESERVED, pair.alice);
@@ -63,7 +63,7 @@ class FromKeepalivedIT {
         }
     }
 
-    private static void floatip(WebPair pair) {
+    private static void installFloatip(WebPair pair) {
         pair.install(
                 UNICAST
                         + "auto_failback on\ndebugfile /var/log/ha-debug\n"
@@ -90,7 +90,7 @@ class FromKeepalivedIT {
     }
 
     /** Retries ten times, as such scripts usually do. */
-    private static void masterScript(WebPair pair) {
+    private static void importWithMasterScript(WebPair pair) {
         String script =
                 """
                 #!/bin/sh

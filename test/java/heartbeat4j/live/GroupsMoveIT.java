@@ -25,7 +25,7 @@ class GroupsMoveIT {
             host.write("ha.d/haresources", "rw-r--r--", GROUPS);
             host.write("ha.d/check", "rwxr-xr-x", "#!/bin/sh\n! test -e /etc/ha.d/broken\n");
         }
-        cluster.started();
+        cluster.startAndAwaitGroups();
         cluster.awaitOwner("q", cluster.primary);
         return cluster;
     }
@@ -44,10 +44,11 @@ class GroupsMoveIT {
             cluster.awaitRscStatus("local", "all");
             assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
 
-            String why = cluster.secondary.command("ha", "explain", MOVED).text();
+            String explanation = cluster.secondary.command("ha", "explain", MOVED).text();
             assertTrue(
-                    why.contains("wanted on     secondary: preferred node primary is unhealthy"),
-                    why);
+                    explanation.contains(
+                            "wanted on     secondary: preferred node primary is unhealthy"),
+                    explanation);
 
             cluster.primary.run("rm", "/etc/ha.d/broken").mustSucceed();
             cluster.awaitOwner("q", cluster.primary);

@@ -25,12 +25,12 @@ final class Guide {
     private static final String PATH =
             "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    private static final Pattern ORDER = Pattern.compile("hb_(standby|takeover)");
+    private static final Pattern MOVE_COMMAND = Pattern.compile("hb_(standby|takeover)");
 
     private final Lab lab;
     private final List<Step> steps;
-    private Optional<Step> order = Optional.empty();
-    private long spoiled;
+    private Optional<Step> lastMove = Optional.empty();
+    private long corruptedCount;
 
     private Guide(Lab lab, List<Step> steps) {
         this.lab = lab;
@@ -49,9 +49,9 @@ final class Guide {
 
     private void follow(Step step) {
         if (step.answer().isEmpty()) {
-            if (ORDER.matcher(step.command()).find()) {
-                order = Optional.of(step);
-                spoiled = corruptedMessages();
+            if (MOVE_COMMAND.matcher(step.command()).find()) {
+                lastMove = Optional.of(step);
+                corruptedCount = corruptedMessages();
             }
             run(step).mustSucceed();
             return;
@@ -61,10 +61,10 @@ final class Guide {
                 step.machine() + "# " + step.command() + " answers " + step.answer(),
                 () -> "last answer: " + last + "\n" + lab.diagnostics(),
                 () -> {
-                    order.ifPresent(this::repeatWhenSpoiled);
+                    lastMove.ifPresent(this::repeatIfMessageCorrupted);
                     last.clear();
                     last.add(run(step).text());
-                    return step.answeredBy(last.getFirst());
+                    return step.matchesOutput(last.getFirst());
                 });
     }
 
@@ -72,10 +72,10 @@ final class Guide {
      * A C node may read a corrupted message from its FIFO and so lose an operator command given on
      * either node. The command is then repeated.
      */
-    private void repeatWhenSpoiled(Step given) {
+    private void repeatIfMessageCorrupted(Step given) {
         long now = corruptedMessages();
-        if (now > spoiled) {
-            spoiled = now;
+        if (now > corruptedCount) {
+            corruptedCount = now;
             run(given).mustSucceed();
         }
     }
@@ -86,7 +86,7 @@ final class Guide {
 
     private Shell.Output run(Step step) {
         if (step.machine().equals("build")) {
-            String path = lab.folder() + ":" + System.getenv("PATH");
+            String path = lab.directory() + ":" + System.getenv("PATH");
             return Shell.run(Map.of("PATH", path), List.of("sh", "-c", step.command()));
         }
         Matcher copy = COPY.matcher(step.command());
@@ -103,7 +103,7 @@ final class Guide {
 
     /** The hosts have no ssh, so a substitute runs commands on them through hosts.sh. */
     private void installSsh() {
-        Path ssh = lab.folder().resolve("ssh");
+        Path ssh = lab.directory().resolve("ssh");
         try {
             Files.writeString(ssh, lab.ssh());
             Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -46,21 +46,21 @@ class HandlersIT {
                     for (LabHost host : cluster.lab.hosts()) {
                         HandlerLog.install(host, "custom", "status", "ifstat", "hb_takeover");
                     }
-                    cluster.started();
+                    cluster.startAndAwaitGroups();
 
                     customMessageRunsOnceOnBoth(cluster);
                     takeoverRunsOnBothAndMovesOnce(cluster);
-                    if (pair.mixed()) {
+                    if (pair.isMixed()) {
                         assertAlike(cluster, "status", "HA_st", "active");
                         assertAlike(cluster, "ifstat", "HA_st", "up");
                     }
-                    deathIsToldBeforeTheTakeover(cluster);
+                    statusHandlerRunsBeforeTheTakeover(cluster);
                 });
     }
 
     private static void customMessageRunsOnceOnBoth(Cluster cluster) {
-        sayUntilHeard(cluster, cluster.primary, "bar baz");
-        sayUntilHeard(cluster, cluster.secondary, "2");
+        sendUntilReceived(cluster, cluster.primary, "bar baz");
+        sendUntilReceived(cluster, cluster.secondary, "2");
 
         Map<String, String> first = new TreeMap<>();
         for (LabHost host : cluster.lab.hosts()) {
@@ -77,7 +77,7 @@ class HandlersIT {
                 String seen = comparable(run).toString();
                 String message = run.get("HA_src") + " " + run.get("HA_seq");
                 String before = first.putIfAbsent(message, seen);
-                if (before != null && cluster.lab.pair().mixed()) {
+                if (before != null && cluster.lab.pair().isMixed()) {
                     assertEquals(before, seen);
                 }
             }
@@ -85,42 +85,45 @@ class HandlersIT {
         Interop.record(38, cluster.lab.pair(), "ok");
     }
 
-    /** The script of Heartbeat asks for the same once more, which must not begin a second one. */
+    /** Heartbeat's handler repeats the request, which must not begin a second handover. */
     private static void takeoverRunsOnBothAndMovesOnce(Cluster cluster) {
-        int asked = takeOver(cluster);
+        int requests = takeOver(cluster);
         for (LabHost host : cluster.lab.hosts()) {
-            awaitRuns(cluster, host, "hb_takeover", asked);
+            awaitRuns(cluster, host, "hb_takeover", requests);
         }
-        if (cluster.lab.pair().mixed()) {
+        if (cluster.lab.pair().isMixed()) {
             assertAlike(cluster, "hb_takeover", "HA_rsc_hold", "all");
         }
         assertEquals(1, SvcLog.of(cluster.lab).count("primary", "s", "start"));
         assertEquals(1, SvcLog.of(cluster.lab).count("secondary", "s", "stop"));
     }
 
-    /** A C node forgets an order that meets it in flux: asks as often as an operator would. */
+    /**
+     * Repeats the command, because a C node ignores it during a transition; returns the number of
+     * attempts.
+     */
     private static int takeOver(Cluster cluster) {
-        int asked = 0;
+        int requests = 0;
         while (!cluster.primary.rscStatus().equals("all")) {
-            assertTrue(asked < 5, cluster.lab::diagnostics);
+            assertTrue(requests < 5, cluster.lab::diagnostics);
             cluster.primary.command("hb_takeover", "all").mustSucceed();
-            asked++;
+            requests++;
             for (int i = 0; i < 50 && !cluster.primary.rscStatus().equals("all"); i++) {
                 cluster.primary.run("sleep", "0.2");
             }
         }
         cluster.awaitRscStatus("all", "none");
-        return asked;
+        return requests;
     }
 
-    private static void deathIsToldBeforeTheTakeover(Cluster cluster) {
-        LabHost witness = cluster.secondary;
+    private static void statusHandlerRunsBeforeTheTakeover(Cluster cluster) {
+        LabHost survivor = cluster.secondary;
         cluster.primary.powerCut();
-        cluster.awaitAll(witness);
-        cluster.awaitOwner("p", witness);
+        cluster.awaitAll(survivor);
+        cluster.awaitOwner("p", survivor);
 
         List<Run> deaths =
-                HandlerLog.of(witness, "status").stream()
+                HandlerLog.of(survivor, "status").stream()
                         .filter(run -> run.get("HA_st").equals("dead"))
                         .toList();
         assertEquals(1, deaths.size(), deaths::toString);
@@ -131,7 +134,7 @@ class HandlersIT {
         assertEquals("", death.get("HA_ld") + death.get("HA_protocol") + death.get("HA_hg"));
         double start =
                 SvcLog.of(cluster.lab).lines().stream()
-                        .filter(l -> l.what().equals("secondary p start") && l.begins())
+                        .filter(l -> l.call().equals("secondary p start") && l.isBegin())
                         .findFirst()
                         .orElseThrow()
                         .at();
@@ -141,7 +144,8 @@ class HandlersIT {
     }
 
     /**
-     * Both nodes of a mixed pair ran it: with the same names, and the same values but for these.
+     * Asserts that both nodes of a mixed pair ran the handler with the same arguments and
+     * variables, apart from node-specific values.
      */
     private static void assertAlike(Cluster cluster, String type, String name, String value) {
         Run ofPrimary = newest(cluster.primary, type, name, value, "secondary");
@@ -155,8 +159,9 @@ class HandlersIT {
             fixed.remove("HA_" + own);
             other.remove("HA_" + own);
         }
-        // C is 2 s more patient with itself just after its start; who is up first differs.
-        // What the shipped hb_takeover asks for is under way already: its words lead nowhere.
+        // C advertises 2 s more deadtime just after its start, and either node may be up first.
+        // HA_FIFO differs because the request of the shipped hb_takeover is discarded: that
+        // handover has already begun.
         for (String own : List.of("HA_dt", "HA_OSTATUS", "HA_FIFO")) {
             fixed.remove(own);
             other.remove(own);
@@ -183,7 +188,7 @@ class HandlersIT {
     private static Map<String, String> comparable(Run run) {
         Map<String, String> all = new TreeMap<>(run.environment());
         all.keySet().removeAll(MAY_DIFFER);
-        // Our node's own words, which are news to nobody else.
+        // Only heartbeat4j sends these fields.
         all.keySet().removeIf(name -> name.startsWith("HA_h4j_"));
         return all;
     }
@@ -195,28 +200,28 @@ class HandlersIT {
     }
 
     /** The C program loses what scripts write to its FIFO now and then. */
-    private static void sayUntilHeard(Cluster cluster, LabHost speaker, String foo) {
-        int said = 0;
-        while (!cluster.lab.hosts().stream().allMatch(host -> heard(host, speaker, foo))) {
-            assertTrue(said < 50, cluster.lab::diagnostics);
-            if (said % 10 == 0) {
-                say(speaker, "t=custom\nfoo=" + foo + "\n");
+    private static void sendUntilReceived(Cluster cluster, LabHost sender, String foo) {
+        int polls = 0;
+        while (!cluster.lab.hosts().stream().allMatch(host -> hasReceived(host, sender, foo))) {
+            assertTrue(polls < 50, cluster.lab::diagnostics);
+            if (polls % 10 == 0) {
+                writeToFifo(sender, "t=custom\nfoo=" + foo + "\n");
             }
-            said++;
-            speaker.run("sleep", "0.5");
+            polls++;
+            sender.run("sleep", "0.5");
         }
     }
 
-    private static boolean heard(LabHost host, LabHost speaker, String foo) {
+    private static boolean hasReceived(LabHost host, LabHost sender, String foo) {
         return HandlerLog.of(host, "custom").stream()
                 .anyMatch(
                         run ->
-                                run.get("HA_src").equals(speaker.name())
+                                run.get("HA_src").equals(sender.name())
                                         && run.get("HA_foo").equals(foo));
     }
 
     /** As the shell functions of Heartbeat write it. */
-    private static void say(LabHost host, String lines) {
+    private static void writeToFifo(LabHost host, String lines) {
         host.run("bash", "-c", "printf '>>>\\n%s<<<\\n' \"$0\" >>/var/lib/heartbeat/fifo", lines)
                 .mustSucceed();
     }

@@ -65,10 +65,10 @@ class HaresourcesIT {
     @ParameterizedTest
     @Pairs
     void groupsAreReadAsTheyAreWritten(Pair pair) {
-        RowCluster.run(() -> RowCluster.build(pair, "off"), HaresourcesIT::live);
+        RowCluster.run(() -> RowCluster.build(pair, "off"), HaresourcesIT::scenario);
     }
 
-    private static void live(RowCluster rows) {
+    private static void scenario(RowCluster rows) {
         String svc = rows.primary.read("ha.d/resource.d/Svc");
         for (LabHost host : rows.lab.hosts()) {
             host.write("ha.d/resource.d/Text", "rwxr-xr-x", textScript());
@@ -77,7 +77,7 @@ class HaresourcesIT {
             host.write("init.d/both", "rwxr-xr-x", "#!/bin/sh\necho ran >/var/log/wrong-script\n");
         }
         refuseUnknownNode(rows);
-        rows.resources(FILE);
+        rows.writeResources(FILE);
         rows.primary.setBehavior("p1", "start", "sleep", "2");
         rows.primary.setBehavior("q1", "start", "sleep", "2");
         rows.primary.setBehavior("old", "start", "sleep", "2");
@@ -85,24 +85,24 @@ class HaresourcesIT {
         rows.primary.run("touch", "/run/svc-p2").mustSucceed();
         rows.mark();
         rows.start();
-        started(rows);
+        assertGroupsStarted(rows);
         addGroup(rows);
         rows.assertClean(CLog.Tolerated.REFUSED_FILE);
     }
 
     private static void refuseUnknownNode(RowCluster rows) {
-        rows.resources("third Svc::p1\n");
+        rows.writeResources("third Svc::p1\n");
         for (LabHost host : rows.lab.hosts()) {
             Shell.Output answer = host.command("heartbeat", "-f");
             assertEquals(6, answer.exit(), answer::text);
-            String said = answer.text() + host.log("ha-log");
+            String output = answer.text() + host.log("ha-log");
             assertTrue(
-                    said.contains("Bad nodename in") || said.contains("unknown node \"third\""),
-                    said);
+                    output.contains("Bad nodename in") || output.contains("unknown node \"third\""),
+                    output);
         }
     }
 
-    private static void started(RowCluster rows) {
+    private static void assertGroupsStarted(RowCluster rows) {
         rows.awaitMoves("p", "primary p1 start");
         rows.awaitMoves("q", "primary q1 start", "primary q2 start");
         rows.awaitMoves("old", "primary old start");
@@ -115,7 +115,7 @@ class HaresourcesIT {
         assertEquals(0, rows.calls("primary p2 start"));
         assertTrue(rows.calls("primary p2 status") > 0);
         rows.record(35, "ok");
-        rows.record(36, rows.took());
+        rows.record(36, rows.elapsedRemark());
         rows.record(36, rows.primary, "independent groups start side by side");
 
         List<String> notRunning = new ArrayList<>();
@@ -130,7 +130,7 @@ class HaresourcesIT {
 
     private static void addGroup(RowCluster rows) {
         rows.mark();
-        rows.resources(FILE + "secondary Svc::new\n");
+        rows.writeResources(FILE + "secondary Svc::new\n");
         for (LabHost host : rows.lab.hosts()) {
             host.command("heartbeat", "-r").mustSucceed();
         }

@@ -47,7 +47,7 @@ final class Heartbeat4jManager implements ClusterManager {
     }
 
     private static boolean isStable(LabHost host, LabHost peer) {
-        return host.sees(peer).equals("active") && STABLE.contains(host.rscStatus());
+        return host.statusOf(peer).equals("active") && STABLE.contains(host.rscStatus());
     }
 
     @Override

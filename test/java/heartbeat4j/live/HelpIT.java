@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 
 /** Every installed command has a usage text and a man page. */
 class HelpIT {
-    private static List<Path> programs(String folder) throws IOException {
-        try (Stream<Path> files = Files.list(Program.HOME.toAbsolutePath().resolve(folder))) {
+    private static List<Path> programs(String directory) throws IOException {
+        try (Stream<Path> files = Files.list(Program.HOME.toAbsolutePath().resolve(directory))) {
             return files.filter(Files::isRegularFile).filter(Files::isExecutable).sorted().toList();
         }
     }
 
-    private static String answer(Path program, String... arguments) {
+    private static String assertPrintsUsage(Path program, String... arguments) {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));
         Shell.Output output = Shell.run(command);
@@ -41,11 +41,11 @@ class HelpIT {
         List<Path> commands = programs("bin");
         assertTrue(commands.size() >= 7, commands.toString());
 
-        commands.forEach(command -> answer(command, "--help"));
-        for (String folder : List.of("share/heartbeat", "lib")) {
-            programs(folder).forEach(script -> answer(script, "--help"));
+        commands.forEach(command -> assertPrintsUsage(command, "--help"));
+        for (String directory : List.of("share/heartbeat", "lib")) {
+            programs(directory).forEach(script -> assertPrintsUsage(script, "--help"));
         }
-        answer(Program.HOME.toAbsolutePath().resolve("share/heartbeat.init"), "--help");
+        assertPrintsUsage(Program.HOME.toAbsolutePath().resolve("share/heartbeat.init"), "--help");
     }
 
     @Test
@@ -53,7 +53,7 @@ class HelpIT {
         Path bin = Program.HOME.toAbsolutePath().resolve("bin");
 
         List<String> subCommands =
-                answer(bin.resolve("ha"), "--help")
+                assertPrintsUsage(bin.resolve("ha"), "--help")
                         .lines()
                         .dropWhile(line -> !line.startsWith("Commands:"))
                         .filter(line -> line.matches("  [a-z].*"))
@@ -62,10 +62,10 @@ class HelpIT {
 
         assertTrue(subCommands.contains("status") && subCommands.size() >= 12, "" + subCommands);
         subCommands.forEach(HelpIT::assertHelpInThisJvm);
-        answer(bin.resolve("ha"), "status", "--help");
-        answer(bin.resolve("cl_status"), "nodestatus", "--help");
-        answer(bin.resolve("heartbeat"), "--observe", "--help");
-        answer(bin.resolve("heartbeat"), "-f", "--help");
+        assertPrintsUsage(bin.resolve("ha"), "status", "--help");
+        assertPrintsUsage(bin.resolve("cl_status"), "nodestatus", "--help");
+        assertPrintsUsage(bin.resolve("heartbeat"), "--observe", "--help");
+        assertPrintsUsage(bin.resolve("heartbeat"), "-f", "--help");
     }
 
     private static void assertHelpInThisJvm(String subCommand) {
@@ -79,9 +79,9 @@ class HelpIT {
 
     @Test
     void everyCommandAndFileHasAPageThatManShowsWithoutAWarning() throws IOException {
-        Path folder = Program.HOME.toAbsolutePath().resolve("share/man");
+        Path directory = Program.HOME.toAbsolutePath().resolve("share/man");
         List<Path> pages;
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             pages = files.filter(Files::isRegularFile).sorted().toList();
         }
         String names = pages.toString();

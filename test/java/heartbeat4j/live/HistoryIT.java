@@ -21,7 +21,7 @@ class HistoryIT {
     void movesAndFailoversAreTimelinesThatOutliveTheDaemons() {
         Cluster built = Cluster.build(Pair.JJ, "off", 1, PowerSwitch.LINE);
         PowerSwitch.install(built.lab);
-        try (Cluster cluster = built.started();
+        try (Cluster cluster = built.startAndAwaitGroups();
                 PowerSwitch power = PowerSwitch.of(cluster.lab)) {
             plannedMove(cluster);
             LabHost primary = cluster.primary;
@@ -30,7 +30,7 @@ class HistoryIT {
             secondary.kill();
             cluster.awaitAll(primary);
 
-            assertEquals(List.of("secondary"), power.cut());
+            assertEquals(List.of("secondary"), power.fencedHosts());
             String[] failover = {
                 "primary +\\+0 ms  last heartbeat from secondary",
                 "ms  node secondary declared dead",
@@ -102,7 +102,7 @@ class HistoryIT {
         try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
             LabHost primary = cluster.primary;
             primary.run("mkfifo", FILE).mustSucceed();
-            cluster.started();
+            cluster.startAndAwaitGroups();
 
             primary.command("ha", "restart").mustSucceed();
             cluster.awaitRscStatus("local", "local");

@@ -76,7 +76,7 @@ class HostsIT {
     void etcIsPrivateToAHostAndSurvivesAPowerCut() {
         try (Lab lab = Lab.up(Pair.underTest(), 1, "primary", "secondary")) {
             LabHost primary = lab.host("primary");
-            String file = "/etc/" + lab.folder().getFileName();
+            String file = "/etc/" + lab.directory().getFileName();
             String enabled = "find /etc/rc?.d /etc/systemd/system ! -type d ! -name S01heartbeat";
             assertEquals("", primary.run("sh", "-c", enabled + " 2>/dev/null").line());
             primary.write(file.substring(1), "rw-r--r--", "kept\n");
@@ -93,14 +93,14 @@ class HostsIT {
     }
 
     @Test
-    void aCardIsTakenOutAndPutInAgain() {
+    void interfaceIsRemovedAndRecreated() {
         try (Lab lab = Lab.up(Pair.underTest(), 1, "primary", "secondary")) {
             LabHost primary = lab.host("primary");
 
-            primary.removeCard("eth0");
+            primary.removeInterface("eth0");
             assertFalse(reaches(lab.client(), primary));
 
-            primary.insertCard("eth0");
+            primary.restoreInterface("eth0");
             awaitReach(lab, lab.client(), primary);
             assertEquals(
                     "default via " + Lab.ROUTER + " dev eth0",
@@ -194,9 +194,9 @@ class HostsIT {
         try (Lab lab = Lab.up(Pair.underTest(), 2, "primary", "secondary")) {
             LabHost primary = lab.host("primary");
             LabHost secondary = lab.host("secondary");
-            for (String way : new String[] {"out", "in", "both"}) {
-                primary.cut("eth0", way);
-                assertFalse(reaches(secondary, primary), way);
+            for (String direction : new String[] {"out", "in", "both"}) {
+                primary.cut("eth0", direction);
+                assertFalse(reaches(secondary, primary), direction);
                 assertEquals(
                         0,
                         secondary.run("ping", "-n", "-c1", "-W1", "192.0.2.5").exit(),
@@ -209,7 +209,7 @@ class HostsIT {
     }
 
     @Test
-    void pausedDaemonStandsStillAndGoesOn() {
+    void daemonIsPausedResumedAndKilled() {
         try (Lab lab = Lab.up(Pair.underTest(), 1, "primary")) {
             LabHost primary = lab.host("primary");
             lab.script("start", "primary", "sleep", "1000").mustSucceed();
@@ -260,7 +260,7 @@ class HostsIT {
         lab.close();
         lab.close();
 
-        assertFalse(Files.exists(lab.folder()));
+        assertFalse(Files.exists(lab.directory()));
         assertNotEquals(0, lab.script("run", "primary", "true").exit());
     }
 }

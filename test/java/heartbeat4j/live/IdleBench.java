@@ -64,7 +64,7 @@ final class IdleBench {
             echo $(((${EPOCHREALTIME/[.,]/} - begin) / calls))
             """;
 
-    private static final Map<String, List<String>> QUESTIONS = questions();
+    private static final Map<String, List<String>> STATUS_COMMANDS = statusCommands();
 
     private final Map<Product, Lab> labs = new EnumMap<>(Product.class);
 
@@ -87,13 +87,13 @@ final class IdleBench {
         new IdleBench().run(Duration.ofSeconds(Integer.parseInt(arguments[0])));
     }
 
-    private static Map<String, List<String>> questions() {
-        Map<String, List<String>> questions = new LinkedHashMap<>();
-        questions.put("cl_status hbstatus", List.of("cl_status", "hbstatus"));
-        questions.put("cl_status nodestatus", List.of("cl_status", "nodestatus", "secondary"));
-        questions.put("cl_status rscstatus", List.of("cl_status", "rscstatus"));
-        questions.put("ha status", List.of("ha", "status"));
-        return questions;
+    private static Map<String, List<String>> statusCommands() {
+        Map<String, List<String>> commands = new LinkedHashMap<>();
+        commands.put("cl_status hbstatus", List.of("cl_status", "hbstatus"));
+        commands.put("cl_status nodestatus", List.of("cl_status", "nodestatus", "secondary"));
+        commands.put("cl_status rscstatus", List.of("cl_status", "rscstatus"));
+        commands.put("ha status", List.of("ha", "status"));
+        return commands;
     }
 
     private void run(Duration time) throws InterruptedException {
@@ -111,7 +111,7 @@ final class IdleBench {
                                     () -> owner(lab).holds(Cluster.FLOATING)));
             Thread.sleep(REST);
             printCosts(time);
-            printAnswers();
+            printResponseTimes();
         } finally {
             labs.values().forEach(Lab::close);
         }
@@ -147,13 +147,13 @@ final class IdleBench {
     }
 
     /** Times the products in turn, subtracting an empty command timed in the same round. */
-    private void printAnswers() {
+    private void printResponseTimes() {
         System.out.println();
         System.out.println("| ms more than an empty command: least, median, most | | |");
         System.out.println("| --- | ---: | ---: |");
         Set<Product> asked = Set.of(Product.HEARTBEAT4J, Product.HEARTBEAT);
         print("| | %s | %s |", Product.HEARTBEAT4J, Product.HEARTBEAT);
-        QUESTIONS.forEach(
+        STATUS_COMMANDS.forEach(
                 (name, words) -> {
                     Map<Product, List<Double>> all = new EnumMap<>(Product.class);
                     for (int i = 0; i < ROUNDS; i++) {
@@ -161,19 +161,19 @@ final class IdleBench {
                             LabHost host = owner(labs.get(product));
                             if (host.run("test", "-x", command(host, words)).exit() == 0) {
                                 all.computeIfAbsent(product, _ -> new ArrayList<>())
-                                        .add(answer(host, words));
+                                        .add(responseMillis(host, words));
                             }
                         }
                     }
                     print(
                             "| %s | %s | %s |",
                             name,
-                            shown(all.get(Product.HEARTBEAT4J)),
-                            shown(all.get(Product.HEARTBEAT)));
+                            summary(all.get(Product.HEARTBEAT4J)),
+                            summary(all.get(Product.HEARTBEAT)));
                 });
     }
 
-    private static String shown(List<Double> values) {
+    private static String summary(List<Double> values) {
         if (values == null) {
             return "-";
         }
@@ -186,14 +186,14 @@ final class IdleBench {
                 sorted.getLast());
     }
 
-    private static double answer(LabHost host, List<String> question) {
-        List<String> words = new ArrayList<>(question);
-        words.set(0, command(host, question));
+    private static double responseMillis(LabHost host, List<String> statusCommand) {
+        List<String> words = new ArrayList<>(statusCommand);
+        words.set(0, command(host, statusCommand));
         return (micros(host, words) - micros(host, List.of("/bin/true"))) / 1000.0;
     }
 
-    private static String command(LabHost host, List<String> question) {
-        return host.program().command(question.getFirst());
+    private static String command(LabHost host, List<String> statusCommand) {
+        return host.program().command(statusCommand.getFirst());
     }
 
     private static long micros(LabHost host, List<String> command) {

@@ -46,7 +46,7 @@ final class Interop {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return OF_THIS_RUN.empty(Pair.enabled());
+        return OF_THIS_RUN.emptyCells(Pair.enabled());
     }
 
     synchronized void fill(int row, Pair pair, String remark) {
@@ -71,7 +71,7 @@ final class Interop {
     synchronized void fillMixed() {
         int last = AcceptanceRow.ALL.size();
         for (Pair pair : Pair.values()) {
-            if (!pair.mixed()) {
+            if (!pair.isMixed()) {
                 fill(last, pair, "n/a: both run the same program");
             } else if (IntStream.rangeClosed(1, 20).noneMatch(r -> remarks(r, pair).isEmpty())) {
                 fill(last, pair, "ok");
@@ -79,7 +79,7 @@ final class Interop {
         }
     }
 
-    synchronized List<String> empty(List<Pair> required) {
+    synchronized List<String> emptyCells(List<Pair> required) {
         List<String> empty = new ArrayList<>();
         for (int row = 1; row <= AcceptanceRow.ALL.size(); row++) {
             for (Pair pair : required) {

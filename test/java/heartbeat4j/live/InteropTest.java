@@ -20,7 +20,7 @@ class InteropTest {
         assertEquals(ALL, Pair.enabled(true, Program.JAVA));
         assertEquals(ALL, Pair.enabled(false, Program.C));
 
-        List<String> empty = table.empty(Pair.enabled(false, Program.JAVA));
+        List<String> empty = table.emptyCells(Pair.enabled(false, Program.JAVA));
 
         assertEquals(46 * 3, empty.size());
         assertFalse(empty.contains("row 8 CC"));
@@ -30,13 +30,13 @@ class InteropTest {
     void cellThatNobodyFilledIsEmpty() {
         table.fill(8, Pair.CJ, "ok");
 
-        assertEquals(46 * 4 - 1, table.empty(ALL).size());
-        assertFalse(table.empty(ALL).contains("row 8 CJ"));
-        assertTrue(table.empty(ALL).contains("row 8 JC"));
+        assertEquals(46 * 4 - 1, table.emptyCells(ALL).size());
+        assertFalse(table.emptyCells(ALL).contains("row 8 CJ"));
+        assertTrue(table.emptyCells(ALL).contains("row 8 JC"));
     }
 
     @Test
-    void remarkStandsBelowItsRowWithItsPairs() {
+    void remarkAppearsBelowItsRowWithItsPairs() {
         table.fill(1, Pair.CJ, "ok, better: nobody waits ten seconds");
         table.fill(1, Pair.JJ, "ok, better: nobody waits ten seconds");
         table.fill(1, Pair.JJ, "ok 1.5 s");
@@ -48,7 +48,7 @@ class InteropTest {
     }
 
     @Test
-    void remarkThatSaysNothingIsRefused() {
+    void malformedRemarkOrUnknownRowIsRefused() {
         for (String remark : new String[] {"", "done", "ok, better:", "n/a", "failed: no"}) {
             assertThrows(
                     IllegalArgumentException.class, () -> table.fill(1, Pair.CC, remark), remark);
@@ -62,12 +62,12 @@ class InteropTest {
             table.fill(row, Pair.CJ, "ok");
         }
         table.fillMixed();
-        assertTrue(table.empty(ALL).contains("row 46 CJ"));
-        assertFalse(table.empty(ALL).contains("row 46 JJ"));
+        assertTrue(table.emptyCells(ALL).contains("row 46 CJ"));
+        assertFalse(table.emptyCells(ALL).contains("row 46 JJ"));
 
         table.fill(20, Pair.CJ, "ok 1.0 s");
         table.fillMixed();
 
-        assertFalse(table.empty(ALL).contains("row 46 CJ"));
+        assertFalse(table.emptyCells(ALL).contains("row 46 CJ"));
     }
 }

@@ -9,14 +9,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Heartbeat's own ipfail as a client program of either daemon, where no line asks for ours. */
+/** Heartbeat's own ipfail program as an API client of either daemon. */
 @LabTest
 class IpfailProgramIT {
     private static final Path PROGRAM = Path.of("/usr/libexec/heartbeat/ipfail");
     private static final String ROUTER = "198.51.100.254";
 
     /** The C daemon's answers take up to half a second, as other programs wait longer for them. */
-    private static final String PATIENCE_MILLIS = "5000";
+    private static final String TIMEOUT_MILLIS = "5000";
 
     private static Cluster running(Pair pair, String... moreLines) {
         assumeTrue(Files.isExecutable(PROGRAM), PROGRAM + " is not installed");
@@ -26,7 +26,7 @@ class IpfailProgramIT {
         lines[2] = "ping " + ROUTER;
         lines[3] = "apiauth ipfail uid=hacluster";
         System.arraycopy(moreLines, 0, lines, 4, moreLines.length);
-        return Cluster.build(pair, "off", 2, lines).started();
+        return Cluster.build(pair, "off", 2, lines).startAndAwaitGroups();
     }
 
     private static void start(LabHost host) {
@@ -40,15 +40,16 @@ class IpfailProgramIT {
                 "-d");
     }
 
-    private static String online(LabHost asked, LabHost of) {
-        return asked.run("/usr/bin/cl_status", "clientstatus", of.name(), "ipfail", PATIENCE_MILLIS)
+    private static String clientStatus(LabHost observer, LabHost of) {
+        return observer.run(
+                        "/usr/bin/cl_status", "clientstatus", of.name(), "ipfail", TIMEOUT_MILLIS)
                 .line();
     }
 
-    private static void awaitOnline(Cluster cluster, LabHost asked, LabHost of) {
+    private static void awaitOnline(Cluster cluster, LabHost observer, LabHost of) {
         cluster.lab.await(
-                "%s hears that ipfail of %s is online".formatted(asked.name(), of.name()),
-                () -> online(asked, of).equals("online"));
+                "%s hears that ipfail of %s is online".formatted(observer.name(), of.name()),
+                () -> clientStatus(observer, of).equals("online"));
     }
 
     @ParameterizedTest
@@ -57,7 +58,7 @@ class IpfailProgramIT {
         try (Cluster cluster = running(pair)) {
             LabHost primary = cluster.primary;
             LabHost secondary = cluster.secondary;
-            assertEquals("offline", online(primary, primary));
+            assertEquals("offline", clientStatus(primary, primary));
             start(primary);
             start(secondary);
             awaitOnline(cluster, primary, primary);
@@ -87,7 +88,7 @@ class IpfailProgramIT {
                 () -> host.run("/usr/bin/cl_status", "nodestatus", ROUTER).line().equals(state));
     }
 
-    /** Two would decide at the same time. */
+    /** Otherwise the program and the built-in ipfail would both move groups. */
     @ParameterizedTest
     @Pairs({Pair.CJ})
     void theProgramMayNotSignOnWhereItsWorkIsBuiltIn(Pair pair) {
@@ -106,7 +107,7 @@ class IpfailProgramIT {
                     ours.log("ha-log").contains("duplicate add request"), cluster.lab::diagnostics);
             cluster.lab.await(
                     "the program has ended", () -> ours.run("pidof", "ipfail").exit() != 0);
-            assertEquals("online", online(ours, ours));
+            assertEquals("online", clientStatus(ours, ours));
         }
     }
 }

@@ -17,7 +17,7 @@ class KeyChangeIT {
     /** Modification times are compared in whole seconds, so each change gets its own second. */
     private long written;
 
-    private void change(LabHost host, String keys) {
+    private void changeKeys(LabHost host, String keys) {
         host.write("ha.d/authkeys", "rw-------", keys);
         written = Math.max(written, Instant.now().getEpochSecond()) + 1;
         host.run("touch", "-d", "@" + written, "/etc/ha.d/authkeys").mustSucceed();
@@ -28,10 +28,10 @@ class KeyChangeIT {
     @Pairs({Pair.CJ, Pair.JC})
     void methodAndSecretAreChangedNodeByNodeWithoutAFailover(Pair pair) {
         try (Cluster cluster = Cluster.build(pair, "off", 1, "deadtime 10", "warntime 9")) {
-            TestMessages words = TestMessages.on(cluster.lab);
-            cluster.started();
-            methodChangesWithoutRejectedPackets(cluster, words);
-            secretChangesAndRejectedPacketsAreRetransmitted(cluster, words);
+            TestMessages messages = TestMessages.on(cluster.lab);
+            cluster.startAndAwaitGroups();
+            methodChangesWithoutRejectedPackets(cluster, messages);
+            secretChangesAndRejectedPacketsAreRetransmitted(cluster, messages);
         }
     }
 
@@ -39,12 +39,12 @@ class KeyChangeIT {
      * Heartbeat 3.0.6 can do this without a gap: it takes the method from the packet's key number,
      * but the secret always from its own signing key.
      */
-    private void methodChangesWithoutRejectedPackets(Cluster cluster, TestMessages words) {
-        cluster.lab.hosts().forEach(host -> change(host, "auth 1\n" + OLD + MD5));
-        sayEach(cluster, words);
+    private void methodChangesWithoutRejectedPackets(Cluster cluster, TestMessages messages) {
+        cluster.lab.hosts().forEach(host -> changeKeys(host, "auth 1\n" + OLD + MD5));
+        sendFromEach(cluster, messages);
         for (LabHost host : cluster.lab.hosts()) {
-            change(host, "auth 2\n" + OLD + MD5);
-            sayEach(cluster, words);
+            changeKeys(host, "auth 2\n" + OLD + MD5);
+            sendFromEach(cluster, messages);
         }
 
         assertNobodyDied(cluster);
@@ -53,24 +53,24 @@ class KeyChangeIT {
 
     /** Between the two reloads a C node rejects its peer's packets, whichever program sent them. */
     private void secretChangesAndRejectedPacketsAreRetransmitted(
-            Cluster cluster, TestMessages words) {
+            Cluster cluster, TestMessages messages) {
         String fresh = "3 sha1 a-fresh-secret\n";
-        cluster.lab.hosts().forEach(host -> change(host, "auth 1\n" + OLD + MD5 + fresh));
+        cluster.lab.hosts().forEach(host -> changeKeys(host, "auth 1\n" + OLD + MD5 + fresh));
         for (LabHost host : cluster.lab.hosts()) {
-            change(host, "auth 3\n" + OLD + fresh);
-            words.send(host, "while-keys-differ-" + host.name());
+            changeKeys(host, "auth 3\n" + OLD + fresh);
+            messages.send(host, "while-keys-differ-" + host.name());
         }
-        words.awaitDeliveredOnce();
-        cluster.lab.hosts().forEach(host -> change(host, "auth 3\n" + fresh));
-        sayEach(cluster, words);
+        messages.awaitDeliveredOnce();
+        cluster.lab.hosts().forEach(host -> changeKeys(host, "auth 3\n" + fresh));
+        sendFromEach(cluster, messages);
 
         assertNobodyDied(cluster);
         CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.KEYS);
     }
 
-    private static void sayEach(Cluster cluster, TestMessages words) {
-        cluster.lab.hosts().forEach(host -> words.send(host, "word-" + words.count()));
-        words.awaitDeliveredOnce();
+    private static void sendFromEach(Cluster cluster, TestMessages messages) {
+        cluster.lab.hosts().forEach(host -> messages.send(host, "word-" + messages.count()));
+        messages.awaitDeliveredOnce();
     }
 
     private static void assertNobodyDied(Cluster cluster) {

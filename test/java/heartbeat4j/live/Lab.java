@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /** A cluster of hosts in namespaces, made by test/lab/hosts.sh; closing removes it. */
 final class Lab implements ScenarioRetry.Fixture {
-    static final Path FOLDER = Path.of("test/lab").toAbsolutePath();
+    static final Path DIRECTORY = Path.of("test/lab").toAbsolutePath();
 
     /** The address of the switch, which is both the client and the hosts' router. */
     static final String ROUTER = "198.51.100.254";
@@ -23,7 +23,7 @@ final class Lab implements ScenarioRetry.Fixture {
     private static final Path ROOT =
             Path.of(System.getProperty("java.io.tmpdir"), "heartbeat-live-tests");
 
-    private static final String SCRIPT = FOLDER.resolve("hosts.sh").toString();
+    private static final String SCRIPT = DIRECTORY.resolve("hosts.sh").toString();
     private static final String LAZY_JIT = "HEARTBEAT_LAZY_JIT";
     private static final Pattern NAME = Pattern.compile("it(\\d{1,9})-\\d+");
     private static final AtomicBoolean SWEPT = new AtomicBoolean();
@@ -32,13 +32,13 @@ final class Lab implements ScenarioRetry.Fixture {
     private final Pair pair;
     private final Map<String, String> environment = new HashMap<>();
     private final List<LabHost> hosts = new ArrayList<>();
-    private final Path folder;
+    private final Path directory;
     private final Thread cleaner = new Thread(this::remove, "lab cleaner");
 
     private Lab(Pair pair, int links, Map<String, String> options) {
         String name = "it" + ProcessHandle.current().pid() + "-" + COUNT.incrementAndGet();
         this.pair = pair;
-        this.folder = ROOT.resolve(name);
+        this.directory = ROOT.resolve(name);
         environment.put("LAB", name);
         environment.put("LAB_ROOT", ROOT.toString());
         environment.put("LAB_LINKS", Integer.toString(links));
@@ -52,7 +52,7 @@ final class Lab implements ScenarioRetry.Fixture {
     }
 
     /** Removes the labs of killed test runs; a lab's name contains the pid of its run. */
-    private static void sweep() {
+    private static void removeStaleLabs() {
         String[] names = ROOT.toFile().list();
         for (String name : names == null ? new String[0] : names) {
             Matcher left = NAME.matcher(name);
@@ -115,7 +115,7 @@ final class Lab implements ScenarioRetry.Fixture {
 
     private static Lab build(Pair pair, int links, Map<String, String> options, String... names) {
         if (SWEPT.compareAndSet(false, true)) {
-            sweep();
+            removeStaleLabs();
         }
         Lab lab = new Lab(pair, links, options);
         // Ctrl-C must not leave hosts behind.
@@ -147,12 +147,12 @@ final class Lab implements ScenarioRetry.Fixture {
     }
 
     /** Drops that percentage of the heartbeat packets at random; 0 stops dropping. */
-    void lose(int percent) {
+    void setPacketLoss(int percent) {
         script("lose", Integer.toString(percent)).mustSucceed();
     }
 
-    /** The number of packets that {@link #lose} has dropped. */
-    long lost() {
+    /** The number of packets that {@link #setPacketLoss} has dropped. */
+    long droppedPackets() {
         return Long.parseLong(script("lost").mustSucceed().line());
     }
 
@@ -168,8 +168,8 @@ final class Lab implements ScenarioRetry.Fixture {
         return variables;
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     Shell.Output script(String... arguments) {
@@ -217,13 +217,13 @@ final class Lab implements ScenarioRetry.Fixture {
         try {
             Await.until(fact, this::diagnostics, holds);
         } catch (Await.Never never) {
-            throw cLostAMessage()
+            throw hasHeartbeat3LostAMessage()
                     ? new ScenarioRetry.LostScriptMessage(fact, never.getMessage())
                     : never;
         }
     }
 
-    boolean cLostAMessage() {
+    boolean hasHeartbeat3LostAMessage() {
         return hosts.stream().anyMatch(host -> CLog.corruptedMessages(host) > 0);
     }
 
@@ -253,7 +253,7 @@ final class Lab implements ScenarioRetry.Fixture {
     }
 
     private void remove() {
-        if (Files.exists(folder)) {
+        if (Files.exists(directory)) {
             script("down").mustSucceed();
         }
     }
@@ -261,7 +261,7 @@ final class Lab implements ScenarioRetry.Fixture {
     @Override
     public void close() {
         try {
-            Safety.observed(Safety.Subject.SERVICE, SvcLog.of(this).overlaps());
+            Safety.recordOverlaps(Safety.Subject.SERVICE, SvcLog.of(this).overlaps());
         } finally {
             remove();
         }

@@ -30,7 +30,7 @@ final class LabCondition implements ExecutionCondition {
         if (obstacle.isEmpty()) {
             return ConditionEvaluationResult.enabled("root, tools and program are there");
         }
-        if (gate()) {
+        if (isCi()) {
             // CI must not pass by silently skipping its tests.
             throw new ExtensionConfigurationException("CI=true, but " + obstacle.get());
         }
@@ -40,17 +40,17 @@ final class LabCondition implements ExecutionCondition {
     /** Skips a test with a program that is not installed here; under CI it fails. */
     static void need(Pair pair) {
         for (Program program : List.of(pair.of(0), pair.of(1))) {
-            need(program.installed(), program.remedy());
+            need(program.isInstalled(), program.remedy());
         }
     }
 
     /** As {@link #need(Pair)}, for a tool that only some tests use. */
     static void need(String tool, String debianPackage) {
-        need(onPath(tool), missing(tool, debianPackage));
+        need(isOnPath(tool), missing(tool, debianPackage));
     }
 
-    static void need(boolean there, String remedy) {
-        assumeTrue(there, remedy);
+    static void need(boolean available, String remedy) {
+        assumeTrue(available, remedy);
     }
 
     private static String missing(String tool, String debianPackage) {
@@ -58,7 +58,7 @@ final class LabCondition implements ExecutionCondition {
     }
 
     /** Whether this is a CI run, in which no test may be skipped. */
-    static boolean gate() {
+    static boolean isCi() {
         return "true".equals(System.getenv("CI"));
     }
 
@@ -68,16 +68,16 @@ final class LabCondition implements ExecutionCondition {
         }
         for (String tool : TOOLS) {
             String name = tool.substring(0, tool.indexOf(':'));
-            if (!onPath(name)) {
+            if (!isOnPath(name)) {
                 return Optional.of(missing(name, tool.substring(name.length() + 1)));
             }
         }
         Program program = Program.underTest();
-        return program.installed() ? Optional.empty() : Optional.of(program.remedy());
+        return program.isInstalled() ? Optional.empty() : Optional.of(program.remedy());
     }
 
-    private static boolean onPath(String tool) {
+    private static boolean isOnPath(String tool) {
         return List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin").stream()
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, tool)));
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, tool)));
     }
 }

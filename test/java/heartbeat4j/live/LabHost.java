@@ -111,7 +111,7 @@ final class LabHost {
     }
 
     private Path disk() {
-        return lab.folder().resolve(name);
+        return lab.directory().resolve(name);
     }
 
     /** The Heartbeat implementation that is installed on this host. */
@@ -131,7 +131,7 @@ final class LabHost {
         return namespaces
                 .run(lab.hostEnvironment(), command)
                 // The script reports that the host is off.
-                .orElseGet(() -> lab.script(with("run", command)));
+                .orElseGet(() -> lab.script(scriptArguments("run", command)));
     }
 
     /** Runs one of heartbeat's own commands. */
@@ -162,7 +162,7 @@ final class LabHost {
 
     Process background(String... command) {
         try {
-            return lab.background(with("run", command)).start();
+            return lab.background(scriptArguments("run", command)).start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -171,20 +171,20 @@ final class LabHost {
     /** Runs test code in the host's network namespace; an exception fails the test. */
     <T> T inNetwork(Callable<T> code) {
         try {
-            return NetworkNamespace.in(namespaces.process().orElseThrow(), code);
+            return NetworkNamespace.callIn(namespaces.process().orElseThrow(), code);
         } catch (Exception e) {
             throw new AssertionError("in the network of " + name, e);
         }
     }
 
-    private List<String> with(String verb, String... arguments) {
+    private List<String> scriptArguments(String verb, String... arguments) {
         List<String> words = new ArrayList<>(List.of(verb, name));
         words.addAll(List.of(arguments));
         return words;
     }
 
     void startDaemon() {
-        lab.script(with("start", daemon.toArray(String[]::new))).mustSucceed();
+        lab.script(scriptArguments("start", daemon.toArray(String[]::new))).mustSucceed();
     }
 
     /** Sets the command that {@link #startDaemon} runs. */
@@ -242,8 +242,8 @@ final class LabHost {
         return namespaces.process().isPresent() ? "on" : "off";
     }
 
-    void cut(String link, String way) {
-        lab.script("cut", name, link, way).mustSucceed();
+    void cut(String link, String direction) {
+        lab.script("cut", name, link, direction).mustSucceed();
     }
 
     /** Drops all packets in both directions, while the carrier stays up. */
@@ -257,21 +257,21 @@ final class LabHost {
     }
 
     /** Drops packets to the other host ("out"), from it ("in"), or in both directions ("both"). */
-    void part(LabHost other, String way) {
-        lab.script("part", name, other.name(), way).mustSucceed();
+    void partitionFrom(LabHost other, String direction) {
+        lab.script("part", name, other.name(), direction).mustSucceed();
     }
 
-    void join(LabHost other) {
+    void reconnectTo(LabHost other) {
         lab.script("join", name, other.name()).mustSucceed();
     }
 
     /** Removes the network interface from the running host. */
-    void removeCard(String link) {
+    void removeInterface(String link) {
         run("ip", "link", "del", link).mustSucceed();
     }
 
     /** Recreates the network interface, with its address and its link to the switch. */
-    void insertCard(String link) {
+    void restoreInterface(String link) {
         lab.script("card", name, link).mustSucceed();
     }
 
@@ -289,15 +289,15 @@ final class LabHost {
     }
 
     /** The status that this host reports for the other node, such as active or dead. */
-    String sees(LabHost other) {
+    String statusOf(LabHost other) {
         return clStatus("nodestatus", other.name);
     }
 
-    private String clStatus(String... question) {
+    private String clStatus(String... query) {
         // Prefer Debian's cl_status: tests poll often, and it costs a hundredth of a JVM start.
-        Program asked = Program.C.installed() ? Program.C : program;
-        List<String> words = new ArrayList<>(List.of(asked.command("cl_status")));
-        words.addAll(List.of(question));
+        Program implementation = Program.C.isInstalled() ? Program.C : program;
+        List<String> words = new ArrayList<>(List.of(implementation.command("cl_status")));
+        words.addAll(List.of(query));
         return run(words.toArray(String[]::new)).line();
     }
 

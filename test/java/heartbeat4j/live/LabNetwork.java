@@ -24,16 +24,16 @@ final class LabNetwork {
         this.host = host;
     }
 
-    <T> T ask(Function<Netlink, T> question) {
+    <T> T withNetlink(Function<Netlink, T> operation) {
         return host.inNetwork(
                 () -> {
                     try (Netlink netlink = Netlink.open()) {
-                        return question.apply(netlink);
+                        return operation.apply(netlink);
                     }
                 });
     }
 
-    static <T> T told(NetlinkAnswer<T> answer) {
+    static <T> T requireSuccess(NetlinkAnswer<T> answer) {
         return switch (answer) {
             case NetlinkAnswer.Success<T>(T value) -> value;
             case NetlinkAnswer.Refused<T>(int _, String reason) -> throw new AssertionError(reason);
@@ -41,7 +41,7 @@ final class LabNetwork {
     }
 
     InterfaceState eth0() {
-        return ask(netlink -> told(netlink.interfaces())).stream()
+        return withNetlink(netlink -> requireSuccess(netlink.interfaces())).stream()
                 .filter(state -> state.name().equals("eth0"))
                 .findFirst()
                 .orElseThrow();
@@ -52,13 +52,13 @@ final class LabNetwork {
     }
 
     Set<MacAddress> macs() {
-        return ask(netlink -> told(netlink.interfaces())).stream()
+        return withNetlink(netlink -> requireSuccess(netlink.interfaces())).stream()
                 .flatMap(state -> state.mac().stream())
                 .collect(Collectors.toSet());
     }
 
     Optional<InterfaceAddress> find(String address) {
-        List<InterfaceAddress> all = ask(netlink -> told(netlink.addresses()));
+        List<InterfaceAddress> all = withNetlink(netlink -> requireSuccess(netlink.addresses()));
         return all.stream().filter(a -> a.address().equals(Ip.of(address))).findFirst();
     }
 
@@ -78,14 +78,14 @@ final class LabNetwork {
     }
 
     AddressChange add(InterfaceAddress address) {
-        return ask(netlink -> netlink.add(address));
+        return withNetlink(netlink -> netlink.add(address));
     }
 
     AddressChange refresh(InterfaceAddress address) {
-        return ask(netlink -> netlink.refresh(address));
+        return withNetlink(netlink -> netlink.refresh(address));
     }
 
     AddressChange delete(InterfaceAddress address) {
-        return ask(netlink -> netlink.delete(address));
+        return withNetlink(netlink -> netlink.delete(address));
     }
 }

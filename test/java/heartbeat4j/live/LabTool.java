@@ -41,7 +41,7 @@ enum LabTool {
         JVM_OPTIONS.forEach(option -> command.add("-J" + option));
         command.addAll(List.of("-d", CLASSES));
         for (LabTool tool : values()) {
-            command.add(Lab.FOLDER.resolve(tool.mainClass + ".java").toString());
+            command.add(Lab.DIRECTORY.resolve(tool.mainClass + ".java").toString());
         }
         Shell.run(command).mustSucceed();
         compiled = true;

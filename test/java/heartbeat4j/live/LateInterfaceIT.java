@@ -29,19 +29,22 @@ class LateInterfaceIT {
             for (LabHost host : cluster.lab.hosts()) {
                 String config = host.read("ha.d/ha.cf").replace("bcast eth0 eth1", "bcast eth1");
                 host.write("ha.d/ha.cf", "rw-r--r--", config);
-                host.removeCard("eth0");
+                host.removeInterface("eth0");
                 host.startDaemon();
             }
-            String why = "address %s has no usable interface: there is no interface eth0";
+            String reason = "address %s has no usable interface: there is no interface eth0";
             cluster.lab.await(
                     "both nodes log why the group waits",
                     () ->
                             cluster.lab.hosts().stream()
                                     .allMatch(
-                                            h -> log(h).contains(why.formatted(Cluster.FLOATING))));
+                                            h ->
+                                                    log(h).contains(
+                                                                    reason.formatted(
+                                                                            Cluster.FLOATING))));
             cluster.primary.run("sleep", SECONDS);
 
-            cluster.lab.hosts().forEach(host -> host.insertCard("eth0"));
+            cluster.lab.hosts().forEach(host -> host.restoreInterface("eth0"));
 
             cluster.lab.await("p runs once", () -> cluster.owners("p").size() == 1);
             LabHost owner = cluster.lab.host(cluster.owners("p").getFirst());
@@ -58,7 +61,7 @@ class LateInterfaceIT {
         try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1)) {
             LabHost late = cluster.primary;
             if (state.equals("absent")) {
-                late.removeCard("eth0");
+                late.removeInterface("eth0");
             } else {
                 ip(late, "addr", "flush", "dev", "eth0");
                 ip(late, "link", "set", "eth0", "down");
@@ -68,7 +71,7 @@ class LateInterfaceIT {
             late.run("sleep", SECONDS);
 
             if (state.equals("absent")) {
-                late.insertCard("eth0");
+                late.restoreInterface("eth0");
             } else {
                 ip(late, "link", "set", "eth0", "up");
                 ip(late, "addr", "add", late.address() + "/24", "brd", "+", "dev", "eth0");
@@ -82,7 +85,8 @@ class LateInterfaceIT {
 
     @Test
     void anInterfaceThatIsRenamedTakesItsAddressAlong() {
-        try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2, "track_interface off").started()) {
+        try (Cluster cluster =
+                Cluster.build(Pair.JJ, "off", 2, "track_interface off").startAndAwaitGroups()) {
             // It has to be set down for that, for which the group would leave the node.
             rename(cluster.primary, "eth0", "wan0");
             cluster.lab.await(
@@ -103,7 +107,8 @@ class LateInterfaceIT {
 
     @Test
     void linkAndAddressFollowTheirInterfaceIntoABridgeAndBack() {
-        try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2, "track_interface off").started()) {
+        try (Cluster cluster =
+                Cluster.build(Pair.JJ, "off", 2, "track_interface off").startAndAwaitGroups()) {
             LabHost host = cluster.primary;
             ip(host, "link", "add", "br0", "up", "type", "bridge");
 

@@ -35,7 +35,7 @@ final class LdirectordRunner {
         this.host = host;
     }
 
-    static boolean installed(LabHost host) {
+    static boolean isInstalled(LabHost host) {
         return host.run("sh", "-c", COMMAND + " --version").text().contains("ldirectord");
     }
 

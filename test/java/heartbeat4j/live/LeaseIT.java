@@ -99,7 +99,7 @@ class LeaseIT {
     private void stall(ArpWatch watch, Fault fault, LabHost owner, int seconds, LabHost nextOwner) {
         watch.awaitOwners(owner.name());
 
-        fault.strike(owner);
+        fault.inject(owner);
         owner.run("sleep", "" + seconds);
         fault.repair(owner);
 

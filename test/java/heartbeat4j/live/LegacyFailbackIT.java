@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** The old way without negotiation: whoever comes back asks for its groups, one by one. */
+/**
+ * With auto_failback legacy there is no negotiation: a returning node requests its groups one by
+ * one.
+ */
 @LabTest
 class LegacyFailbackIT {
     @ParameterizedTest
     @Pairs
-    void groupGoesToThePeerAndHomeAgain(Pair pair) {
+    void groupFailsOverAndFailsBack(Pair pair) {
         RowCluster.run(
                 () -> RowCluster.build(pair, "legacy"),
                 rows -> {
@@ -20,11 +23,11 @@ class LegacyFailbackIT {
                     dieAndReturn(rows, rows.primary, "p1", "p2");
                     dieAndReturn(rows, rows.secondary, "s1");
                     CLog.assertClean(rows.lab);
-                    rows.lab.hosts().forEach(LegacyFailbackIT::assertAdvised);
+                    rows.lab.hosts().forEach(LegacyFailbackIT::assertDeprecationLogged);
                 });
     }
 
-    private static void assertAdvised(LabHost host) {
+    private static void assertDeprecationLogged(LabHost host) {
         String log = host.log("ha-log");
         assertTrue(
                 log.contains("WARN: Deprecated 'legacy' auto_failback option selected."),
@@ -43,6 +46,6 @@ class LegacyFailbackIT {
         rows.await("home", () -> rows.runsOnce("p1") && rows.runsOnce("p2") && rows.runsOnce("s1"));
         rows.assertMoved(2 * services.length);
         rows.assertStopsBeforeStarts();
-        rows.record(7, rows.took());
+        rows.record(7, rows.elapsedRemark());
     }
 }

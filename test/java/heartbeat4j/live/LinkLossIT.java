@@ -17,10 +17,10 @@ class LinkLossIT {
         RowCluster.run(
                 () -> RowCluster.build(pair, "off", 2),
                 rows -> {
-                    TestMessages words = TestMessages.on(rows.lab);
+                    TestMessages messages = TestMessages.on(rows.lab);
                     rows.coldStart();
                     if (pair == Pair.CJ) {
-                        messagesArriveOnceOverTwoLinksAndOverOne(rows, words);
+                        messagesArriveOnceOverTwoLinksAndOverOne(rows, messages);
                     }
                     losingOneLinkMovesNothing(rows);
                     StartFailureIT.failedTakeoverLeavesTheOtherGroupAlone(rows);
@@ -28,13 +28,13 @@ class LinkLossIT {
     }
 
     private static void messagesArriveOnceOverTwoLinksAndOverOne(
-            RowCluster rows, TestMessages words) {
-        sendFromEach(rows, words, "two");
+            RowCluster rows, TestMessages messages) {
+        sendFromEach(rows, messages, "two");
         rows.secondary.cut("eth0", "both");
-        sendFromEach(rows, words, "one");
+        sendFromEach(rows, messages, "one");
         rows.lab.hosts().forEach(host -> rows.awaitLog(host, ":eth0 dead."));
         rows.secondary.heal("eth0");
-        rows.await("secondary logs that the link is up", () -> upAgain(rows.secondary));
+        rows.await("secondary logs that the link is up", () -> isLinkUpAgain(rows.secondary));
         awaitLink(rows, rows.primary, "eth0", "up");
 
         for (LabHost host : rows.lab.hosts()) {
@@ -45,14 +45,14 @@ class LinkLossIT {
         assertTrue(rows.primary.serves("p1") && rows.primary.serves("p2"));
     }
 
-    private static void sendFromEach(RowCluster rows, TestMessages words, String prefix) {
+    private static void sendFromEach(RowCluster rows, TestMessages messages, String prefix) {
         for (int i = 0; i < 5; i++) {
-            rows.lab.hosts().forEach(host -> words.send(host, prefix + words.count()));
+            rows.lab.hosts().forEach(host -> messages.send(host, prefix + messages.count()));
         }
-        words.awaitDeliveredOnce();
+        messages.awaitDeliveredOnce();
     }
 
-    private static boolean upAgain(LabHost host) {
+    private static boolean isLinkUpAgain(LabHost host) {
         String log = host.log("ha-log");
         return log.lastIndexOf("primary:eth0 up.") > log.lastIndexOf("primary:eth0 dead.");
     }

@@ -33,7 +33,7 @@ public final class LiveTestPolicy
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable thrown)
             throws Throwable {
-        throw outcome(context.getRequiredTestClass(), LabCondition.gate(), thrown);
+        throw outcome(context.getRequiredTestClass(), LabCondition.isCi(), thrown);
     }
 
     @Override

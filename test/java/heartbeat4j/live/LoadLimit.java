@@ -53,7 +53,7 @@ public final class LoadLimit implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void afterEach(ExtensionContext context) {
-        ended(context.getUniqueId());
+        onTestEnded(context.getUniqueId());
     }
 
     /** One test at a time, so that each measurement includes the test admitted before. */
@@ -66,7 +66,7 @@ public final class LoadLimit implements BeforeEachCallback, AfterEachCallback {
         running.add(test);
     }
 
-    void ended(String test) {
+    void onTestEnded(String test) {
         running.remove(test);
     }
 

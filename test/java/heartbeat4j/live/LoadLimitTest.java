@@ -40,7 +40,7 @@ class LoadLimitTest {
         loads.add(() -> LOAD_MAX + 1);
         loads.add(
                 () -> {
-                    limit.ended("test0");
+                    limit.onTestEnded("test0");
                     return LOAD_MAX + 1;
                 });
 

@@ -18,26 +18,26 @@ class LossIT {
     @ParameterizedTest
     @Pairs({Pair.CJ, Pair.JC})
     void everyMessageArrivesOnceThoughUpToHalfOfThePacketsAreLost(Pair pair) {
-        // Thirty beats long: that half of the packets takes them all is not to be expected.
+        // Deadtime spans thirty heartbeats, which are unlikely to be all lost at 50 % packet loss.
         try (Cluster cluster = Cluster.build(pair, "off", 1, "deadtime 6", "warntime 5")) {
-            TestMessages words = TestMessages.on(cluster.lab);
-            cluster.started();
+            TestMessages messages = TestMessages.on(cluster.lab);
+            cluster.startAndAwaitGroups();
             WireTap tap = WireTap.open(cluster.lab);
             LabHost c = pair == Pair.CJ ? cluster.primary : cluster.secondary;
             LabHost java = pair == Pair.CJ ? cluster.secondary : cluster.primary;
 
             for (int percent : new int[] {20, 50}) {
-                cluster.lab.lose(percent);
+                cluster.lab.setPacketLoss(percent);
                 for (int i = 0; i < 20; i++) {
-                    words.send(c, "c" + percent + "-" + i);
-                    words.send(java, "j" + percent + "-" + i);
+                    messages.send(c, "c" + percent + "-" + i);
+                    messages.send(java, "j" + percent + "-" + i);
                 }
-                words.awaitDeliveredOnce();
+                messages.awaitDeliveredOnce();
             }
-            cluster.lab.lose(0);
+            cluster.lab.setPacketLoss(0);
 
-            assertTrue(tap.repeatedUnchanged(c) > 0);
-            assertTrue(tap.repeatedUnchanged(java) > 0);
+            assertTrue(tap.countIdenticalRetransmissions(c) > 0);
+            assertTrue(tap.countIdenticalRetransmissions(java) > 0);
             assertEquals(0, tap.count(java, Body.CannotRetransmit.class));
             assertEquals(0, tap.count(c, Body.CannotRetransmit.class));
             assertTrue(tap.longestUnacknowledged(c, java) < UNACKNOWLEDGED_MAX);

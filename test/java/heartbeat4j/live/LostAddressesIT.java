@@ -30,14 +30,14 @@ class LostAddressesIT {
     @ParameterizedTest
     @ValueSource(strings = {UNICAST, "mcast eth0 239.192.0.42 694 1 0"})
     void oneNodeHasTheAddressAfterANetworkOutage(String links) {
-        try (Cluster cluster = cluster(links, "").started()) {
+        try (Cluster cluster = cluster(links, "").startAndAwaitGroups()) {
             oneNodeHasTheAddressAfterTheSwitchReboots(cluster);
         }
     }
 
     @Test
     void aBroadcastClusterSurvivesANetworkRestartAndAnOutage() {
-        try (Cluster cluster = cluster("bcast eth0", "").started()) {
+        try (Cluster cluster = cluster("bcast eth0", "").startAndAwaitGroups()) {
             aNetworkRestartOnTheOwnerLeavesItsServicesAlone(cluster);
             oneNodeHasTheAddressAfterTheSwitchReboots(cluster);
         }
@@ -87,14 +87,14 @@ class LostAddressesIT {
         ip(cluster.primary, "addr flush dev eth0");
         cluster.lab.await("the address is back", () -> cluster.primary.holds(Cluster.FLOATING));
         cluster.awaitOwner("p", cluster.primary);
-        List<String> done = SvcLog.of(cluster.lab).done();
+        List<String> done = SvcLog.of(cluster.lab).completedCalls();
 
         ip(cluster.primary, "addr add " + cluster.primary.address() + "/24 brd + dev eth0");
 
         awaitSource(cluster, cluster.primary);
         cluster.awaitRscStatus("local", "local");
         cluster.assertAddressOn(cluster.primary);
-        assertEquals(done, SvcLog.of(cluster.lab).done());
+        assertEquals(done, SvcLog.of(cluster.lab).completedCalls());
     }
 
     @Test
@@ -105,7 +105,7 @@ class LostAddressesIT {
                 String resources = host.read("ha.d/haresources").replace("/eth0", "/enp3s0:0");
                 host.write("ha.d/haresources", "rw-r--r--", resources);
             }
-            cluster.started();
+            cluster.startAndAwaitGroups();
 
             cluster.assertAddressOn(cluster.primary);
             cluster.primary.command("hb_standby", "all").mustSucceed();
@@ -128,7 +128,7 @@ class LostAddressesIT {
                 host.addIpv6();
                 host.write("ha.d/haresources", "rw-r--r--", resources);
             }
-            cluster.started();
+            cluster.startAndAwaitGroups();
 
             ip(cluster.primary, "link set eth0 down");
 

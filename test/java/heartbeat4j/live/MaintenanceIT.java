@@ -69,7 +69,7 @@ class MaintenanceIT {
             Cluster cluster) {
         LabHost primary = cluster.primary;
         ha(cluster.secondary, "maintenance", "Svc::p", "--for", "2h", "--wait");
-        List<String> before = SvcLog.of(cluster.lab).done();
+        List<String> before = SvcLog.of(cluster.lab).completedCalls();
 
         primary.run("rm", "/run/svc-p").mustSucceed();
         awaitHealthChecks(cluster);
@@ -77,7 +77,7 @@ class MaintenanceIT {
         cluster.awaitRscStatus("local", "local");
         awaitHealthChecks(cluster);
 
-        assertEquals(before, SvcLog.of(cluster.lab).done(), cluster.lab::diagnostics);
+        assertEquals(before, SvcLog.of(cluster.lab).completedCalls(), cluster.lab::diagnostics);
         cluster.assertAddressOn(primary);
         JsonObject setting = settings(primary).get(0).getAsJsonObject();
         assertEquals("maintenance", setting.get("kind").getAsString());

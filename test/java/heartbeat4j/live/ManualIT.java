@@ -41,7 +41,7 @@ class ManualIT {
 
     @Test
     void everyCommandAndFileOfTheFirstPagesWorks() throws IOException {
-        Path built = PackageIT.built();
+        Path built = PackageIT.builtPackage();
         LabCondition.need("nginx", "nginx");
         try (Lab lab = Lab.withProductionJvm(Pair.CC, "alice", "bob")) {
             for (LabHost host : lab.hosts()) {
@@ -69,7 +69,7 @@ class ManualIT {
     }
 
     private static void prepare(Lab lab, LabHost host, Path built) throws IOException {
-        Path logs = Files.createDirectories(lab.folder().resolve(host.name()).resolve("log"));
+        Path logs = Files.createDirectories(lab.directory().resolve(host.name()).resolve("log"));
         Files.copy(built, logs.resolve("heartbeat4j_test.deb"));
         Files.copy(Path.of(UNITS, "nginx.service"), logs.resolve("nginx.service"));
         Path target = Files.createDirectories(logs.resolve("target"));

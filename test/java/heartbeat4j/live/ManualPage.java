@@ -20,19 +20,19 @@ public record ManualPage(String name, List<String> lines) {
     /** One command and the output that the page shows; without output it must succeed. */
     public record Step(String machine, String command, List<String> answer) {
         /** Compares line by line; runs of blanks count as one, and "..." matches anything. */
-        public boolean answeredBy(String output) {
+        public boolean matchesOutput(String output) {
             String pattern =
                     answer.stream()
                             .map(Step::linePattern)
                             .collect(Collectors.joining("", "(?s)", ""));
-            return (squeezed(output) + "\n").matches(pattern);
+            return (collapseSpaces(output) + "\n").matches(pattern);
         }
 
         private static String linePattern(String line) {
             if (line.strip().equals("...")) {
                 return "(?:[^\\n]*\\n)*";
             }
-            String[] parts = squeezed(line).split("\\.\\.\\.", -1);
+            String[] parts = collapseSpaces(line).split("\\.\\.\\.", -1);
             List<String> quoted = new ArrayList<>();
             for (String part : parts) {
                 quoted.add(Pattern.quote(part.strip()));
@@ -40,7 +40,7 @@ public record ManualPage(String name, List<String> lines) {
             return " ?" + String.join("[^\\n]*", quoted) + "\\n";
         }
 
-        private static String squeezed(String text) {
+        private static String collapseSpaces(String text) {
             return text.strip().replaceAll("[ \\t]+", " ");
         }
     }
@@ -97,7 +97,7 @@ public record ManualPage(String name, List<String> lines) {
         if (kind.startsWith("sh ")) {
             return List.of(new Step(kind.substring("sh ".length()), text, List.of()));
         }
-        return kind.isEmpty() ? dialogue(block) : List.of();
+        return kind.isEmpty() ? parsePrompts(block) : List.of();
     }
 
     private static List<Step> everywhere(String command, List<String> hosts) {
@@ -105,7 +105,7 @@ public record ManualPage(String name, List<String> lines) {
     }
 
     /** Parses commands that follow a host's prompt, each with its expected output. */
-    private static List<Step> dialogue(List<String> block) {
+    private static List<Step> parsePrompts(List<String> block) {
         List<Step> steps = new ArrayList<>();
         for (String line : block) {
             Matcher prompt = PROMPT.matcher(line);

@@ -37,7 +37,7 @@ final class ManyBench {
             Pattern.compile("(?m)^\\[(\\S+)] *\\d+: .* inet (10\\.1\\.\\S+)");
 
     /** Matches a neighbour entry with the MAC address of the second host. */
-    private static final Pattern TOLD =
+    private static final Pattern NEIGHBOUR_UPDATED =
             Pattern.compile("(?m)^\\[(\\S+)] *(10\\.1\\.\\S+) dev br0 lladdr 02:00:00:00:00:02 ");
 
     private static final int PER_NETWORK = 250;
@@ -74,14 +74,14 @@ final class ManyBench {
             long cut = now();
             owner.powerCut();
             List<Long> moved = awaitAll(lab, other);
-            List<Long> told = awaitTold(lab);
+            List<Long> announced = awaitAnnounced(lab);
             print(
                     "| %d addresses, %s | %d | %d | %d | %d |",
                     addresses,
                     shape.equals("line") ? "one group" : "a group each",
                     moved.getFirst() - cut,
                     moved.getLast() - moved.getFirst(),
-                    told.getLast() - moved.getFirst(),
+                    announced.getLast() - moved.getFirst(),
                     up - begin);
         }
     }
@@ -108,8 +108,8 @@ final class ManyBench {
 
     /** Waits for all addresses and returns when each was added, in milliseconds. */
     private List<Long> awaitAll(Lab lab, LabHost host) {
-        lab.await(host.name() + " has all", () -> added(host).size() >= addresses);
-        return added(host);
+        lab.await(host.name() + " has all", () -> addedTimes(host).size() >= addresses);
+        return addedTimes(host);
     }
 
     /** Makes the switch learn neighbours from gratuitous ARP, and logs when it does. */
@@ -119,17 +119,19 @@ final class ManyBench {
         client.runInBackground(MONITOR, "ip", "-ts", "-o", "monitor", "neigh");
     }
 
-    private List<Long> awaitTold(Lab lab) {
-        lab.await("all are told", () -> first(lab.client(), TOLD).size() >= addresses);
-        return first(lab.client(), TOLD);
+    private List<Long> awaitAnnounced(Lab lab) {
+        lab.await(
+                "all are told",
+                () -> firstEventTimes(lab.client(), NEIGHBOUR_UPDATED).size() >= addresses);
+        return firstEventTimes(lab.client(), NEIGHBOUR_UPDATED);
     }
 
-    static List<Long> added(LabHost host) {
-        return first(host, ADDED);
+    static List<Long> addedTimes(LabHost host) {
+        return firstEventTimes(host, ADDED);
     }
 
     /** Only the first event per address: lease renewals and repeated announcements match too. */
-    private static List<Long> first(LabHost host, Pattern pattern) {
+    private static List<Long> firstEventTimes(LabHost host, Pattern pattern) {
         Map<String, Long> first = new LinkedHashMap<>();
         pattern.matcher(host.log(MONITOR))
                 .results()

@@ -39,7 +39,7 @@ final class MockWatchdog implements AutoCloseable {
     /** Creates the device on a running host; {@code reset} runs on the timer's thread. */
     static MockWatchdog install(Lab lab, LabHost host, Consumer<LabHost> reset) {
         host.run("mkfifo", "-m", "666", DEVICE).mustSucceed();
-        InputStream pipe = open(lab.folder().resolve(host.name()).resolve("ha.d/watchdog"));
+        InputStream pipe = open(lab.directory().resolve(host.name()).resolve("ha.d/watchdog"));
         MockWatchdog watchdog = new MockWatchdog(host, reset);
         Thread.ofPlatform().daemon().start(() -> watchdog.read(pipe));
         Thread.ofPlatform().daemon().start(watchdog::runTimer);
@@ -59,7 +59,7 @@ final class MockWatchdog implements AutoCloseable {
         try (pipe) {
             while (!closed) {
                 int next = pipe.read();
-                received(next);
+                onByte(next);
                 if (next < 0) {
                     LockSupport.parkNanos(POLL_NANOS);
                 }
@@ -70,7 +70,7 @@ final class MockWatchdog implements AutoCloseable {
     }
 
     /** Takes a byte, or -1 while no daemon has the device open. */
-    private synchronized void received(int next) {
+    private synchronized void onByte(int next) {
         if (Character.isDigit(next)) {
             digits.append((char) next);
         } else if (next == '\n') {
@@ -88,14 +88,14 @@ final class MockWatchdog implements AutoCloseable {
         while (!closed) {
             if (host.power().equals("off")) {
                 powerCut();
-            } else if (expired()) {
+            } else if (consumeExpiry()) {
                 reset.accept(host);
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
-    private synchronized boolean expired() {
+    private synchronized boolean consumeExpiry() {
         boolean due =
                 running && System.nanoTime() - fedAt >= TimeUnit.SECONDS.toNanos(timeoutSeconds);
         running &= !due;
@@ -107,7 +107,7 @@ final class MockWatchdog implements AutoCloseable {
         running = false;
     }
 
-    synchronized boolean running() {
+    synchronized boolean isRunning() {
         return running;
     }
 

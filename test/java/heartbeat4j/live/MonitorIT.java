@@ -12,7 +12,7 @@ import java.util.List;
 class MonitorIT {
     private static final String MONITOR = "monitor Svc::p interval=500ms fall=2 restart=1";
 
-    private static void dies(LabHost host, String service) {
+    private static void crashService(LabHost host, String service) {
         host.run("rm", "/run/svc-" + service).mustSucceed();
     }
 
@@ -28,7 +28,7 @@ class MonitorIT {
         try (ArpWatch watch = ArpWatch.start(cluster.lab, Cluster.FLOATING)) {
             watch.awaitOwners("primary");
 
-            dies(cluster.primary, "p");
+            crashService(cluster.primary, "p");
 
             cluster.awaitOwner("p", cluster.primary);
             cluster.awaitRscStatus("local", "local");
@@ -39,13 +39,13 @@ class MonitorIT {
     }
 
     private static void theSecondFailureMovesTheGroupUntilItIsCleared(Cluster cluster) {
-        dies(cluster.primary, "p");
+        crashService(cluster.primary, "p");
 
         cluster.awaitOwner("p", cluster.secondary);
         cluster.assertAddressOn(cluster.secondary);
         cluster.awaitRscStatus("none", "all");
-        String why = cluster.primary.command("ha", "status", "--verbose").text();
-        assertEquals(true, why.contains("Svc::p"), why);
+        String statusText = cluster.primary.command("ha", "status", "--verbose").text();
+        assertEquals(true, statusText.contains("Svc::p"), statusText);
 
         cluster.primary.command("ha", "clear", Cluster.FLOATING + "/24/eth0").mustSucceed();
 
@@ -74,7 +74,7 @@ class MonitorIT {
                         """);
             }
             primary.setBehavior("p", "status", "exit", "3");
-            cluster.started();
+            cluster.startAndAwaitGroups();
             cluster.lab.await(
                     "many checks have failed",
                     () -> SvcLog.of(cluster.lab).count("primary", "p", "status") > 6);
@@ -90,7 +90,7 @@ class MonitorIT {
                     "rw-r--r--",
                     primary.read("ha.d/ha.cf").replace("start=20m", "stop=90"));
             primary.command("ha", "reload").mustSucceed();
-            dies(primary, "p");
+            crashService(primary, "p");
 
             cluster.awaitOwner("p", cluster.secondary);
             assertEquals(

@@ -111,8 +111,10 @@ final class MonitoringBench {
 
     /** Returns when the kernel added the last one. */
     private static long awaitAddresses(Lab lab, LabHost host, int count) {
-        lab.await(host.name() + " has all addresses", () -> ManyBench.added(host).size() >= count);
-        return ManyBench.added(host).getLast();
+        lab.await(
+                host.name() + " has all addresses",
+                () -> ManyBench.addedTimes(host).size() >= count);
+        return ManyBench.addedTimes(host).getLast();
     }
 
     private static void printMemory(LabHost host, String when) throws IOException {

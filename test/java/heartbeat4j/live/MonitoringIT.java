@@ -86,7 +86,7 @@ class MonitoringIT {
                 host.write("ha.d/resource.d/Db", "rwxr-xr-x", DATABASE);
                 host.write("ha.d/ldirectord.cf", "rw-r--r--", BALANCER);
             }
-            cluster.started();
+            cluster.startAndAwaitGroups();
             LabPrometheus prometheus = new LabPrometheus(lab, cluster.secondary, PORT);
             assertOwnerChecks(cluster);
             for (String query : dashboardQueries()) {
@@ -178,7 +178,7 @@ class MonitoringIT {
             Lab lab = cluster.lab;
             LabHost host = cluster.primary;
             logLoadedClasses(host);
-            cluster.started();
+            cluster.startAndAwaitGroups();
             host.command("ha", "status").mustSucceed();
             assertTrue(host.log("classes").contains(" heartbeat4j.daemon.MetricsService "));
             assertEquals(List.of(), listenerClasses(host));

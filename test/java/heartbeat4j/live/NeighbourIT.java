@@ -34,13 +34,13 @@ import java.util.stream.Stream;
 /** Address probes and neighbour checks on one network. Each test has addresses of its own. */
 @LabTest
 class NeighbourIT {
-    /** An answer takes microseconds; this also when the machine is busy with other tests. */
+    /** A reply takes microseconds; this timeout also suffices on a busy machine. */
     private static final Duration WAIT = Duration.ofSeconds(5);
 
-    /** Where nobody shall answer. */
+    /** The timeout where no reply is expected. */
     private static final Duration SHORT = Duration.ofMillis(100);
 
-    private static final String NOBODY = "02:00:00:00:00:99";
+    private static final String UNUSED_MAC = "02:00:00:00:00:99";
 
     private static Lab lab;
     private static LabHost alice;
@@ -65,7 +65,7 @@ class NeighbourIT {
         }
     }
 
-    private static void give(LabHost host, String address) {
+    private static void addAddress(LabHost host, String address) {
         String prefix = address.contains(":") ? "/64" : "/24";
         host.run("ip", "addr", "add", address + prefix, "dev", "eth0", "nodad").mustSucceed();
     }
@@ -89,13 +89,13 @@ class NeighbourIT {
                                 wait));
     }
 
-    // --- rivals -------------------------------------------------------------------------------
+    // --- address conflicts ---
 
     @ParameterizedTest
     @ValueSource(strings = {"198.51.100.20", "2001:db8::20"})
     void aConflictingHostIsFoundByItsMac(String address) {
         assertEquals(new AddressProbe.Answer.Free(), probe(alice, address, SHORT));
-        give(bob, address);
+        addAddress(bob, address);
 
         assertEquals(
                 new AddressProbe.Answer.Taken(new LabNetwork(bob).mac()),
@@ -117,17 +117,17 @@ class NeighbourIT {
     @Test
     void aHostThatProbesAtTheSameTimeIsFoundBehindASwitchThatPassesGroupsToMembersOnly()
             throws Exception {
-        // It begins with that when hosts have had the time to answer its first question.
-        bridge("mcast_query_response_interval 1");
-        bridge("mcast_snooping 1 mcast_querier 1");
+        // The bridge begins to filter once hosts have had time to answer its first multicast query.
+        configureBridge("mcast_query_response_interval 1");
+        configureBridge("mcast_snooping 1 mcast_querier 1");
         try {
             aHostThatProbesAtTheSameTimeIsFoundByItsMac("2001:db8::31");
         } finally {
-            bridge("mcast_snooping 0 mcast_querier 0");
+            configureBridge("mcast_snooping 0 mcast_querier 0");
         }
     }
 
-    /** More than one socket keeps answers for, and both families. */
+    /** Probes both address families, and more addresses than one socket can buffer replies for. */
     @Test
     void hundredsOfAddressesAreProbedAtOnce() {
         List<AddressResource> all =
@@ -177,7 +177,7 @@ class NeighbourIT {
                                 one.toString()));
     }
 
-    private static void bridge(String settings) {
+    private static void configureBridge(String settings) {
         lab.client().run(("ip link set br0 type bridge " + settings).split(" ")).mustSucceed();
     }
 
@@ -214,41 +214,46 @@ class NeighbourIT {
     @CsvSource({"198.51.100.24, 198.51.100.6", "2001:db8::24, 2001:db8::6"})
     void aWrongCacheIsFoundAndStaysWrongUntilTheAddressIsAnnouncedAgain(
             String address, String neighbour) {
-        give(alice, address);
+        addAddress(alice, address);
         poison(address, "reachable");
-        knowWithoutAsking(neighbour);
+        pinNeighbourEntry(neighbour);
 
         assertEquals(new NeighbourCheck.Answer.Misdirected(), check(address, neighbour, SHORT));
         // The check has mended nothing by itself.
-        assertEquals(NOBODY, cached(address));
+        assertEquals(UNUSED_MAC, cachedMac(address));
         assertEquals(new NeighbourCheck.Answer.Misdirected(), check(address, neighbour, SHORT));
 
         assertEquals(new Outcome.Done(), new LabNetwork(alice).announce(address));
         lab.await(
                 "bob's cache holds alice's MAC",
-                () -> cached(address).equals(eth0.mac().orElseThrow().toString()));
+                () -> cachedMac(address).equals(eth0.mac().orElseThrow().toString()));
         assertInstanceOf(NeighbourCheck.Answer.Confirmed.class, check(address, neighbour, WAIT));
     }
 
-    /** In bob's cache the address is at a MAC that nobody has, and bob does not doubt it. */
+    /**
+     * Maps the address to an unused MAC address in bob's cache, and keeps that entry from expiring.
+     */
     private static void poison(String address, String state) {
         String family = address.contains(":") ? "ipv6" : "ipv4";
         bob.run("sysctl", "-w", "net." + family + ".neigh.eth0.base_reachable_time_ms=3600000")
                 .mustSucceed();
-        neighbour(bob, address, NOBODY, state);
+        setNeighbourEntry(bob, address, UNUSED_MAC, state);
     }
 
-    /** Else alice's kernel would ask for bob from the address, which mends bob's cache. */
-    private static void knowWithoutAsking(String neighbour) {
-        neighbour(alice, neighbour, new LabNetwork(bob).mac().toString(), "permanent");
+    /**
+     * Otherwise alice's kernel would resolve bob from the tested address, which corrects bob's
+     * cache.
+     */
+    private static void pinNeighbourEntry(String neighbour) {
+        setNeighbourEntry(alice, neighbour, new LabNetwork(bob).mac().toString(), "permanent");
     }
 
-    private static void neighbour(LabHost on, String address, String mac, String state) {
+    private static void setNeighbourEntry(LabHost on, String address, String mac, String state) {
         on.run("ip", "neigh", "replace", address, "lladdr", mac, "dev", "eth0", "nud", state)
                 .mustSucceed();
     }
 
-    private static String cached(String address) {
+    private static String cachedMac(String address) {
         String[] words = bob.run("ip", "neigh", "show", address).line().split(" ", -1);
         for (int i = 0; i + 1 < words.length; i++) {
             if (words[i].equals("lladdr")) {
@@ -261,9 +266,9 @@ class NeighbourIT {
     @ParameterizedTest
     @CsvSource({"198.51.100.25, 198.51.100.6", "2001:db8::25, 2001:db8::6"})
     void aCacheThatNoAnnouncementChangesStaysMisdirected(String address, String neighbour) {
-        give(alice, address);
+        addAddress(alice, address);
         poison(address, "permanent");
-        knowWithoutAsking(neighbour);
+        pinNeighbourEntry(neighbour);
 
         new LabNetwork(alice).announce(address);
 
@@ -273,7 +278,7 @@ class NeighbourIT {
     @ParameterizedTest
     @CsvSource({"198.51.100.26, 198.51.100.7", "2001:db8::26, 2001:db8::7"})
     void aNeighbourThatAnswersNoEchoIsThereButProvesNothing(String address, String neighbour) {
-        give(alice, address);
+        addAddress(alice, address);
         LabHost carol = lab.host("carol");
         String family = address.contains(":") ? "ipv6.icmp." : "ipv4.icmp_";
         String setting = "net." + family + "echo_ignore_all=";
@@ -290,7 +295,7 @@ class NeighbourIT {
     @ParameterizedTest
     @CsvSource({"198.51.100.27, 198.51.100.99", "2001:db8::27, 2001:db8::99"})
     void aNeighbourThatIsNotThereIsSilent(String address, String neighbour) {
-        give(alice, address);
+        addAddress(alice, address);
 
         assertEquals(new NeighbourCheck.Answer.Silent(), check(address, neighbour, SHORT));
     }

@@ -30,7 +30,7 @@ class NetworkMonitorIT {
     private static final int FLOOD = 5_000;
 
     private final BlockingQueue<NetworkEvent> events = new LinkedBlockingQueue<>();
-    private final List<NetworkEvent> heard = new ArrayList<>();
+    private final List<NetworkEvent> received = new ArrayList<>();
     private static Lab lab;
 
     @BeforeAll
@@ -50,7 +50,7 @@ class NetworkMonitorIT {
 
     private LabNetwork network = new LabNetwork(host);
 
-    private void have(String name) {
+    private void useHost(String name) {
         host = lab.host(name);
         network = new LabNetwork(host);
     }
@@ -62,15 +62,15 @@ class NetworkMonitorIT {
         return monitor;
     }
 
-    /** Takes events until one is such; all others before it are other facts, in their order. */
+    /** Consumes events until one matches, and records all of them in order. */
     private <T extends NetworkEvent> T await(Class<T> kind, Predicate<T> wanted) {
         List<T> found = new ArrayList<>();
         Await.until(
                 kind.getSimpleName(),
-                heard::toString,
+                received::toString,
                 () -> {
                     for (NetworkEvent e = events.poll(); e != null; e = events.poll()) {
-                        heard.add(e);
+                        received.add(e);
                         if (kind.isInstance(e) && wanted.test(kind.cast(e))) {
                             found.add(kind.cast(e));
                             return true;
@@ -92,7 +92,7 @@ class NetworkMonitorIT {
         try (NetlinkMonitor _ = monitor()) {
             NetworkEvent.Resync first = await(NetworkEvent.Resync.class, _ -> true);
 
-            assertEquals(List.of(first), heard);
+            assertEquals(List.of(first), received);
             assertTrue(first.interfaces().contains(network.eth0()));
             assertTrue(
                     first.addresses().stream()
@@ -106,15 +106,15 @@ class NetworkMonitorIT {
             for (String text : List.of("198.51.100.20/24", "2001:db8::20/64")) {
                 String address = text.substring(0, text.indexOf('/'));
                 ip("addr", "add", text, "dev", "eth0", "nodad");
-                await(NetworkEvent.AddressAdded.class, e -> is(e.address(), address));
+                await(NetworkEvent.AddressAdded.class, e -> hasIp(e.address(), address));
 
                 ip("addr", "del", text, "dev", "eth0");
-                await(NetworkEvent.AddressRemoved.class, e -> is(e.address(), address));
+                await(NetworkEvent.AddressRemoved.class, e -> hasIp(e.address(), address));
             }
         }
     }
 
-    private static boolean is(InterfaceAddress address, String text) {
+    private static boolean hasIp(InterfaceAddress address, String text) {
         return address.address().equals(Ip.of(text));
     }
 
@@ -131,15 +131,15 @@ class NetworkMonitorIT {
             assertEquals(new AddressChange.Made(), network.refresh(address));
             network.refresh(address.withLifetime(Lifetime.ofSeconds(1)));
 
-            await(NetworkEvent.AddressRemoved.class, e -> is(e.address(), "198.51.100.21"));
+            await(NetworkEvent.AddressRemoved.class, e -> hasIp(e.address(), "198.51.100.21"));
 
             assertFalse(
-                    heard.stream()
+                    received.stream()
                             .anyMatch(
                                     e ->
                                             e instanceof NetworkEvent.AddressChanged changed
-                                                    && is(changed.after(), "198.51.100.21")),
-                    heard.toString());
+                                                    && hasIp(changed.after(), "198.51.100.21")),
+                    received.toString());
         }
     }
 
@@ -149,23 +149,23 @@ class NetworkMonitorIT {
             ip("addr", "add", "2001:db8::22/64", "dev", "eth0");
             await(
                     NetworkEvent.AddressAdded.class,
-                    e -> e.address().tentative() && is(e.address(), "2001:db8::22"));
+                    e -> e.address().isTentative() && hasIp(e.address(), "2001:db8::22"));
 
             await(
                     NetworkEvent.AddressChanged.class,
-                    e -> e.before().tentative() && is(e.after(), "2001:db8::22"));
+                    e -> e.before().isTentative() && hasIp(e.after(), "2001:db8::22"));
         }
     }
 
     @Test
     void anInterfaceSetDownIsReportedAndLosesItsIpv6AddressesOnly() {
-        have("bob");
+        useHost("bob");
         host.addIpv6();
         try (NetlinkMonitor _ = monitor()) {
             ip("link", "set", "eth0", "down");
 
             await(NetworkEvent.InterfaceDown.class, e -> !e.state().up());
-            await(NetworkEvent.AddressRemoved.class, e -> is(e.address(), "2001:db8::6"));
+            await(NetworkEvent.AddressRemoved.class, e -> hasIp(e.address(), "2001:db8::6"));
             assertTrue(network.has(host.address()));
             ip("link", "set", "eth0", "up");
             await(NetworkEvent.InterfaceUp.class, e -> e.state().carrier());
@@ -174,7 +174,7 @@ class NetworkMonitorIT {
 
     @Test
     void aPulledCableIsReported() {
-        have("carol");
+        useHost("carol");
         try (NetlinkMonitor _ = monitor()) {
             host.cut("eth0", "both");
             NetworkEvent.InterfaceDown down = await(NetworkEvent.InterfaceDown.class, _ -> true);
@@ -187,7 +187,7 @@ class NetworkMonitorIT {
 
     @Test
     void anInterfaceThatIsRenamedOrGetsAnotherMacIsReported() {
-        have("dave");
+        useHost("dave");
         try (NetlinkMonitor _ = monitor()) {
             ip("link", "set", "eth0", "down");
             ip("link", "set", "eth0", "name", "lan0");
@@ -208,14 +208,14 @@ class NetworkMonitorIT {
     void anInterfaceThatIsRemovedAndComesBackIsReported() {
         try (NetlinkMonitor _ = monitor()) {
             addSpare();
-            int first = await(NetworkEvent.InterfaceUp.class, this::spare).state().index();
+            int first = await(NetworkEvent.InterfaceUp.class, this::isSpare).state().index();
 
             ip("link", "del", "spare");
-            await(NetworkEvent.AddressRemoved.class, e -> is(e.address(), "203.0.113.1"));
+            await(NetworkEvent.AddressRemoved.class, e -> hasIp(e.address(), "203.0.113.1"));
             await(NetworkEvent.InterfaceRemoved.class, e -> e.state().index() == first);
 
             addSpare();
-            int second = await(NetworkEvent.InterfaceUp.class, this::spare).state().index();
+            int second = await(NetworkEvent.InterfaceUp.class, this::isSpare).state().index();
             await(NetworkEvent.AddressAdded.class, e -> e.address().index() == second);
         }
     }
@@ -227,33 +227,37 @@ class NetworkMonitorIT {
         ip("addr", "add", "203.0.113.1/32", "dev", "spare");
     }
 
-    private boolean spare(NetworkEvent.InterfaceUp event) {
+    private boolean isSpare(NetworkEvent.InterfaceUp event) {
         return event.state().name().equals("spare");
     }
 
     @Test
     void lostEventsAreReplacedByOneSnapshot() {
-        have("erin");
+        useHost("erin");
         CountDownLatch released = new CountDownLatch(1);
         try (NetlinkMonitor _ =
-                host.inNetwork(() -> NetlinkMonitor.start(event -> slowly(released, event)))) {
+                host.inNetwork(
+                        () ->
+                                NetlinkMonitor.start(
+                                        event -> deliverWhenReleased(released, event)))) {
             flood();
             ip("addr", "add", "203.0.113.9/32", "dev", "eth0");
             released.countDown();
 
-            NetworkEvent.Resync look =
+            NetworkEvent.Resync snapshot =
                     await(
                             NetworkEvent.Resync.class,
                             e -> e.reason().startsWith("network events were lost"));
 
-            assertTrue(look.addresses().stream().anyMatch(a -> is(a, "203.0.113.9")));
+            assertTrue(snapshot.addresses().stream().anyMatch(a -> hasIp(a, "203.0.113.9")));
             ip("addr", "del", "203.0.113.9/32", "dev", "eth0");
-            await(NetworkEvent.AddressRemoved.class, e -> is(e.address(), "203.0.113.9"));
-            assertEquals(2, heard.stream().filter(NetworkEvent.Resync.class::isInstance).count());
+            await(NetworkEvent.AddressRemoved.class, e -> hasIp(e.address(), "203.0.113.9"));
+            assertEquals(
+                    2, received.stream().filter(NetworkEvent.Resync.class::isInstance).count());
         }
     }
 
-    private void slowly(CountDownLatch released, NetworkEvent event) {
+    private void deliverWhenReleased(CountDownLatch released, NetworkEvent event) {
         try {
             released.await();
         } catch (InterruptedException _) {
@@ -266,7 +270,7 @@ class NetworkMonitorIT {
         InterfaceAddress address =
                 InterfaceAddress.of(
                         network.eth0().index(), Ip.of("203.0.113.8"), 32, Lifetime.FOREVER);
-        network.ask(
+        network.withNetlink(
                 (Netlink netlink) -> {
                     for (int i = 0; i < FLOOD; i++) {
                         assertEquals(new AddressChange.Made(), netlink.add(address));

@@ -50,8 +50,8 @@ class NftablesIT {
         open.add(lab);
         alice = lab.host("alice");
         bob = lab.host("bob");
-        first = keep(new NamingServer(lab.host("web1"), '1'));
-        second = keep(new NamingServer(lab.host("web2"), '2'));
+        first = closeAfterTest(new NamingServer(lab.host("web1"), '1'));
+        second = closeAfterTest(new NamingServer(lab.host("web2"), '2'));
         shell(lab.client(), "ip route add local 198.51.100.128/27 dev lo");
     }
 
@@ -62,7 +62,7 @@ class NftablesIT {
         }
     }
 
-    private <T extends AutoCloseable> T keep(T closeable) {
+    private <T extends AutoCloseable> T closeAfterTest(T closeable) {
         open.add(closeable);
         return closeable;
     }
@@ -79,8 +79,8 @@ class NftablesIT {
     }
 
     private void startWithNat(String services) {
-        BalancerLab.behind(lab.host("web1"));
-        BalancerLab.behind(lab.host("web2"));
+        BalancerLab.routeThroughBalancers(lab.host("web1"));
+        BalancerLab.routeThroughBalancers(lab.host("web2"));
         BalancerLab.start(lab, services);
         awaitActive(alice);
     }
@@ -150,15 +150,15 @@ class NftablesIT {
                         "fallback = 192.0.2.8 masq");
         startWithNat(udp);
         alice.command("ha", "director", "drain", "192.0.2.7").mustSucceed();
-        lab.await("new flows go to the fallback", () -> ask(newFlow()) == '2');
+        lab.await("new flows go to the fallback", () -> queryServer(newFlow()) == '2');
         DatagramSocket flow = newFlow();
-        lab.await("the flow begins at the fallback", () -> ask(flow) == '2');
+        lab.await("the flow begins at the fallback", () -> queryServer(flow) == '2');
         alice.command("ha", "director", "ready", "192.0.2.7").mustSucceed();
-        lab.await("it leaves the fallback", () -> ask(flow) == '1');
+        lab.await("it leaves the fallback", () -> queryServer(flow) == '1');
 
         // The new service comes first, so a new daemon would number the services differently.
         reload(persistent + udp.replace("real = 192.0.2.7", "real = 192.0.2.8"));
-        lab.await("it leaves a removed server", () -> ask(flow) == '2');
+        lab.await("it leaves a removed server", () -> queryServer(flow) == '2');
         awaitView(alice, "both are in", view -> count(view, "weight 1") == 3);
         String before = serversByClient(SECOND_PORT, 0);
         assertTrue(before.matches("[12]+") && before.contains("1") && before.contains("2"), before);
@@ -166,7 +166,8 @@ class NftablesIT {
         restart();
         assertEquals(before, serversByClient(SECOND_PORT, 5), "after a restart");
         shell(alice, "nft flush chain inet heartbeat4j server");
-        lab.await("the rules are back", () -> ask(lab.client(), VIRTUAL, SECOND_PORT) != '-');
+        lab.await(
+                "the rules are back", () -> queryServer(lab.client(), VIRTUAL, SECOND_PORT) != '-');
         assertEquals(before, serversByClient(SECOND_PORT, 3), "after a repair");
 
         first.fail();
@@ -182,9 +183,9 @@ class NftablesIT {
         alice.freeze();
         shell(alice, "nft flush ruleset; " + inputRule("fw", "ct state invalid drop"));
         DatagramSocket unbalanced = newFlow();
-        assertEquals('-', ask(unbalanced));
+        assertEquals('-', queryServer(unbalanced));
         alice.thaw();
-        lab.await("it is balanced", () -> ask(unbalanced) == '2');
+        lab.await("it is balanced", () -> queryServer(unbalanced) == '2');
     }
 
     @Test
@@ -196,9 +197,9 @@ class NftablesIT {
         pathMtuErrorReachesTheServer();
 
         List<Socket> inTurn = connections(PORT);
-        String served = ask(inTurn);
+        String served = queryServer(inTurn);
         restart();
-        assertEquals(served, ask(inTurn), "connections outlive a restart");
+        assertEquals(served, queryServer(inTurn), "connections outlive a restart");
 
         // Each node has seen a different history of this server by the time of the takeover.
         second.fail();
@@ -209,7 +210,7 @@ class NftablesIT {
         }
         lab.await("both get clients", () -> serversByClient(SECOND_PORT, 0).contains("2"));
         List<Socket> hashed = connections(SECOND_PORT);
-        String hashedTo = ask(hashed);
+        String hashedTo = queryServer(hashed);
         assertTrue(hashedTo.contains("2"), hashedTo);
         AtomicBoolean moved = new AtomicBoolean();
         FutureTask<Boolean> busy =
@@ -217,7 +218,7 @@ class NftablesIT {
                         () -> {
                             boolean same = true;
                             while (same && !moved.get()) {
-                                same = ask(hashed).equals(hashedTo);
+                                same = queryServer(hashed).equals(hashedTo);
                             }
                             return same;
                         });
@@ -227,12 +228,12 @@ class NftablesIT {
         moved.set(true);
         assertTrue(busy.get(), "busy connections are not reset during the move");
         awaitServers(lab.client(), VIRTUAL, PORT, "11aabb");
-        assertEquals(hashedTo, ask(hashed), "hashed connections outlive a takeover");
+        assertEquals(hashedTo, queryServer(hashed), "hashed connections outlive a takeover");
     }
 
     private void startWithDirectRouting() {
-        keep(new NamingServer(alice, 'a'));
-        keep(new NamingServer(bob, 'b'));
+        closeAfterTest(new NamingServer(alice, 'a'));
+        closeAfterTest(new NamingServer(bob, 'b'));
         lab.hosts().forEach(LabHost::addIpv6);
         for (LabHost host : lab.hosts()) {
             shell(
@@ -273,7 +274,7 @@ class NftablesIT {
         lab.await(
                 "the server gets the error",
                 () -> {
-                    ask(lab.client(), VIRTUAL, PORT);
+                    queryServer(lab.client(), VIRTUAL, PORT);
                     return !server.run("nft", "list", "table", "ip", "seen")
                             .text()
                             .contains("packets 0");
@@ -356,19 +357,19 @@ class NftablesIT {
                 client.name() + " reaches " + sorted + " at " + address,
                 () ->
                         sorted.chars()
-                                .mapToObj(_ -> "" + ask(client, address, port))
+                                .mapToObj(_ -> "" + queryServer(client, address, port))
                                 .takeWhile(server -> !server.equals("-"))
                                 .sorted()
                                 .collect(Collectors.joining())
                                 .equals(sorted));
     }
 
-    private static char ask(LabHost client, String address, int port) {
+    private static char queryServer(LabHost client, String address, int port) {
         return client.inNetwork(
                 () -> {
                     try (Socket socket = new Socket()) {
                         socket.connect(new InetSocketAddress(address, port), TIMEOUT_MILLIS / 4);
-                        return ask(socket, TIMEOUT_MILLIS);
+                        return queryServer(socket, TIMEOUT_MILLIS);
                     } catch (IOException _) {
                         return '-';
                     }
@@ -381,7 +382,7 @@ class NftablesIT {
         for (int i = 0; i < CLIENTS; i++) {
             int client = (from + i) % CLIENTS;
             try (Socket socket = connect(client, port)) {
-                servers[client] = ask(socket, TIMEOUT_MILLIS);
+                servers[client] = queryServer(socket, TIMEOUT_MILLIS);
             } catch (IOException _) {
                 servers[client] = '-';
             }
@@ -400,7 +401,7 @@ class NftablesIT {
                                                     "198.51.100." + (130 + client), 0));
                                     return bound;
                                 });
-        keep(socket).connect(new InetSocketAddress(VIRTUAL, port), 5 * TIMEOUT_MILLIS);
+        closeAfterTest(socket).connect(new InetSocketAddress(VIRTUAL, port), 5 * TIMEOUT_MILLIS);
         return socket;
     }
 
@@ -412,15 +413,15 @@ class NftablesIT {
         return all;
     }
 
-    private static String ask(List<Socket> connections) throws IOException {
+    private static String queryServer(List<Socket> connections) throws IOException {
         StringBuilder servers = new StringBuilder();
         for (Socket socket : connections) {
-            servers.append(ask(socket, 15 * TIMEOUT_MILLIS));
+            servers.append(queryServer(socket, 15 * TIMEOUT_MILLIS));
         }
         return servers.toString();
     }
 
-    private static char ask(Socket socket, int timeoutMillis) throws IOException {
+    private static char queryServer(Socket socket, int timeoutMillis) throws IOException {
         socket.setSoTimeout(timeoutMillis);
         socket.getOutputStream().write('?');
         int answer = socket.getInputStream().read();
@@ -431,10 +432,10 @@ class NftablesIT {
     }
 
     private DatagramSocket newFlow() {
-        return keep(lab.client().inNetwork(DatagramSocket::new));
+        return closeAfterTest(lab.client().inNetwork(DatagramSocket::new));
     }
 
-    private static char ask(DatagramSocket flow) {
+    private static char queryServer(DatagramSocket flow) {
         try {
             DatagramPacket packet =
                     new DatagramPacket(new byte[1], 1, new InetSocketAddress(VIRTUAL, PORT));

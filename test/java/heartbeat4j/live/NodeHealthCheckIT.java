@@ -67,7 +67,7 @@ class NodeHealthCheckIT {
                 host.write("ha.d/notify", "rwxr-xr-x", NOTIFY_SCRIPT);
                 serve(host);
             }
-            cluster.started();
+            cluster.startAndAwaitGroups();
             awaitCheck(cluster, "web", true, "");
             String call = "all INSTANCE " + GROUP + " %s from %s, beside %s";
             // The previous role depends on the order in which the nodes joined.
@@ -97,7 +97,8 @@ class NodeHealthCheckIT {
 
     @Test
     void implicitAndConfiguredInterfaceChecksFollowTheLinks() {
-        try (Cluster cluster = Cluster.build(Pair.JJ, "on", 2, "track_interface eth1").started()) {
+        try (Cluster cluster =
+                Cluster.build(Pair.JJ, "on", 2, "track_interface eth1").startAndAwaitGroups()) {
             aPulledCableMovesTheAddressToThePeer(cluster);
             aTrackedInterfaceIsReportedInEveryState(cluster);
         }
@@ -105,7 +106,7 @@ class NodeHealthCheckIT {
 
     @Test
     void aPulledCableMovesTheAddressToAHeartbeat3Peer() {
-        try (Cluster cluster = Cluster.build(Pair.JC, "on", 2).started()) {
+        try (Cluster cluster = Cluster.build(Pair.JC, "on", 2).startAndAwaitGroups()) {
             aPulledCableMovesTheAddressToThePeer(cluster);
         }
     }
@@ -126,7 +127,7 @@ class NodeHealthCheckIT {
         cluster.primary.cut("eth1", "both");
         awaitCheck(cluster, "eth1", false, "eth1 has no carrier");
 
-        cluster.primary.removeCard("eth1");
+        cluster.primary.removeInterface("eth1");
         awaitCheck(cluster, "eth1", false, "interface eth1 does not exist");
     }
 
@@ -146,11 +147,12 @@ class NodeHealthCheckIT {
     @Test
     void aReloadAddsAHealthCheckAndShutdownEndsRunningOnes() {
         try (Sandbox sandbox = new Sandbox()) {
-            String pid = sandbox.folder.resolve("pid").toString();
+            String pid = sandbox.directory.resolve("pid").toString();
             sandbox.write(
                     "hang", "rwxr-xr-x", "#!/bin/sh\necho $$ >" + pid + "\nexec sleep 1000\n");
-            String hangs = "track_script hang timeout=10m " + sandbox.folder.resolve("hang") + "\n";
-            String flag = "track_file " + sandbox.folder.resolve("flag") + "\n";
+            String hangs =
+                    "track_script hang timeout=10m " + sandbox.directory.resolve("hang") + "\n";
+            String flag = "track_file " + sandbox.directory.resolve("flag") + "\n";
             sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + hangs);
             sandbox.start();
             Await.until(
@@ -161,7 +163,7 @@ class NodeHealthCheckIT {
             sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + hangs + flag);
             sandbox.heartbeat("-r").mustSucceed();
 
-            sandbox.awaitLog("check " + sandbox.folder.resolve("flag") + " is failing");
+            sandbox.awaitLog("check " + sandbox.directory.resolve("flag") + " is failing");
             String status = sandbox.command("ha", "status", "--json").text();
             assertFalse(check(status, "hang").has("good"), status);
             assertEquals(first, sandbox.read("pid").strip());

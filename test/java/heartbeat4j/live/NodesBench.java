@@ -31,8 +31,8 @@ final class NodesBench {
                     names.length, groups, groups * each);
             start(lab, groups * each);
             Thread.sleep(REST);
-            rest(lab);
-            cut(lab, groups * each);
+            measureIdle(lab);
+            measurePowerCut(lab, groups * each);
         }
     }
 
@@ -64,21 +64,23 @@ final class NodesBench {
     private static long awaitAll(Lab lab, List<LabHost> hosts, int addresses) {
         lab.await(
                 "all addresses are up",
-                () -> hosts.stream().mapToInt(it -> ManyBench.added(it).size()).sum() >= addresses);
+                () ->
+                        hosts.stream().mapToInt(it -> ManyBench.addedTimes(it).size()).sum()
+                                >= addresses);
         lab.await(
                 "each is there once",
-                () -> hosts.stream().mapToLong(NodesBench::held).sum() == addresses);
+                () -> hosts.stream().mapToLong(NodesBench::countAddresses).sum() == addresses);
         return hosts.stream()
-                .flatMap(it -> ManyBench.added(it).stream())
+                .flatMap(it -> ManyBench.addedTimes(it).stream())
                 .max(Long::compare)
                 .orElseThrow();
     }
 
-    private static long held(LabHost host) {
+    private static long countAddresses(LabHost host) {
         return host.run("ip", "-o", "addr", "show", "to", "10.1.0.0/16").text().lines().count();
     }
 
-    private static void rest(Lab lab) throws InterruptedException {
+    private static void measureIdle(Lab lab) throws InterruptedException {
         LabHost host = lab.hosts().getFirst();
         long busy = IdleBench.Cost.of(host).busy();
         Sent before = Sent.by(host);
@@ -102,14 +104,14 @@ final class NodesBench {
         }
     }
 
-    private static void cut(Lab lab, int addresses) {
+    private static void measurePowerCut(Lab lab, int addresses) {
         List<LabHost> others = lab.hosts().subList(1, lab.hosts().size());
         long cut = System.currentTimeMillis();
         lab.hosts().getFirst().powerCut();
         print(
                 "| power cut of one: all are elsewhere after | %d ms |",
                 awaitAll(lab, others, addresses) - cut);
-        List<Long> held = others.stream().map(NodesBench::held).sorted().toList();
+        List<Long> held = others.stream().map(NodesBench::countAddresses).sorted().toList();
         print("| each of the others then has | %d to %d |", held.getFirst(), held.getLast());
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An observer beside a cluster of Heartbeat 3.0.6, which must not notice it. */
+/** An observer watches a cluster of Heartbeat 3.0.6, which must not notice it. */
 @LabTest
 @Order(1)
 class ObserveIT {
@@ -35,7 +35,7 @@ class ObserveIT {
             host.write("ha.d/ha.cf", "rw-r--r--", config);
             host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
             host.write("ha.d/haresources", "rw-r--r--", Cluster.RESOURCES);
-            host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.svc());
+            host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.serviceScript());
         }
         return lab;
     }
@@ -44,7 +44,7 @@ class ObserveIT {
         host.run(Program.JAVA.command("heartbeat"), "--observe").mustSucceed();
     }
 
-    private static String observed(LabHost host) {
+    private static String observerLog(LabHost host) {
         return host.log("ha-log-observe");
     }
 
@@ -55,16 +55,16 @@ class ObserveIT {
     }
 
     private static List<String> differences(LabHost host) {
-        return observed(host)
+        return observerLog(host)
                 .lines()
                 .filter(line -> line.contains(ProductText.OBSERVED_DIFFERENCE.text()))
                 .toList();
     }
 
-    private static void awaitSaid(Lab lab, LabHost observer, String text) {
+    private static void awaitLogged(Lab lab, LabHost observer, String text) {
         lab.await(
                 "the observer on " + observer.name() + " says: " + text,
-                () -> observed(observer).contains(text));
+                () -> observerLog(observer).contains(text));
     }
 
     private static void startBoth(Lab lab, LabHost primary, LabHost secondary) {
@@ -88,9 +88,11 @@ class ObserveIT {
         assertTrue(!sockets.contains("java"), sockets);
     }
 
-    /** On a node and on a third host, through all that an operator and fate do to a pair. */
+    /**
+     * Observers on a node and on a third host follow handovers, a crash, a failback and a shutdown.
+     */
     @Test
-    void foretellsWhatAClusterDoesThatItCannotDisturb() {
+    void predictsAClustersActionsWithoutDisturbingIt() {
         ScenarioRetry.run(
                 () -> lab(BROADCAST, "primary", "secondary", "third"),
                 ObserveIT::followABroadcastPair);
@@ -104,35 +106,35 @@ class ObserveIT {
         observe(third);
 
         startBoth(lab, primary, secondary);
-        // Heartbeat's ten seconds: the one thing that is different in an orderly life.
-        awaitSaid(lab, third, "Difference: primary took group " + Cluster.FLOATING);
-        awaitSaid(lab, secondary, "Difference: primary took group " + Cluster.FLOATING);
+        // Heartbeat 3 waits ten seconds at startup, which is the only expected difference.
+        awaitLogged(lab, third, "Difference: primary took group " + Cluster.FLOATING);
+        awaitLogged(lab, secondary, "Difference: primary took group " + Cluster.FLOATING);
         int atStart = differences(secondary).size();
         int atStartOfThird = differences(third).size();
         assertEquals(0, ha(third, "status").exit(), () -> ha(third, "status").text());
 
         primary.command("hb_standby", "local").mustSucceed();
         awaitRscStatus(lab, "none", "all");
-        awaitSaid(lab, secondary, "Completed: primary handing over [local]");
+        awaitLogged(lab, secondary, "Completed: primary handing over [local]");
         primary.command("hb_takeover", "local").mustSucceed();
         awaitRscStatus(lab, "local", "local");
-        awaitSaid(lab, secondary, "Completed: secondary handing over [foreign]");
+        awaitLogged(lab, secondary, "Completed: secondary handing over [foreign]");
 
         primary.kill();
-        awaitSaid(lab, secondary, "secondary took group " + Cluster.FLOATING);
-        awaitSaid(lab, third, "secondary took group " + Cluster.FLOATING);
+        awaitLogged(lab, secondary, "secondary took group " + Cluster.FLOATING);
+        awaitLogged(lab, third, "secondary took group " + Cluster.FLOATING);
         lab.await("secondary holds all", () -> secondary.rscStatus().equals("all"));
         primary.startDaemon();
         awaitRscStatus(lab, "local", "local");
-        awaitSaid(lab, third, "why: auto_failback on: preferred node primary is available again");
+        awaitLogged(lab, third, "why: auto_failback on: preferred node primary is available again");
 
         primary.run(Program.C.daemon(), "-k").mustSucceed();
-        awaitSaid(lab, secondary, "after primary's shutdown notice; heartbeat4j: at once");
+        awaitLogged(lab, secondary, "after primary's shutdown notice; heartbeat4j: at once");
         String status = ha(third, "status").text();
         assertTrue(status.contains("run it on secondary"), status);
 
-        assertEquals(atStart, differences(secondary).size(), () -> observed(secondary));
-        assertEquals(atStartOfThird, differences(third).size(), () -> observed(third));
+        assertEquals(atStart, differences(secondary).size(), () -> observerLog(secondary));
+        assertEquals(atStartOfThird, differences(third).size(), () -> observerLog(third));
         assertUndisturbed(secondary);
         assertEquals("0", udpSentBy(third));
     }
@@ -144,7 +146,7 @@ class ObserveIT {
 
     /** Unicast packets go to the socket that was bound last: the observer must bind none. */
     @Test
-    void unicastPacketsStillReachTheDaemonBesideIt() {
+    void unicastPacketsStillReachTheDaemonOnTheSameHost() {
         ScenarioRetry.run(
                 () -> lab(UNICAST, "primary", "secondary"), ObserveIT::followAUnicastPair);
     }
@@ -163,20 +165,20 @@ class ObserveIT {
 
         primary.command("hb_standby", "local").mustSucceed();
         awaitRscStatus(lab, "none", "all");
-        awaitSaid(lab, secondary, "Completed: primary handing over [local]");
+        awaitLogged(lab, secondary, "Completed: primary handing over [local]");
         assertEquals(List.of(), differences(secondary));
         assertUndisturbed(primary);
         assertUndisturbed(secondary);
 
         primary.cut("eth0", "both");
-        awaitSaid(lab, secondary, "node primary: is dead");
+        awaitLogged(lab, secondary, "node primary: is dead");
         primary.heal("eth0");
         // Here both C nodes stop everything, which ours would not.
-        awaitSaid(lab, secondary, "after the partition");
+        awaitLogged(lab, secondary, "after the partition");
     }
 
     @Test
-    void observerIsStartedStoppedAndAskedAfterByItself() {
+    void observerIsStartedQueriedAndStoppedWithoutADaemon() {
         try (Lab lab = lab(BROADCAST, "primary", "secondary")) {
             LabHost primary = lab.host("primary");
             String heartbeat = Program.JAVA.command("heartbeat");
@@ -185,9 +187,9 @@ class ObserveIT {
 
             assertEquals(0, primary.run(heartbeat, "--observe", "-s").exit());
             assertEquals(3, primary.run(heartbeat, "-s").exit(), "no daemon runs");
-            Shell.Output order = primary.run(Program.JAVA.command("hb_standby"));
-            assertEquals(1, order.exit(), order::text);
-            awaitSaid(lab, primary, "No heartbeats are received: comparison is suspended.");
+            Shell.Output standby = primary.run(Program.JAVA.command("hb_standby"));
+            assertEquals(1, standby.exit(), standby::text);
+            awaitLogged(lab, primary, "No heartbeats are received: comparison is suspended.");
 
             primary.run(heartbeat, "--observe", "-k").mustSucceed();
             assertEquals(3, primary.run(heartbeat, "--observe", "-s").exit());
@@ -197,7 +199,7 @@ class ObserveIT {
     }
 
     @Test
-    void observerWithoutTheRightToListenSaysWhatItNeeds() {
+    void observerWithoutCapNetRawNamesTheCapability() {
         try (Lab lab = lab(BROADCAST, "primary", "secondary")) {
             Shell.Output output =
                     lab.host("primary")

@@ -31,10 +31,10 @@ final class OwnershipBench {
     /** How long primary must have been the only owner, with both daemons stable. */
     private static final Duration QUIET = Duration.ofSeconds(8);
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Longer than any of the products needs to recover by itself. */
-    private static final Duration PATIENCE = Duration.ofSeconds(100);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(100);
 
     /**
      * The limit for all cases together, after which the run fails. Heartbeat 3 does not always
@@ -50,7 +50,7 @@ final class OwnershipBench {
     private record Result(AnswerTimeline.Part seen, boolean settled) {
         @Override
         public String toString() {
-            String text = seconds(seen.twice()) + " / " + seconds(seen.nobody());
+            String text = seconds(seen.overlapTime()) + " / " + seconds(seen.outageTime());
             if (!settled) {
                 text += " (never ended)";
             }
@@ -77,16 +77,16 @@ final class OwnershipBench {
         for (OwnershipTimes times : OwnershipTimes.values()) {
             List<Case> cases =
                     times.cases().stream()
-                            .filter(c -> chosen(names, c.fault(), Fault.values()))
+                            .filter(c -> isSelected(names, c.fault(), Fault.values()))
                             .toList();
-            if (chosen(names, times, OwnershipTimes.values()) && !cases.isEmpty()) {
+            if (isSelected(names, times, OwnershipTimes.values()) && !cases.isEmpty()) {
                 new OwnershipBench(times, cases, Path.of(arguments[0])).print();
             }
         }
     }
 
     /** Whether the constant is named, or no constant of its enum is. */
-    private static <E extends Enum<E>> boolean chosen(List<String> names, E one, E[] all) {
+    private static <E extends Enum<E>> boolean isSelected(List<String> names, E one, E[] all) {
         return names.contains(name(one))
                 || Arrays.stream(all).noneMatch(e -> names.contains(name(e)));
     }
@@ -136,7 +136,7 @@ final class OwnershipBench {
             try (Lab lab = product.build(times.settings());
                     ArpWatch watch = ArpWatch.start(lab, Cluster.FLOATING)) {
                 lab.hosts().forEach(LabHost::startDaemon);
-                boolean settled = settles(product, lab, watch);
+                boolean settled = awaitRecovery(product, lab, watch);
                 while (settled && results.size() < cases.size()) {
                     Result result = measure(product, cases.get(results.size()), lab, watch);
                     results.add(result);
@@ -150,27 +150,29 @@ final class OwnershipBench {
     private Result measure(Product product, Case what, Lab lab, ArpWatch watch) throws IOException {
         LabHost primary = lab.host("primary");
         long begin = ArpWatch.mark();
-        what.fault().strike(primary);
+        what.fault().inject(primary);
         sleep(what.length().minusNanos(ArpWatch.mark() - begin));
         what.fault().repair(primary);
-        boolean settled = settles(product, lab, watch);
+        boolean settled = awaitRecovery(product, lab, watch);
         Result result = new Result(watch.since(begin), settled);
         log(product, what, result);
         return result;
     }
 
     /** Waits for a lasting recovery: Heartbeat 3 restarts itself after a partition. */
-    private boolean settles(Product product, Lab lab, ArpWatch watch) {
+    private boolean awaitRecovery(Product product, Lab lab, ArpWatch watch) {
         long begin = ArpWatch.mark();
-        long calmSince = begin;
-        for (long now = begin; now - begin < PATIENCE.toNanos(); now = ArpWatch.mark()) {
-            boolean calm = watch.since(now - LOOK.toNanos()).only("primary") && product.calm(lab);
-            if (!calm) {
-                calmSince = ArpWatch.mark();
-            } else if (now - calmSince > QUIET.toNanos()) {
+        long stableSince = begin;
+        for (long now = begin; now - begin < RECOVERY_TIMEOUT.toNanos(); now = ArpWatch.mark()) {
+            boolean stable =
+                    watch.since(now - POLL_INTERVAL.toNanos()).isAnsweredOnlyBy("primary")
+                            && product.isStable(lab);
+            if (!stable) {
+                stableSince = ArpWatch.mark();
+            } else if (now - stableSince > QUIET.toNanos()) {
                 return true;
             }
-            sleep(LOOK);
+            sleep(POLL_INTERVAL);
         }
         return false;
     }

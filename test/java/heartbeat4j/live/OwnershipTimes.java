@@ -49,7 +49,7 @@ enum OwnershipTimes {
 
     List<Case> cases() {
         Case killed = new Case(Fault.KILL, untilTaken);
-        Case dark = new Case(Fault.POWER, untilTaken);
+        Case poweredOff = new Case(Fault.POWER, untilTaken);
         return switch (this) {
             case FAST, SECOND ->
                     List.of(
@@ -58,7 +58,7 @@ enum OwnershipTimes {
                             Case.of(Fault.STALL, 30),
                             Case.of(Fault.FREEZE, 5),
                             killed,
-                            dark,
+                            poweredOff,
                             new Case(Fault.PARTED, CUT),
                             new Case(Fault.CLUSTER_CUT, CUT),
                             new Case(Fault.SERVICE_CUT, CUT),
@@ -71,7 +71,7 @@ enum OwnershipTimes {
                             Case.of(Fault.STALL, 5),
                             Case.of(Fault.STALL, 45),
                             killed,
-                            dark,
+                            poweredOff,
                             new Case(Fault.PARTED, untilTaken));
         };
     }

@@ -82,7 +82,7 @@ final class PacemakerBench {
     /** The owner loses power, and boots again when its peer serves the page. */
     private void failOver() throws Exception {
         try (PageWatch client = PageWatch.start(lab.client(), WebGroup.ADDRESS)) {
-            settle(client, owner);
+            awaitSteadyState(client, owner);
             measureMemory();
             measurePowerCut(client);
         }
@@ -93,14 +93,14 @@ final class PacemakerBench {
 
     private void switchBack() throws InterruptedException {
         try (PageWatch client = PageWatch.start(lab.client(), WebGroup.ADDRESS)) {
-            settle(client, peer);
+            awaitSteadyState(client, peer);
             measureSwitchover(client);
         }
         manager.finishMove(owner);
         awaitIdle();
     }
 
-    private void settle(PageWatch client, LabHost server) throws InterruptedException {
+    private void awaitSteadyState(PageWatch client, LabHost server) throws InterruptedException {
         awaitIdle();
         Thread.sleep(REST);
         awaitPage(client, server);
@@ -111,7 +111,7 @@ final class PacemakerBench {
     }
 
     private void awaitPage(PageWatch client, LabHost server) {
-        lab.await(server.name() + " serves the page", () -> client.served(server));
+        lab.await(server.name() + " serves the page", () -> client.wasServedBy(server));
     }
 
     private void measureMemory() throws IOException {

@@ -35,7 +35,7 @@ class PackageIT {
             """;
 
     /** The package that this build has made. */
-    static Path built() throws IOException {
+    static Path builtPackage() throws IOException {
         Path target = Program.HOME.toAbsolutePath().getParent();
         Optional<Path> found;
         try (Stream<Path> files = Files.list(target)) {
@@ -48,7 +48,8 @@ class PackageIT {
 
     private static void prepare(Cluster cluster, Path built) throws IOException {
         for (LabHost host : cluster.lab.hosts()) {
-            Files.copy(built, cluster.lab.folder().resolve(host.name() + "/log/heartbeat4j.deb"));
+            Files.copy(
+                    built, cluster.lab.directory().resolve(host.name() + "/log/heartbeat4j.deb"));
             host.write("log/bin/nice", "rwxr-xr-x", NICE);
         }
     }
@@ -96,7 +97,7 @@ class PackageIT {
 
     @Test
     void packageReplacesHeartbeatUpdatesWithoutAMoveAndIsPurgedCompletely() throws IOException {
-        Path built = built();
+        Path built = builtPackage();
         try (Cluster cluster = Cluster.withPackage("off", LONG_TIMEOUTS, DOPD)) {
             prepare(cluster, built);
             LabHost host = cluster.primary;
@@ -123,7 +124,7 @@ class PackageIT {
             assertEquals(
                     0, host.run("test", "-d", "/var/lib/heartbeat/lrm").exit(), "cluster-glue's");
             assertEquals("", host.run("find", "/var/lib/heartbeat", "-type", "f").text().strip());
-            assertEquals(List.of(), left(host, files));
+            assertEquals(List.of(), remainingFiles(host, files));
             assertTrue(host.has("ha.d/ha.cf"), "what the operator wrote stays");
         }
     }
@@ -165,14 +166,16 @@ class PackageIT {
             dpkg(host, "-i", PACKAGE);
             cluster.awaitRscStatus("local", "local");
             watch.assertNeverOnTwoHosts();
-            assertTrue(watch.all().only("primary", ArpWatch.MISSED), watch.all()::toString);
+            assertTrue(
+                    watch.all().isAnsweredOnlyBy("primary", ArpWatch.TOLERATED_GAP),
+                    watch.all()::toString);
         }
         assertNotEquals(before, pid(host));
         assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
     }
 
     /** Those of the package's files that are still there; folders may be shared with others. */
-    private static List<String> left(LabHost host, String files) {
+    private static List<String> remainingFiles(LabHost host, String files) {
         String existing =
                 "while read -r file; do [ -d \"$file\" ] || ls -d \"$file\"; done 2>/dev/null";
         return host.run("sh", "-c", "echo \"$0\" | " + existing + "; true", files)

@@ -20,7 +20,7 @@ class PackageMetadataIT {
 
     @Test
     void versionIsNewerThanThatOfTheReleasesAndIsWhatTheProgramReports() throws IOException {
-        String built = PackageIT.built().toString();
+        String built = PackageIT.builtPackage().toString();
         String version = Shell.run(List.of("dpkg-deb", "-f", built, "Version")).line();
 
         assertTrue(version.matches("\\d+\\.\\d+\\.\\d+"), version);

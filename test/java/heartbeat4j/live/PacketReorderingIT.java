@@ -15,7 +15,7 @@ import java.nio.file.Files;
 @LabTest
 @Order(2)
 class PacketReorderingIT {
-    private static final String SWALLOWED = "swallowed-by-the-road";
+    private static final String DROP_MARKER = "swallowed-by-the-road";
 
     /** The number of packets that both programs keep for retransmission. */
     private static final int HISTORY = 500;
@@ -24,10 +24,10 @@ class PacketReorderingIT {
     @Pairs({Pair.CJ, Pair.JC})
     void channelSurvivesLostDuplicatedAndReorderedPackets(Pair pair) throws IOException {
         try (Cluster cluster = throughRelay(pair)) {
-            TestMessages words = TestMessages.on(cluster.lab);
-            cluster.started();
+            TestMessages messages = TestMessages.on(cluster.lab);
+            cluster.startAndAwaitGroups();
             expiredPacketIsNoLongerRequested(cluster);
-            duplicatedAndReorderedPacketsCountOnce(cluster, words);
+            duplicatedAndReorderedPacketsCountOnce(cluster, messages);
         }
     }
 
@@ -43,8 +43,8 @@ class PacketReorderingIT {
                         LabTool.RELAY.command(
                                 cluster.primary.address(),
                                 cluster.secondary.address(),
-                                SWALLOWED,
-                                cluster.lab.folder().resolve("bad").toString()));
+                                DROP_MARKER,
+                                cluster.lab.directory().resolve("bad").toString()));
         cluster.lab.await(
                 "the relay runs", () -> cluster.lab.client().log("relay.log").contains("ready"));
         return cluster;
@@ -58,40 +58,40 @@ class PacketReorderingIT {
         LabHost java = cluster.lab.pair() == Pair.CJ ? cluster.secondary : cluster.primary;
         LabHost c = cluster.lab.pair() == Pair.CJ ? cluster.primary : cluster.secondary;
 
-        sendFiller(java, "1", SWALLOWED);
+        sendFiller(java, "1", DROP_MARKER);
         cluster.lab.await("C asks", () -> tap.count(c, Body.Retransmit.class) > 0);
         sendFiller(java, Integer.toString(HISTORY), "x");
         cluster.lab.await("we refuse", () -> tap.count(java, Body.CannotRetransmit.class) > 0);
-        sendFiller(c, "1", SWALLOWED);
+        sendFiller(c, "1", DROP_MARKER);
 
-        cluster.lab.await("we ask", () -> asks(tap, java) > 0);
-        cluster.lab.await("we ask no more", () -> asksNoMore(tap, java));
-        cluster.lab.await("C asks no more", () -> asksNoMore(tap, c));
+        cluster.lab.await("we ask", () -> countRetransmitRequests(tap, java) > 0);
+        cluster.lab.await("we ask no more", () -> hasStoppedRequesting(tap, java));
+        cluster.lab.await("C asks no more", () -> hasStoppedRequesting(tap, c));
         assertNobodyDied(cluster);
         CLog.assertClean(cluster.lab, CLog.Tolerated.LOSS, CLog.Tolerated.FORGOTTEN);
     }
 
-    private static void duplicatedAndReorderedPacketsCountOnce(Cluster cluster, TestMessages words)
-            throws IOException {
+    private static void duplicatedAndReorderedPacketsCountOnce(
+            Cluster cluster, TestMessages messages) throws IOException {
         long position = CLog.position(cluster.lab);
-        Files.createFile(cluster.lab.folder().resolve("bad"));
+        Files.createFile(cluster.lab.directory().resolve("bad"));
 
         for (int i = 0; i < 15; i++) {
-            words.send(cluster.primary, "p" + i);
-            words.send(cluster.secondary, "s" + i);
+            messages.send(cluster.primary, "p" + i);
+            messages.send(cluster.secondary, "s" + i);
         }
 
-        words.awaitDeliveredOnce();
+        messages.awaitDeliveredOnce();
         assertNobodyDied(cluster);
         CLog.assertCleanAfter(position, cluster.lab, CLog.Tolerated.LOSS);
     }
 
-    private static long asks(WireTap tap, LabHost host) {
+    private static long countRetransmitRequests(WireTap tap, LabHost host) {
         return tap.count(host, Body.Retransmit.class);
     }
 
-    /** Twenty beats long. */
-    private static boolean asksNoMore(WireTap tap, LabHost host) {
+    /** Whether the host has requested no retransmission for more than twenty heartbeats. */
+    private static boolean hasStoppedRequesting(WireTap tap, LabHost host) {
         return tap.beatsSinceLast(host, Body.Retransmit.class) > 20;
     }
 

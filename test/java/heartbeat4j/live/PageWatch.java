@@ -76,7 +76,7 @@ final class PageWatch implements AutoCloseable {
         }
     }
 
-    boolean served(LabHost host) {
+    boolean wasServedBy(LabHost host) {
         return firstNanos.containsKey(host.name());
     }
 

@@ -27,7 +27,7 @@ enum Pair {
 
     /** The pairs that parameterized tests use in this run. */
     static List<Pair> enabled() {
-        return enabled(LabCondition.gate(), Program.underTest());
+        return enabled(LabCondition.isCi(), Program.underTest());
     }
 
     /**
@@ -43,16 +43,16 @@ enum Pair {
         return index == 0 ? first : other;
     }
 
-    boolean mixed() {
+    boolean isMixed() {
         return first != other;
     }
 
     /** A mixed pair uses Heartbeat 3's /etc/ha.d, which must work unchanged for both. */
     Path etc() {
-        return mixed() ? Program.C.etc() : first.etc();
+        return isMixed() ? Program.C.etc() : first.etc();
     }
 
     Path commands() {
-        return mixed() ? Program.C.commands() : first.commands();
+        return isMixed() ? Program.C.commands() : first.commands();
     }
 }

@@ -40,7 +40,7 @@ class PartitionIT {
         rows.primary.silence("eth0");
         rows.primary.heal("eth0");
         rows.primary.command("hb_standby", "all").mustSucceed();
-        rows.awaitMoves("p", PlannedMovesIT.AWAY);
+        rows.awaitMoves("p", PlannedMovesIT.TO_SECONDARY);
         rows.awaitRscStatus("none", "all");
         rows.primary.command("hb_takeover", "local").mustSucceed();
         rows.awaitRscStatus("local", "local");
@@ -53,34 +53,34 @@ class PartitionIT {
             rows.awaitRuns(host, "p1", "p2", "s1");
             rows.awaitLog(host, "node " + rows.other(host).name() + ": is dead");
         }
-        List<String> daemons = daemons(rows);
+        List<String> daemons = daemonPids(rows);
         rows.mark();
         rows.primary.heal("eth0");
-        rows.await("each group runs once, both agree", () -> oneOwnerEach(rows));
+        rows.await("each group runs once, both agree", () -> hasOneOwnerEach(rows));
         int moves = rows.moves().size();
         rows.assertMovedAfter(Duration.ofSeconds(3), moves);
         if (rows.pair == Pair.CC) {
-            rows.record(24, rows.took());
+            rows.record(24, rows.elapsedRemark());
             return;
         }
-        assertEquals(daemons, daemons(rows), "ours went on, no restart");
+        assertEquals(daemons, daemonPids(rows), "ours went on, no restart");
         rows.record(24, "ok, better: our node serves through it, nothing waits for a restart");
-        rows.record(24, rows.took());
+        rows.record(24, rows.elapsedRemark());
         for (LabHost host : rows.lab.hosts()) {
-            boolean ours = host.program() == Program.JAVA;
-            assertTrue(!ours || rows.pair == Pair.JJ || host.rscStatus().equals("all"));
+            boolean isHeartbeat4j = host.program() == Program.JAVA;
+            assertTrue(!isHeartbeat4j || rows.pair == Pair.JJ || host.rscStatus().equals("all"));
         }
     }
 
     /** The process of each of our daemons. */
-    private static List<String> daemons(RowCluster rows) {
+    private static List<String> daemonPids(RowCluster rows) {
         return rows.lab.hosts().stream()
                 .filter(h -> h.program() == Program.JAVA)
                 .map(h -> h.run("cat", "/run/heartbeat.pid").line())
                 .toList();
     }
 
-    private static boolean oneOwnerEach(RowCluster rows) {
+    private static boolean hasOneOwnerEach(RowCluster rows) {
         return List.of("p1", "p2", "s1").stream().allMatch(rows::runsOnce)
                 && List.of("local local", "none all", "all none")
                         .contains(rows.primary.rscStatus() + " " + rows.secondary.rscStatus());
@@ -92,7 +92,7 @@ class PartitionIT {
         rows.awaitRuns(rows.secondary, "p1", "p2");
 
         rows.primary.heal("eth0");
-        rows.await("each group runs once", () -> oneOwnerEach(rows));
+        rows.await("each group runs once", () -> hasOneOwnerEach(rows));
     }
 
     /** Heartbeat 3 receives all packets meanwhile, and has no message to cancel a handover. */
@@ -115,14 +115,14 @@ class PartitionIT {
         releaser.setBehavior(slow, "stop", "sleep", "9");
         releaser.command("hb_standby", "local").mustSucceed();
         rows.awaitBegin(releaser, slow, "stop");
-        rows.secondary.part(rows.primary, "out");
+        rows.secondary.partitionFrom(rows.primary, "out");
         awaitPrimaryLog(rows, logged, "Cancelling pending standby operation");
         releaser.clearBehavior(slow, "stop", "sleep");
 
-        rows.secondary.join(rows.primary);
+        rows.secondary.reconnectTo(rows.primary);
 
         awaitPrimaryLog(rows, logged, "Closing the cancelled handover with secondary");
-        rows.await("each group runs once, both agree", () -> oneOwnerEach(rows));
+        rows.await("each group runs once, both agree", () -> hasOneOwnerEach(rows));
         rows.primary.command("hb_standby", "all").mustSucceed();
         rows.awaitRscStatus("none", "all");
         rows.awaitRuns(rows.secondary, "p1", "p2", "s1");
@@ -134,7 +134,9 @@ class PartitionIT {
                 () -> rows.primary.log("ha-log").indexOf(text, offset) >= 0);
     }
 
-    /** An address that is still there when its lease is over has a daemon that lives. */
+    /**
+     * If an address still answers after its lease should have expired, its daemon is still running.
+     */
     @Test
     void whereOnlyHeartbeatsAreLostAddressesStayWhereTheyAre() {
         String disk = "primary Svc::disk 198.51.100.101/24/eth0\n";
@@ -144,7 +146,7 @@ class PartitionIT {
                 host.write("ha.d/ha.cf", "rw-r--r--", config);
                 host.write("ha.d/haresources", "rw-r--r--", Cluster.RESOURCES + disk);
             }
-            cluster.started();
+            cluster.startAndAwaitGroups();
             cluster.primary.silence("eth1");
             String left = "the peer is probably running";
             cluster.lab.await(

@@ -26,7 +26,7 @@ class PingKindsIT {
     void groupAnswersAsLongAsOneOfItsHostsDoes(Pair pair) {
         try (Cluster cluster = build(pair, "ping_group routers " + String.join(" ", GROUP))) {
             onSwitch(cluster, "ip", "addr", "add", GROUP[0] + "/24", "dev", "br0");
-            cluster.started();
+            cluster.startAndAwaitGroups();
             awaitStatus(cluster, cluster.primary, "routers", "ping");
             awaitStatus(cluster, cluster.secondary, "routers", "ping");
 
@@ -41,7 +41,7 @@ class PingKindsIT {
         try (Cluster cluster = build(pair, "ping6 " + IPV6)) {
             onSwitch(cluster, "ip", "addr", "add", IPV6 + "/64", "dev", "br0", "nodad");
             cluster.lab.hosts().forEach(LabHost::addIpv6);
-            cluster.started();
+            cluster.startAndAwaitGroups();
             awaitStatus(cluster, cluster.primary, IPV6, "ping");
             awaitStatus(cluster, cluster.secondary, IPV6, "ping");
 

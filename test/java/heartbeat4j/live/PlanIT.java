@@ -29,22 +29,22 @@ class PlanIT {
             LabHost secondary = cluster.secondary;
             String haCf = secondary.read("ha.d/ha.cf");
             secondary.write("ha.d/next/authkeys", "rw-------", secondary.read("ha.d/authkeys"));
-            secondary.write("ha.d/next/resource.d/Svc", "rwxr-xr-x", Cluster.svc());
+            secondary.write("ha.d/next/resource.d/Svc", "rwxr-xr-x", Cluster.serviceScript());
             secondary.write("ha.d/next/haresources", "rw-r--r--", NEW_RESOURCES);
-            refusals(secondary, haCf);
+            assertRefusals(secondary, haCf);
             secondary.write("ha.d/next/ha.cf", "rw-r--r--", haCf.replace("ha-debug", "ha-trace"));
             // Files that the daemons have not read must not affect a plan.
             cluster.lab
                     .hosts()
                     .forEach(it -> it.write("ha.d/haresources", "rw-r--r--", NEW_RESOURCES));
-            List<String> before = SvcLog.of(cluster.lab).done();
+            List<String> before = SvcLog.of(cluster.lab).completedCalls();
 
             JsonObject reload = plan(cluster, "--config", NEXT);
             JsonObject kill = plan(cluster, "--kill", "secondary");
             String standby =
                     secondary.command("ha", "plan", "--standby", "primary").mustSucceed().text();
 
-            assertEquals(before, SvcLog.of(cluster.lab).done());
+            assertEquals(before, SvcLog.of(cluster.lab).completedCalls());
             cluster.awaitRscStatus("local", "local");
             assertFalse(
                     secondary.log("ha-log").contains(ProductText.NODE_IN_STANDBY.text()),
@@ -56,14 +56,14 @@ class PlanIT {
                     reload.get("needsRestart").toString().contains("log directives"),
                     reload::toString);
 
-            compare(
+            assertHappensAsPlanned(
                     cluster,
                     reload,
                     () ->
                             cluster.lab
                                     .hosts()
                                     .forEach(it -> it.command("ha", "reload").mustSucceed()));
-            compare(
+            assertHappensAsPlanned(
                     cluster,
                     plan(cluster, "--standby", "primary"),
                     () -> secondary.command("ha", "standby", "primary", "--wait").mustSucceed());
@@ -75,11 +75,11 @@ class PlanIT {
                     stranded.text());
             secondary.command("ha", "online", "primary", "--wait").mustSucceed();
             cluster.awaitOwner("p", primary);
-            compare(cluster, plan(cluster, "--kill", "primary"), primary::powerCut);
+            assertHappensAsPlanned(cluster, plan(cluster, "--kill", "primary"), primary::powerCut);
         }
     }
 
-    private static void refusals(LabHost host, String haCf) {
+    private static void assertRefusals(LabHost host, String haCf) {
         host.write("ha.d/next/ha.cf", "rw-r--r--", haCf + "deadtme 5\n");
         assertRefused(5, "deadtme", host.command("ha", "plan", "--config", NEXT));
         host.write("ha.d/next/ha.cf", "rw-r--r--", haCf + "node third\n");
@@ -107,21 +107,21 @@ class PlanIT {
         return answers.getLast();
     }
 
-    private static void compare(Cluster cluster, JsonObject plan, Runnable change) {
-        List<String> expected = new ArrayList<>(SvcLog.of(cluster.lab).done());
+    private static void assertHappensAsPlanned(Cluster cluster, JsonObject plan, Runnable change) {
+        List<String> expected = new ArrayList<>(SvcLog.of(cluster.lab).completedCalls());
         expected.addAll(services(plan));
 
         change.run();
 
         cluster.lab.await(
                 "the planned scripts have run",
-                () -> SvcLog.of(cluster.lab).done().size() >= expected.size());
-        assertEquals(expected, SvcLog.of(cluster.lab).done(), plan::toString);
+                () -> SvcLog.of(cluster.lab).completedCalls().size() >= expected.size());
+        assertEquals(expected, SvcLog.of(cluster.lab).completedCalls(), plan::toString);
         JsonObject group = plan.getAsJsonArray("groups").get(0).getAsJsonObject();
         cluster.assertAddressOn(cluster.lab.host(group.get("to").getAsString()));
     }
 
-    /** The planned calls of the test service, in the form of {@link SvcLog#done}. */
+    /** The planned calls of the test service, in the form of {@link SvcLog#completedCalls}. */
     private static List<String> services(JsonObject plan) {
         List<String> calls = new ArrayList<>();
         for (JsonElement element : plan.getAsJsonArray("steps")) {

@@ -32,41 +32,41 @@ class PlannedMovesIT {
 
     private static void coldStart(RowCluster rows) {
         rows.coldStart();
-        rows.record(1, rows.took());
+        rows.record(1, rows.elapsedRemark());
         if (rows.pair != Pair.CC) {
             rows.record(1, "ok, better: nobody waits ten seconds for the other");
         }
     }
 
-    /** Row 10, and both words of row 11. */
+    /** Row 10, and row 11 with both of its arguments. */
     private static void standbyLocalAndBack(RowCluster rows) {
         for (String back : new String[] {"foreign", "failback"}) {
             rows.mark();
             rows.primary.command("hb_standby", "local").mustSucceed();
-            rows.awaitMoves("p", AWAY);
+            rows.awaitMoves("p", TO_SECONDARY);
             rows.awaitRscStatus("none", "all");
             rows.record(10, "ok");
             rows.mark();
             rows.secondary.command("hb_standby", back).mustSucceed();
-            rows.awaitMoves("p", HOME);
+            rows.awaitMoves("p", TO_PRIMARY);
             rows.awaitRscStatus("local", "local");
             rows.awaitMoves("s");
         }
         rows.record(11, "ok");
     }
 
-    static final String[] AWAY = {
+    static final String[] TO_SECONDARY = {
         "primary p2 stop", "primary p1 stop", "secondary p1 start", "secondary p2 start"
     };
-    static final String[] HOME = {
+    static final String[] TO_PRIMARY = {
         "secondary p2 stop", "secondary p1 stop", "primary p1 start", "primary p2 start"
     };
 
     private static void standbyAll(RowCluster rows) {
         rows.mark();
         rows.primary.command("hb_standby", "all").mustSucceed();
-        rows.awaitMoves("p", AWAY);
-        rows.record(9, rows.took());
+        rows.awaitMoves("p", TO_SECONDARY);
+        rows.record(9, rows.elapsedRemark());
         rows.awaitRscStatus("none", "all");
         rows.awaitMoves("s");
     }
@@ -74,7 +74,7 @@ class PlannedMovesIT {
     private static void takeovers(RowCluster rows) {
         rows.mark();
         rows.primary.command("hb_takeover", "all").mustSucceed();
-        rows.awaitMoves("p", HOME);
+        rows.awaitMoves("p", TO_PRIMARY);
         rows.awaitMoves("s", "secondary s1 stop", "primary s1 start");
         rows.awaitRscStatus("all", "none");
         rows.record(12, "ok");
@@ -115,7 +115,7 @@ class PlannedMovesIT {
             rows.awaitLog(rows.primary, "Standby in progress- new request from primary ignored");
             rows.record(16, "ok");
         }
-        rows.awaitMoves("p", AWAY);
+        rows.awaitMoves("p", TO_SECONDARY);
         rows.awaitRscStatus("none", "all");
         rows.primary.command("hb_takeover", "local").mustSucceed();
         rows.awaitRscStatus("local", "local");
@@ -127,7 +127,7 @@ class PlannedMovesIT {
         rows.primary.command("hb_standby", "all").mustSucceed();
         rows.awaitBegin(rows.primary, "p1", "stop");
         rows.primary.command("heartbeat", "-k").mustSucceed();
-        rows.awaitMoves("p", AWAY);
+        rows.awaitMoves("p", TO_SECONDARY);
         rows.awaitAll(rows.secondary);
         rows.awaitMoves("s");
         rows.primary.clearBehavior("p1", "stop", "sleep");
@@ -144,8 +144,8 @@ class PlannedMovesIT {
     private static void gracefulStops(RowCluster rows) {
         rows.mark();
         rows.primary.command("heartbeat", "-k").mustSucceed();
-        rows.awaitMoves("p", AWAY);
-        rows.record(8, rows.took());
+        rows.awaitMoves("p", TO_SECONDARY);
+        rows.record(8, rows.elapsedRemark());
         rows.awaitLog(rows.secondary, "Received shutdown notice from 'primary'.");
         rows.awaitAll(rows.secondary);
         rows.awaitMoves("s");
@@ -175,6 +175,6 @@ class PlannedMovesIT {
         rows.awaitRuns(rows.secondary, "p1", "p2", "s1");
         rows.awaitAll(rows.secondary);
         rows.awaitLog(rows.secondary, "Cancelling pending standby operation");
-        rows.record(17, rows.took());
+        rows.record(17, rows.elapsedRemark());
     }
 }

@@ -22,9 +22,12 @@ class PlannedRestartIT {
     private static void assertNothingMoved(Cluster cluster, ArpWatch watch) {
         cluster.awaitRscStatus("local", "local");
         watch.assertNeverOnTwoHosts();
-        assertTrue(watch.all().only("primary", ArpWatch.MISSED), watch.all()::toString);
+        assertTrue(
+                watch.all().isAnsweredOnlyBy("primary", ArpWatch.TOLERATED_GAP),
+                watch.all()::toString);
         SvcLog log = SvcLog.of(cluster.lab);
-        assertEquals(List.of(), log.done().stream().filter(l -> l.endsWith("stop")).toList());
+        assertEquals(
+                List.of(), log.completedCalls().stream().filter(l -> l.endsWith("stop")).toList());
         assertEquals(1, log.count("primary", "p", "start"));
         assertEquals(1, log.count("secondary", "s", "start"));
     }

@@ -28,8 +28,8 @@ final class PowerSwitch implements AutoCloseable {
             """;
 
     private final Lab lab;
-    private final List<String> cut = new CopyOnWriteArrayList<>();
-    private final Thread hand = new Thread(this::serve, "power switch");
+    private final List<String> fencedHosts = new CopyOnWriteArrayList<>();
+    private final Thread thread = new Thread(this::serve, "power switch");
 
     private PowerSwitch(Lab lab) {
         this.lab = lab;
@@ -42,8 +42,8 @@ final class PowerSwitch implements AutoCloseable {
 
     static PowerSwitch of(Lab lab) {
         PowerSwitch power = new PowerSwitch(lab);
-        power.hand.setDaemon(true);
-        power.hand.start();
+        power.thread.setDaemon(true);
+        power.thread.start();
         return power;
     }
 
@@ -62,11 +62,11 @@ final class PowerSwitch implements AutoCloseable {
 
     /** Each call has its own file, so an aborted call leaves no confirmation for the next one. */
     private synchronized void serve(LabHost host) {
-        Path logs = lab.folder().resolve(host.name()).resolve("log");
+        Path logs = lab.directory().resolve(host.name()).resolve("log");
         try (DirectoryStream<Path> requests = Files.newDirectoryStream(logs, "fence.request.*")) {
             for (Path request : requests) {
                 String victim = request.getFileName().toString().split("\\.")[2];
-                cut.add(victim);
+                fencedHosts.add(victim);
                 lab.host(victim).powerCut();
                 Files.delete(request);
             }
@@ -81,15 +81,15 @@ final class PowerSwitch implements AutoCloseable {
     }
 
     /** The names of the fenced hosts, in order. */
-    List<String> cut() {
-        return List.copyOf(cut);
+    List<String> fencedHosts() {
+        return List.copyOf(fencedHosts);
     }
 
     @Override
     public void close() {
-        hand.interrupt();
+        thread.interrupt();
         try {
-            hand.join();
+            thread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -21,7 +21,7 @@ enum Product {
     private static final String KEEPALIVED_FILE = "/etc/ha.d/keepalived.conf";
     private static final Path SCRIPTS = Path.of("resources.d");
     private static final String READABLE = "rw-r--r--";
-    private static final Set<String> PASSING = Set.of("transition", "");
+    private static final Set<String> UNSETTLED_STATES = Set.of("transition", "");
 
     private final String title;
     private final Pair pair;
@@ -128,15 +128,15 @@ enum Product {
     }
 
     /** Makes the owner hand over the virtual IPs, as an operator would. */
-    void leave(LabHost owner) {
+    void handOver(LabHost owner) {
         switch (this) {
             case HEARTBEAT4J, HEARTBEAT -> owner.command("hb_standby").mustSucceed();
             case KEEPALIVED -> owner.endDaemon();
         }
     }
 
-    /** Undoes {@link #leave}, so that the host takes the virtual IPs back. */
-    void comeBack(LabHost owner) {
+    /** Undoes {@link #handOver}, so that the host takes the virtual IPs back. */
+    void takeBack(LabHost owner) {
         switch (this) {
             case HEARTBEAT4J, HEARTBEAT -> owner.command("hb_takeover").mustSucceed();
             case KEEPALIVED -> {
@@ -150,13 +150,13 @@ enum Product {
     }
 
     /** Whether both daemons run and neither reports a transition. */
-    boolean calm(Lab lab) {
-        return lab.hosts().stream().allMatch(host -> host.daemonRuns() && calm(host));
+    boolean isStable(Lab lab) {
+        return lab.hosts().stream().allMatch(host -> host.daemonRuns() && isStable(host));
     }
 
-    private boolean calm(LabHost host) {
+    private boolean isStable(LabHost host) {
         return switch (this) {
-            case HEARTBEAT4J, HEARTBEAT -> !PASSING.contains(host.rscStatus());
+            case HEARTBEAT4J, HEARTBEAT -> !UNSETTLED_STATES.contains(host.rscStatus());
             case KEEPALIVED -> true;
         };
     }

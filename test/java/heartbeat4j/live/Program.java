@@ -53,7 +53,7 @@ enum Program {
         return copy;
     }
 
-    boolean installed() {
+    boolean isInstalled() {
         return Files.isExecutable(Path.of(daemon()));
     }
 

@@ -13,9 +13,9 @@ import java.nio.charset.StandardCharsets;
 @LabTest
 class ProgramChangeIT {
     @Test
-    void identityAndGenerationsGoOnAcrossTheProgramsKillsAndPowerCuts() {
+    void uuidAndGenerationSurviveProgramChangesKillsAndPowerCuts() {
         ScenarioRetry.run(
-                () -> Cluster.build(Pair.CC, "off", 1).started(),
+                () -> Cluster.build(Pair.CC, "off", 1).startAndAwaitGroups(),
                 ProgramChangeIT::changeProgramsToAndFro);
     }
 
@@ -27,19 +27,19 @@ class ProgramChangeIT {
         changing.command("heartbeat", "-k").mustSucceed();
         cluster.awaitAll(cluster.secondary);
         changing.install(Program.JAVA);
-        generation = joinsAgain(cluster, generation);
+        generation = rejoin(cluster, generation);
 
         changing.kill();
         changing.install(Program.C);
-        generation = joinsAgain(cluster, generation);
+        generation = rejoin(cluster, generation);
 
         changing.powerCut();
         changing.powerOn();
         changing.install(Program.JAVA);
-        generation = joinsAgain(cluster, generation);
+        generation = rejoin(cluster, generation);
 
         changing.kill();
-        joinsAgain(cluster, generation);
+        rejoin(cluster, generation);
 
         assertArrayEquals(uuid, changing.bytes("lib/hb_uuid"));
         assertFalse(cluster.secondary.log("ha-log").contains("changed its uuid"));
@@ -47,7 +47,7 @@ class ProgramChangeIT {
     }
 
     /** Returns the generation, which must be the next one. */
-    private static long joinsAgain(Cluster cluster, long before) {
+    private static long rejoin(Cluster cluster, long before) {
         long joins = restarts(cluster);
         cluster.primary.startDaemon();
         cluster.lab.await("C sees a restart", () -> restarts(cluster) > joins);

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 @LabTest
 @Order(1)
 class ReleaseIT {
-    private static final Path TODAY = Program.HOME.toAbsolutePath();
+    private static final Path CURRENT_BUILD = Program.HOME.toAbsolutePath();
 
     /** A busy machine may take long to start a daemon. */
     private static final String LONG_TIMEOUTS = "initdead 120\ndeadtime 10";
@@ -70,10 +70,10 @@ class ReleaseIT {
     @ParameterizedTest
     @EnumSource
     void aPairIsUpgradedAndDowngradedAndFailsOverWhileMixed(Release release) {
-        try (Cluster cluster = released(release.home())) {
+        try (Cluster cluster = startRelease(release.home())) {
             rollingUpgradeAndDowngradeMoveNothing(cluster, release);
 
-            change(cluster.secondary, TODAY);
+            switchVersion(cluster.secondary, CURRENT_BUILD);
             cluster.awaitRscStatus("local", "local");
             String peer = command(cluster.secondary, "ha", "explain", "primary");
             assertTrue(peer.contains(release.version), peer);
@@ -92,11 +92,11 @@ class ReleaseIT {
         byte[] uuid = primary.bytes("lib/hb_uuid");
         long generation = generation(primary);
         Set<String> keys = statusKeys(primary);
-        List<String> started = SvcLog.of(cluster.lab).done();
+        List<String> started = SvcLog.of(cluster.lab).completedCalls();
 
-        for (Path program : List.of(TODAY, release.home())) {
+        for (Path program : List.of(CURRENT_BUILD, release.home())) {
             for (LabHost host : cluster.lab.hosts()) {
-                change(host, program);
+                switchVersion(host, program);
                 cluster.awaitRscStatus("local", "local");
             }
             Set<String> missing = new TreeSet<>(keys);
@@ -104,7 +104,7 @@ class ReleaseIT {
             assertEquals(Set.of(), missing, "keys of ha status --json");
         }
 
-        assertEquals(started, SvcLog.of(cluster.lab).done(), cluster.lab::diagnostics);
+        assertEquals(started, SvcLog.of(cluster.lab).completedCalls(), cluster.lab::diagnostics);
         assertArrayEquals(uuid, primary.bytes("lib/hb_uuid"));
         assertEquals(generation + 2, generation(primary));
         cluster.assertAddressOn(primary);
@@ -131,8 +131,8 @@ class ReleaseIT {
         command(cluster.primary, "hb_standby", "all");
         cluster.awaitRscStatus("none", "all");
 
-        for (Path program : List.of(TODAY, release.home())) {
-            change(cluster.primary, program);
+        for (Path program : List.of(CURRENT_BUILD, release.home())) {
+            switchVersion(cluster.primary, program);
             cluster.awaitRscStatus("none", "all");
         }
 
@@ -162,7 +162,7 @@ class ReleaseIT {
             LabHost gamma = lab.host("gamma");
             lab.hosts().forEach(host -> install(host, old));
             lab.hosts().forEach(LabHost::startDaemon);
-            ThreeNodesIT.awaitHome(lab);
+            ThreeNodesIT.awaitPreferredOwners(lab);
 
             upgradeWithoutAMove(lab, gamma);
             // The upgraded node needs the vote of an old one, and hands back to an old one.
@@ -181,7 +181,7 @@ class ReleaseIT {
                     Duration.ofMinutes(5),
                     lab::diagnostics,
                     () -> alpha.serves("a"));
-            ThreeNodesIT.awaitHome(lab);
+            ThreeNodesIT.awaitPreferredOwners(lab);
             upgradeWithoutAMove(lab, alpha);
             // The old node receives the others' history messages too.
             HistoryIT.awaitHistory(
@@ -197,19 +197,19 @@ class ReleaseIT {
     }
 
     private static boolean seeEachOther(LabHost one, LabHost other) {
-        return one.sees(other).equals("active") && other.sees(one).equals("active");
+        return one.statusOf(other).equals("active") && other.statusOf(one).equals("active");
     }
 
     private void upgradeWithoutAMove(Lab lab, LabHost host) {
         awaitAllLocal(lab);
-        List<String> done = SvcLog.of(lab).done();
+        List<String> done = SvcLog.of(lab).completedCalls();
         byte[] uuid = host.bytes("lib/hb_uuid");
         long generation = generation(host);
 
-        change(host, TODAY);
+        switchVersion(host, CURRENT_BUILD);
         awaitAllLocal(lab);
 
-        assertEquals(done, SvcLog.of(lab).done(), lab::diagnostics);
+        assertEquals(done, SvcLog.of(lab).completedCalls(), lab::diagnostics);
         assertArrayEquals(uuid, host.bytes("lib/hb_uuid"));
         assertEquals(generation + 1, generation(host));
     }
@@ -233,25 +233,25 @@ class ReleaseIT {
             List<LabHost> peers = cluster.others(oldOwner);
 
             // Each failover needs the votes of one old and one upgraded node.
-            changeWhileWriting(cluster, peers.getFirst(), TODAY);
+            switchVersionWhileWriting(cluster, peers.getFirst(), CURRENT_BUILD);
             theOwnerIsFencedAndReturns(cluster);
-            changeWhileWriting(cluster, peers.getLast(), TODAY);
+            switchVersionWhileWriting(cluster, peers.getLast(), CURRENT_BUILD);
             LabHost upgradedOwner = cluster.writer();
             theOwnerIsFencedAndReturns(cluster);
-            changeWhileWriting(cluster, oldOwner, TODAY);
-            hosts.forEach(host -> changeWhileWriting(cluster, host, old));
+            switchVersionWhileWriting(cluster, oldOwner, CURRENT_BUILD);
+            hosts.forEach(host -> switchVersionWhileWriting(cluster, host, old));
 
             assertEquals(
                     List.of(oldOwner.name(), upgradedOwner.name()),
-                    cluster.power.cut(),
+                    cluster.power.fencedHosts(),
                     cluster.lab::diagnostics);
         }
     }
 
-    private void changeWhileWriting(DiskCluster cluster, LabHost host, Path program) {
+    private void switchVersionWhileWriting(DiskCluster cluster, LabHost host, Path program) {
         int handovers = cluster.log().handovers();
 
-        change(host, program);
+        switchVersion(host, program);
         awaitHealthy(cluster);
 
         assertEquals(handovers, cluster.log().handovers(), cluster.lab::diagnostics);
@@ -282,7 +282,7 @@ class ReleaseIT {
     @Test
     void settingsAndHistorySurviveUpgradeAndDowngrade() {
         Path old = Release.THIRD.home();
-        try (Cluster cluster = released(old)) {
+        try (Cluster cluster = startRelease(old)) {
             LabHost host = cluster.primary;
             command(host, "ha", "disable", "Svc::q", "--wait");
             command(host, "ha", "standby", "secondary", "--wait");
@@ -290,7 +290,7 @@ class ReleaseIT {
             awaitStored(cluster, "ha maintenance", "maintenance");
             assertEquals(3, settings(host).size());
 
-            aRebootIntoTheOtherVersionKeepsTheState(cluster, TODAY);
+            aRebootIntoTheOtherVersionKeepsTheState(cluster, CURRENT_BUILD);
 
             // These changes make the new version write both files.
             cluster.secondary.startDaemon();
@@ -397,7 +397,7 @@ class ReleaseIT {
 
             host.powerCut();
             host.powerOn();
-            startDirector(cluster, TODAY);
+            startDirector(cluster, CURRENT_BUILD);
 
             String view = command(host, "ha", "director");
             for (String server :
@@ -413,13 +413,13 @@ class ReleaseIT {
         cluster.awaitAll(cluster.primary);
     }
 
-    private Cluster released(Path release) {
+    private Cluster startRelease(Path release) {
         Cluster cluster = Cluster.build(Pair.JJ, "on", 1, LONG_TIMEOUTS);
         for (LabHost host : cluster.lab.hosts()) {
             host.write("ha.d/haresources", "rw-r--r--", GROUPS);
             install(host, release);
         }
-        return cluster.started();
+        return cluster.startAndAwaitGroups();
     }
 
     private void install(LabHost host, Path program) {
@@ -428,7 +428,7 @@ class ReleaseIT {
         host.setDaemon(List.of(program + "/bin/heartbeat", "-f"));
     }
 
-    private void change(LabHost host, Path program) {
+    private void switchVersion(LabHost host, Path program) {
         command(host, "ha", "restart", "--stop", "--within", "90");
         install(host, program);
         host.startDaemon();

@@ -21,7 +21,7 @@ class ReloadIT {
         try (Cluster cluster = Cluster.build("off", 2, NOTIFY + "old")) {
             String script = "#!/bin/sh\necho $1 $4 >>/var/log/notified\n";
             cluster.lab.hosts().forEach(host -> host.write("ha.d/record", "rwxr-xr-x", script));
-            cluster.started();
+            cluster.startAndAwaitGroups();
 
             onlyAnAddedNotifyCommandGetsTheCurrentRole(cluster, cluster.primary, "MASTER");
             onlyAnAddedNotifyCommandGetsTheCurrentRole(cluster, cluster.secondary, "BACKUP");

@@ -34,36 +34,36 @@ final class RequestLoad {
         this.left = requests;
     }
 
-    static RequestLoad start(LabHost seat, String address) {
-        return start(seat, address, REQUESTS_MAX);
+    static RequestLoad start(LabHost clientHost, String address) {
+        return start(clientHost, address, REQUESTS_MAX);
     }
 
-    static RequestLoad start(LabHost seat, String address, int requests) {
+    static RequestLoad start(LabHost clientHost, String address, int requests) {
         RequestLoad load = new RequestLoad(address, requests);
-        return seat.inNetwork(
+        return clientHost.inNetwork(
                 () -> {
                     for (int i = 0; i < CLIENTS; i++) {
-                        load.clients.add(Thread.ofPlatform().daemon().start(load::ask));
+                        load.clients.add(Thread.ofPlatform().daemon().start(load::sendRequests));
                     }
                     return load;
                 });
     }
 
-    private void ask() {
-        while (next()) {
+    private void sendRequests() {
+        while (claimRequest()) {
             try {
-                note(pages, page());
+                count(pages, page());
             } catch (IOException e) {
-                note(failures, e.toString());
+                count(failures, e.toString());
             }
         }
     }
 
-    private synchronized boolean next() {
+    private synchronized boolean claimRequest() {
         return left-- > 0;
     }
 
-    private synchronized void note(Map<String, Integer> results, String result) {
+    private synchronized void count(Map<String, Integer> results, String result) {
         results.merge(result, 1, Integer::sum);
     }
 
@@ -83,7 +83,7 @@ final class RequestLoad {
     }
 
     /** Waits until all requests are made, and returns the number of pages per server. */
-    Map<String, Integer> all() throws InterruptedException {
+    Map<String, Integer> awaitAll() throws InterruptedException {
         for (Thread client : clients) {
             client.join();
         }
@@ -95,7 +95,7 @@ final class RequestLoad {
         synchronized (this) {
             left = 0;
         }
-        return all();
+        return awaitAll();
     }
 
     /** The number of failed requests per exception. */

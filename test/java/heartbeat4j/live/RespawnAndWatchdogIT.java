@@ -20,11 +20,11 @@ class RespawnAndWatchdogIT {
             """;
 
     private static String program(Sandbox sandbox, String name) {
-        Path log = sandbox.folder.resolve(name + ".log");
+        Path log = sandbox.directory.resolve(name + ".log");
         sandbox.write(name, "rwxr-xr-x", PROGRAM.formatted(log));
         // Other users than root write there too.
         sandbox.write(name + ".log", "rw-rw-rw-", "");
-        return sandbox.folder.resolve(name).toString();
+        return sandbox.directory.resolve(name).toString();
     }
 
     private static List<String> lines(Sandbox sandbox, String name) {
@@ -35,7 +35,7 @@ class RespawnAndWatchdogIT {
         return line.split(" ")[0];
     }
 
-    private static boolean lives(Sandbox sandbox, String pid) {
+    private static boolean isAlive(Sandbox sandbox, String pid) {
         return sandbox.run("kill", "-0", pid).exit() == 0;
     }
 
@@ -71,8 +71,8 @@ class RespawnAndWatchdogIT {
             aReloadStartsAddedProgramsEndsRemovedOnesAndLeavesTheOthersAlone(sandbox, config);
 
             sandbox.heartbeat("-k").mustSucceed();
-            assertFalse(lives(sandbox, pid(lines(sandbox, "first").getLast())));
-            assertFalse(lives(sandbox, pid(lines(sandbox, "second").getLast())));
+            assertFalse(isAlive(sandbox, pid(lines(sandbox, "first").getLast())));
+            assertFalse(isAlive(sandbox, pid(lines(sandbox, "second").getLast())));
             String log = sandbox.read("ha-log");
             int secondEnds = log.indexOf("killing " + second + " process group");
             int firstEnds = log.indexOf("killing " + first + " process group");
@@ -89,18 +89,18 @@ class RespawnAndWatchdogIT {
         sandbox.heartbeat("-r").mustSucceed();
 
         await(sandbox, "added", 1);
-        assertFalse(lives(sandbox, pid(lines(sandbox, "removed").getFirst())));
+        assertFalse(isAlive(sandbox, pid(lines(sandbox, "removed").getFirst())));
         assertEquals(1, lines(sandbox, "second").size());
-        assertTrue(lives(sandbox, pid(lines(sandbox, "second").getFirst())));
+        assertTrue(isAlive(sandbox, pid(lines(sandbox, "second").getFirst())));
     }
 
     @Test
     void theDeathOfAFailfastProgramRebootsTheHost() {
         try (Sandbox sandbox = new Sandbox()) {
-            Path rebooted = sandbox.folder.resolve("rebooted");
+            Path rebooted = sandbox.directory.resolve("rebooted");
             sandbox.write(
                     "reboot", "rwxr-xr-x", "#!/bin/sh\necho \"$HA_REASON\" >" + rebooted + "\n");
-            sandbox.set("HA_REBOOT", sandbox.folder.resolve("reboot"));
+            sandbox.set("HA_REBOOT", sandbox.directory.resolve("reboot"));
             String program = program(sandbox, "vital");
             sandbox.write(
                     "etc/ha.cf", "rw-r--r--", sandbox.haCf() + "failfast root " + program + "\n");
@@ -113,7 +113,7 @@ class RespawnAndWatchdogIT {
                     "the host is told to reboot",
                     () -> sandbox.read("ha-log"),
                     () -> sandbox.read("rebooted").contains("killed by signal 9"));
-            assertTrue(sandbox.log("CRIT: Program"), sandbox.read("ha-log"));
+            assertTrue(sandbox.hasLogged("CRIT: Program"), sandbox.read("ha-log"));
         }
     }
 
@@ -121,8 +121,8 @@ class RespawnAndWatchdogIT {
     void theWatchdogIsFedWithEachHeartbeatAndDisarmedAtTheEndOnly() {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.write("watchdog", "rw-------", "");
-            Path device = sandbox.folder.resolve("watchdog");
-            Path seen = sandbox.folder.resolve("seen");
+            Path device = sandbox.directory.resolve("watchdog");
+            Path seen = sandbox.directory.resolve("seen");
             // The watchdog must still be armed while the last stop script runs.
             sandbox.write(
                     "etc/resource.d/Web",
@@ -155,7 +155,7 @@ class RespawnAndWatchdogIT {
     void aKilledDaemonLeavesTheWatchdogArmed() {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.write("watchdog", "rw-------", "");
-            Path device = sandbox.folder.resolve("watchdog");
+            Path device = sandbox.directory.resolve("watchdog");
             sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + "watchdog " + device + "\n");
             sandbox.start();
             Await.until(

@@ -51,7 +51,7 @@ class RespawnIT {
                 host.write("ha.d/respawned", "rwxr-xr-x", PROGRAM);
             }
             WireTap tap = WireTap.open(cluster.lab);
-            cluster.started();
+            cluster.startAndAwaitGroups();
             for (LabHost host : cluster.lab.hosts()) {
                 clientRestartIsAnnounced(cluster, host, tap);
                 killedProgramIsRestarted(cluster, host);
@@ -92,8 +92,8 @@ class RespawnIT {
     }
 
     private static List<String> clientStates(WireTap tap, LabHost host) {
-        return tap.heard().stream()
-                .filter(heard -> heard.from(host))
+        return tap.captured().stream()
+                .filter(heard -> heard.isFrom(host))
                 .map(WireTap.Heard::message)
                 .filter(m -> m.body().equals(new Body.Custom("hbapi-clstat")))
                 .flatMap(RespawnIT::state)

@@ -73,7 +73,7 @@ class RestartIT {
         rows.record(23, "ok");
     }
 
-    /** The second is told while the first still stops. */
+    /** The second daemon gets its shutdown command while the first is still stopping. */
     private static void stopBoth(RowCluster rows) {
         rows.mark();
         // Longer than the second command needs to start on a busy machine.

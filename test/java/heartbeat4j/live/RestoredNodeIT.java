@@ -16,7 +16,7 @@ class RestoredNodeIT {
         try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "deadtime 6")) {
             LabHost restored = cluster.secondary;
             restored.write("lib/hb_generation", "rw-r--r--", (BACKUP + 1000) + "\n");
-            cluster.started();
+            cluster.startAndAwaitGroups();
             restored.powerCut();
             cluster.awaitAll(cluster.primary);
 
@@ -24,7 +24,8 @@ class RestoredNodeIT {
             restored.write("lib/hb_generation", "rw-r--r--", BACKUP + "\n");
             restored.startDaemon();
 
-            cluster.lab.await("it rejoins", () -> cluster.primary.sees(restored).equals("active"));
+            cluster.lab.await(
+                    "it rejoins", () -> cluster.primary.statusOf(restored).equals("active"));
             cluster.awaitRscStatus("all", "none");
             assertEquals(BACKUP + 1002, Long.parseLong(restored.read("lib/hb_generation").strip()));
             assertTrue(restored.log("ha-log").contains("restored from a backup"));

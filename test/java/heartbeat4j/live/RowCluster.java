@@ -33,7 +33,7 @@ final class RowCluster implements ScenarioRetry.Fixture {
     private final Map<Integer, List<String>> remarks = new TreeMap<>();
 
     /** When each host last lost power; earlier log lines of that host are ignored. */
-    private final Map<String, Double> cutOff = new TreeMap<>();
+    private final Map<String, Double> powerCutAt = new TreeMap<>();
 
     private double since;
 
@@ -66,12 +66,12 @@ final class RowCluster implements ScenarioRetry.Fixture {
 
     static RowCluster build(Pair pair, String failback, int links, String... moreLines) {
         RowCluster rows = new RowCluster(Cluster.build(pair, failback, links, moreLines));
-        rows.resources(RESOURCES);
+        rows.writeResources(RESOURCES);
         rows.mark();
         return rows;
     }
 
-    void resources(String text) {
+    void writeResources(String text) {
         lab.hosts().forEach(h -> h.write("ha.d/haresources", "rw-r--r--", text));
     }
 
@@ -108,7 +108,7 @@ final class RowCluster implements ScenarioRetry.Fixture {
         TreeSet<String> running = new TreeSet<>();
         List<SvcLog.Line> moves = new ArrayList<>();
         for (SvcLog.Line line : SvcLog.of(lab).lines()) {
-            if (line.at() < cutOff.getOrDefault(line.host(), 0.0)) {
+            if (line.at() < powerCutAt.getOrDefault(line.host(), 0.0)) {
                 continue;
             }
             String where = line.host() + " " + line.service();
@@ -127,7 +127,7 @@ final class RowCluster implements ScenarioRetry.Fixture {
     List<String> moves(String group) {
         return moves().stream()
                 .filter(m -> m.service().startsWith(group))
-                .map(SvcLog.Line::what)
+                .map(SvcLog.Line::call)
                 .toList();
     }
 
@@ -175,13 +175,13 @@ final class RowCluster implements ScenarioRetry.Fixture {
     /** How often a script was called since the mark, such as "primary p2 stop". */
     long calls(String what) {
         return SvcLog.of(lab).lines().stream()
-                .filter(l -> l.begins() && l.at() > since && l.what().equals(what))
+                .filter(l -> l.isBegin() && l.at() > since && l.call().equals(what))
                 .count();
     }
 
     /** Records a power cut, which ends the host's services without a script call. */
     void recordPowerCut(LabHost host) {
-        cutOff.put(host.name(), now());
+        powerCutAt.put(host.name(), now());
     }
 
     String nodeStatus(LabHost host, String node) {
@@ -189,7 +189,7 @@ final class RowCluster implements ScenarioRetry.Fixture {
     }
 
     /** The time from the mark to the latest move, for the table. */
-    String took() {
+    String elapsedRemark() {
         double last = moves().stream().mapToDouble(SvcLog.Line::at).max().orElse(since);
         return String.format(Locale.ROOT, "ok %.1f s", last - since);
     }
@@ -199,11 +199,13 @@ final class RowCluster implements ScenarioRetry.Fixture {
         lab.await(
                 fact,
                 () -> {
-                    boolean there = holds.getAsBoolean();
-                    if (!there && System.nanoTime() - begin > LOST_AFTER && lab.cLostAMessage()) {
+                    boolean reached = holds.getAsBoolean();
+                    if (!reached
+                            && System.nanoTime() - begin > LOST_AFTER
+                            && lab.hasHeartbeat3LostAMessage()) {
                         throw new ScenarioRetry.LostScriptMessage(fact, lab.diagnostics());
                     }
-                    return there;
+                    return reached;
                 });
     }
 
@@ -282,8 +284,8 @@ final class RowCluster implements ScenarioRetry.Fixture {
     }
 
     /** Records a row in which heartbeat4j, if it is the deciding node, improves on C. */
-    void record(int row, LabHost decides, String better) {
-        record(row, decides.program() == Program.JAVA ? "ok, better: " + better : "ok");
+    void record(int row, LabHost decidingHost, String better) {
+        record(row, decidingHost.program() == Program.JAVA ? "ok, better: " + better : "ok");
     }
 
     /** Asserts that no service ever ran on two hosts and that C logged no complaint. */

@@ -39,13 +39,13 @@ final class Safety {
         try {
             assertion.run();
         } catch (AssertionError failure) {
-            throw current().violated(failure);
+            throw current().recordViolation(failure);
         }
     }
 
     /** Records a violation, which the caller throws. */
     static Violation violation(String message) {
-        return current().violated(new AssertionError(message));
+        return current().recordViolation(new AssertionError(message));
     }
 
     /** Also fails on the overlaps of an earlier attempt that ended before this assertion. */
@@ -60,7 +60,7 @@ final class Safety {
     }
 
     /** Keeps overlaps for the next attempt. They fail only a test that asserts their absence. */
-    static void observed(Subject subject, List<String> overlaps) {
+    static void recordOverlaps(Subject subject, List<String> overlaps) {
         if (!overlaps.isEmpty()) {
             current().unchecked.putIfAbsent(subject, overlaps);
         }
@@ -97,7 +97,7 @@ final class Safety {
         }
     }
 
-    private Violation violated(AssertionError failure) {
+    private Violation recordViolation(AssertionError failure) {
         Violation found = new Violation(failure);
         violation = Optional.of(found);
         return found;

@@ -81,7 +81,7 @@ class SafetyTest {
     }
 
     private static void overlap() {
-        Safety.observed(SERVICE, List.of("p twice"));
+        Safety.recordOverlaps(SERVICE, List.of("p twice"));
     }
 
     private static void assertNone() {
@@ -90,9 +90,9 @@ class SafetyTest {
 
     /** The first attempt ends with a failure that may be replayed. */
     private void play(Runnable first, Runnable second) {
-        ScenarioRetry.Fixture life = () -> attempts++;
+        ScenarioRetry.Fixture fixture = () -> attempts++;
         ScenarioRetry.run(
-                () -> life,
+                () -> fixture,
                 _ -> {
                     if (attempts == 0) {
                         first.run();

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** One daemon with private directories on the loopback interface, for single-host tests. */
 final class Sandbox implements AutoCloseable {
-    final Path folder;
+    final Path directory;
     private final int port;
     private final Map<String, String> environment = new TreeMap<>();
 
@@ -28,17 +28,17 @@ final class Sandbox implements AutoCloseable {
         this.port = port;
         try {
             // World-readable, because some tests run commands as an unprivileged user.
-            folder = Files.createTempDirectory("hb-sandbox");
-            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+            directory = Files.createTempDirectory("hb-sandbox");
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        environment.put("HA_DIR", folder("etc").toString());
-        environment.put("HA_RUN_DIR", folder("run").toString());
-        environment.put("HA_LIB_DIR", folder("lib").toString());
+        environment.put("HA_DIR", directory("etc").toString());
+        environment.put("HA_RUN_DIR", directory("run").toString());
+        environment.put("HA_LIB_DIR", directory("lib").toString());
         // Whatever goes wrong in a test, it must not reboot the machine on which it runs.
         write("no-reboot", "rwxr-xr-x", "#!/bin/sh\nexit 1\n");
-        environment.put("HA_REBOOT", folder.resolve("no-reboot").toString());
+        environment.put("HA_REBOOT", directory.resolve("no-reboot").toString());
         write("etc/ha.cf", "rw-r--r--", haCf());
         write("etc/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret-at-all-0123456789\n");
         write("etc/haresources", "rw-r--r--", host() + " Web\n");
@@ -78,23 +78,23 @@ final class Sandbox implements AutoCloseable {
         ucast lo 127.0.0.1
         node %s other
         """
-                .formatted(folder, port, host());
+                .formatted(directory, port, host());
     }
 
-    void set(String variable, Path folder) {
-        environment.put(variable, folder.toString());
+    void set(String variable, Path directory) {
+        environment.put(variable, directory.toString());
     }
 
-    Path folder(String name) {
+    Path directory(String name) {
         try {
-            return Files.createDirectories(folder.resolve(name));
+            return Files.createDirectories(directory.resolve(name));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     void write(String name, String permissions, String text) {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         try {
             Files.createDirectories(file.getParent());
             Files.writeString(file, text);
@@ -106,7 +106,7 @@ final class Sandbox implements AutoCloseable {
 
     String read(String name) {
         try {
-            return Files.readString(folder.resolve(name), StandardCharsets.ISO_8859_1);
+            return Files.readString(directory.resolve(name), StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException _) {
             return "";
         } catch (IOException e) {
@@ -115,10 +115,10 @@ final class Sandbox implements AutoCloseable {
     }
 
     /** The files in the run and state directories, except the directories for script output. */
-    List<String> leftBehind() {
+    List<String> leftoverFiles() {
         List<String> all = new ArrayList<>();
         for (String name : List.of("run", "lib")) {
-            try (Stream<Path> files = Files.list(folder(name))) {
+            try (Stream<Path> files = Files.list(directory(name))) {
                 files.map(file -> name + "/" + file.getFileName()).sorted().forEach(all::add);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -165,22 +165,22 @@ final class Sandbox implements AutoCloseable {
     }
 
     void awaitLog(String text) {
-        Await.until("the log says: " + text, () -> read("ha-log"), () -> log(text));
+        Await.until("the log says: " + text, () -> read("ha-log"), () -> hasLogged(text));
     }
 
     /** Waits until client programs such as cl_status can sign on. */
     void awaitJoined() {
-        Path socket = folder.resolve("run/register");
+        Path socket = directory.resolve("run/register");
         Await.until("clients may sign on", () -> read("ha-log"), () -> Files.exists(socket));
     }
 
-    boolean log(String text) {
+    boolean hasLogged(String text) {
         return read("ha-log").contains(text);
     }
 
     /** Mounts a tmpfs on that directory. */
     Path mount(String name, String options) {
-        Path at = folder(name);
+        Path at = directory(name);
         run("mount", "-t", "tmpfs", "-o", options, "tmpfs", at.toString()).mustSucceed();
         return at;
     }
@@ -191,11 +191,11 @@ final class Sandbox implements AutoCloseable {
             heartbeat("-k");
         }
         for (String line : run("findmnt", "-rno", "TARGET").text().lines().toList()) {
-            if (line.startsWith(folder + "/")) {
+            if (line.startsWith(directory + "/")) {
                 run("umount", line).mustSucceed();
             }
         }
         // Not Files.walk, which fails if a process that is still exiting removes its files.
-        run("rm", "-rf", "--one-file-system", folder.toString());
+        run("rm", "-rf", "--one-file-system", directory.toString());
     }
 }

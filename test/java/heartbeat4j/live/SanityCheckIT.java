@@ -16,10 +16,9 @@ class SanityCheckIT {
     private static final String CHECK = "/usr/share/heartbeat/BasicSanityCheck";
 
     /**
-     * Its files and programs are where Heartbeat's sources would put them, and what it changes of
-     * the kernel's settings is changed for nobody. What it tests besides heartbeat is left out. A
-     * busy machine is late by more than its keepalive of 10 ms all the time, and declares nobody
-     * dead then.
+     * Puts files and programs where the script expects them, masks the kernel setting that it
+     * changes, and removes its tests of other components. Raises its keepalive of 10 ms, at which a
+     * busy machine would always be late and so declare no node dead.
      */
     private static final String PREPARE =
             """
@@ -40,8 +39,8 @@ class SanityCheckIT {
             """
                     .formatted(CHECK);
 
-    /** Debian's IPaddr has no such action; its own heartbeat is told the same. */
-    private static final String ALWAYS_SAID = "Looks like monitor operation failed";
+    /** Debian's IPaddr has no monitor action, so the script prints this for Heartbeat 3 too. */
+    private static final String EXPECTED_PROBLEM = "Looks like monitor operation failed";
 
     @Test
     void heartbeatsOwnCheckFindsNothingWrong() {
@@ -67,7 +66,7 @@ class SanityCheckIT {
                             .filter(line -> line.matches(".*(ERROR|CRIT|[Ll]ost connection).*"))
                             .toList();
             assertEquals(List.of(), complaints, () -> found);
-            assertEquals(List.of(), said(host.log("check")), () -> found);
+            assertEquals(List.of(), reportedProblems(host.log("check")), () -> found);
         }
     }
 
@@ -76,11 +75,11 @@ class SanityCheckIT {
         Await.until(fact, () -> host.run("sh", "-c", log).text(), holds);
     }
 
-    /** What it says beside its steps. */
-    private static List<String> said(String output) {
+    /** The lines of the script's output that report an unexpected problem. */
+    private static List<String> reportedProblems(String output) {
         return output.lines()
                 .filter(line -> line.matches("(Does not|Looks like|Heartbeat |ERROR|OOPS|/usr).*"))
-                .filter(line -> !line.equals(ALWAYS_SAID))
+                .filter(line -> !line.equals(EXPECTED_PROBLEM))
                 .toList();
     }
 }

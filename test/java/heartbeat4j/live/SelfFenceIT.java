@@ -45,7 +45,7 @@ class SelfFenceIT {
                     lab::diagnostics);
 
             alpha.command("ha", "restart", "--stop", "--within", "90").mustSucceed();
-            assertTrue(first.running(), lab::diagnostics);
+            assertTrue(first.isRunning(), lab::diagnostics);
             alpha.startDaemon();
             lab.await(
                     "alpha owns it again",
@@ -53,7 +53,7 @@ class SelfFenceIT {
             assertEquals(0, SvcLog.of(lab).count("alpha", "a", "stop"), lab::diagnostics);
 
             try (MockWatchdog second = watchdog(lab, "beta")) {
-                lab.await("beta has found its device", second::running);
+                lab.await("beta has found its device", second::isRunning);
                 alpha.setBehavior("a", "stop", "sleep", "86400");
                 alpha.cut("eth0", "both");
                 ThreeNodesIT.awaitOwner(lab, "a", "beta");
@@ -65,7 +65,7 @@ class SelfFenceIT {
                                         lab::diagnostics));
 
                 beta.endDaemon();
-                lab.await("beta has disarmed its device", () -> !second.running());
+                lab.await("beta has disarmed its device", () -> !second.isRunning());
                 assertEquals(1, resets.size(), lab::diagnostics);
             }
         }

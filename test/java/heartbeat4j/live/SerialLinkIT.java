@@ -36,7 +36,7 @@ class SerialLinkIT {
             for (LabHost host : cluster.lab.hosts()) {
                 configure(host, "serial " + device(cluster, host).toRealPath());
             }
-            cluster.started();
+            cluster.startAndAwaitGroups();
 
             cluster.primary.endDaemon();
 
@@ -57,7 +57,7 @@ class SerialLinkIT {
                     .hosts()
                     .forEach(
                             host -> configure(host, "bcast eth1\nserial " + device(cluster, host)));
-            cluster.started();
+            cluster.startAndAwaitGroups();
             Process cable = connect(cluster);
             try {
                 awaitLinks(cluster, ".tty up.");
@@ -78,12 +78,13 @@ class SerialLinkIT {
         cluster.primary.heal("eth1");
         Path hold = Files.createFile(Path.of(device(cluster, cluster.primary) + ".hold"));
         awaitLinks(cluster, ".tty dead.");
-        assertEquals("active", survivor.sees(cluster.primary));
+        assertEquals("active", survivor.statusOf(cluster.primary));
         // The last heartbeats are only in the backlog.
         cluster.primary.cut("eth1", "out");
         cluster.primary.run("sleep", "1");
         cluster.primary.powerCut();
-        cluster.lab.await("primary is dead", () -> survivor.sees(cluster.primary).equals("dead"));
+        cluster.lab.await(
+                "primary is dead", () -> survivor.statusOf(cluster.primary).equals("dead"));
         // Older than the limit, however long the power cut took.
         survivor.run("sleep", "4");
         int before = survivor.log("ha-log").length();
@@ -109,7 +110,7 @@ class SerialLinkIT {
     }
 
     private static Path device(Cluster cluster, LabHost host) {
-        return cluster.lab.folder().resolve(host.name() + ".tty");
+        return cluster.lab.directory().resolve(host.name() + ".tty");
     }
 
     private static Process connect(Cluster cluster) throws IOException {
@@ -117,7 +118,7 @@ class SerialLinkIT {
         Process cable =
                 new ProcessBuilder(
                                 "python3",
-                                Lab.FOLDER.resolve("null-modem.py").toString(),
+                                Lab.DIRECTORY.resolve("null-modem.py").toString(),
                                 device(cluster, cluster.primary).toString(),
                                 last.toString())
                         .start();

@@ -206,7 +206,8 @@ class ServerKindsIT {
         try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob")) {
             LabHost alice = lab.host("alice");
             LabHost servers = lab.host("bob");
-            servers.run(Lab.FOLDER.resolve("servers.sh").toString(), "/run/servers").mustSucceed();
+            servers.run(Lab.DIRECTORY.resolve("servers.sh").toString(), "/run/servers")
+                    .mustSucceed();
             start(alice, servers);
 
             awaitAll(lab, alice, "good ones are in, wrong ones out", Check::seen, true);

@@ -20,7 +20,7 @@ final class ServiceBench {
     private static final String ADDRESS = "198.51.100.101";
     private static final Duration PAUSE = Duration.ofMillis(10);
     private static final Duration ANSWER_LIMIT = Duration.ofMillis(200);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
 
     /** The compared products. Both check the server every second and act on the second failure. */
     private enum Watcher {
@@ -127,18 +127,18 @@ final class ServiceBench {
                         .inNetwork(
                                 () -> {
                                     pair.stopServing(pair.alice);
-                                    return untilAnswered();
+                                    return secondsUntilAnswered();
                                 });
         pair.serve(pair.alice);
         pair.awaitPageOf(ADDRESS, pair.alice);
         return missed;
     }
 
-    private static double untilAnswered() throws InterruptedException {
+    private static double secondsUntilAnswered() throws InterruptedException {
         long begin = System.nanoTime();
         while (!answers()) {
-            if (System.nanoTime() - begin > PATIENCE.toNanos()) {
-                throw new AssertionError("no page within " + PATIENCE);
+            if (System.nanoTime() - begin > OUTAGE_MAX.toNanos()) {
+                throw new AssertionError("no page within " + OUTAGE_MAX);
             }
             Thread.sleep(PAUSE);
         }

@@ -39,7 +39,7 @@ class SharedDiskIT {
             LabHost owner = cluster.writer();
             DiskCluster.setMode(owner, Mode.SLOW_STOP);
 
-            cluster.others(owner).subList(0, 3).forEach(peer -> owner.part(peer, "out"));
+            cluster.others(owner).subList(0, 3).forEach(peer -> owner.partitionFrom(peer, "out"));
 
             cluster.awaitTakeoverFrom(owner);
         }
@@ -86,24 +86,25 @@ class SharedDiskIT {
         try (DiskCluster cluster = new DiskCluster(3, directives, "alice Writer::disk Svc::db\n")) {
             cluster.start();
             LabHost owner = cluster.writer();
-            cluster.await("db has started", () -> !SvcLog.of(cluster.lab).done().isEmpty());
-            List<String> before = SvcLog.of(cluster.lab).done();
+            cluster.await(
+                    "db has started", () -> !SvcLog.of(cluster.lab).completedCalls().isEmpty());
+            List<String> before = SvcLog.of(cluster.lab).completedCalls();
 
             StringBuilder rules = new StringBuilder();
             for (LabHost peer : cluster.others(owner)) {
                 rules.append(loss(cluster.lab, owner, peer, 9))
                         .append(loss(cluster.lab, peer, owner, 11));
             }
-            cluster.lab.lose(0);
+            cluster.lab.setPacketLoss(0);
             cluster.lab.client().run("nft", rules.toString()).mustSucceed();
             cluster.awaitRecords(500);
 
-            assertEquals(before, SvcLog.of(cluster.lab).done(), cluster.lab::diagnostics);
-            assertTrue(cluster.lab.lost() >= 40, "the rules have dropped packets");
+            assertEquals(before, SvcLog.of(cluster.lab).completedCalls(), cluster.lab::diagnostics);
+            assertTrue(cluster.lab.droppedPackets() >= 40, "the rules have dropped packets");
         }
     }
 
-    /** A rule for the switch's table that {@link Lab#lose} creates. */
+    /** A rule for the switch's table that {@link Lab#setPacketLoss} creates. */
     private static String loss(Lab lab, LabHost from, LabHost to, int period) {
         return """
         add rule bridge loss forward ip saddr %s oifname p%de0 udp dport 694 \

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** Heartbeat's own shell tools and functions, unchanged, on a node of ours beside one of C. */
+/**
+ * Runs Heartbeat's unchanged shell tools and functions on a heartbeat4j node with a Heartbeat 3
+ * peer.
+ */
 @LabTest
 class ShellToolsIT {
     private static final String TOOLS = "/usr/share/heartbeat/";
@@ -20,8 +23,8 @@ class ShellToolsIT {
             for (LabHost host : cluster.lab.hosts()) {
                 HandlerLog.install(host, "reply");
             }
-            ours.write("ha.d/rc.d/question", "rwxr-xr-x", question());
-            cluster.started();
+            ours.write("ha.d/rc.d/question", "rwxr-xr-x", questionHandler());
+            cluster.startAndAwaitGroups();
 
             ours.run(TOOLS + "hb_standby", "local").mustSucceed();
             cluster.awaitRscStatus("all", "none");
@@ -42,7 +45,7 @@ class ShellToolsIT {
     }
 
     /** A handler as operators write them. */
-    private static String question() {
+    private static String questionHandler() {
         return """
         #!/bin/sh
         . $HA_FUNCS
@@ -69,7 +72,7 @@ class ShellToolsIT {
         assertTrue(ours.log("ha-log").contains("deadtime is 3"), ours.log("ha-log"));
     }
 
-    /** C takes everything when such a node does not come; ours must not. */
+    /** Heartbeat 3 takes all groups when an added node never starts; heartbeat4j must not. */
     private static void nodesAreAddedFromEitherSide(Cluster cluster) {
         cluster.secondary.command("hb_addnode", "third").mustSucceed();
         cluster.primary.command("hb_addnode", "fourth").mustSucceed();

@@ -12,10 +12,10 @@ import java.util.Map;
 @LabTest
 class SoakIT {
     private static final String SCRIPT =
-            Lab.FOLDER.resolveSibling("bench").resolve("soak.sh").toString();
+            Lab.DIRECTORY.resolveSibling("bench").resolve("soak.sh").toString();
 
     @Test
-    void pairOfBothProgramsStandsABadNetworkWithoutAFalseDeath() {
+    void mixedPairDeclaresNoNodeDeadOnALossyNetwork() {
         Shell.Output soak =
                 Shell.run(
                         Map.of("HEARTBEAT_HOME", Program.HOME.toAbsolutePath().toString()),

@@ -34,12 +34,12 @@ final class SpeedBench {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     /** The ping interval per address; it is longer with many addresses, to limit the load. */
-    private static final Duration ASK = Duration.ofMillis(2);
+    private static final Duration PING_INTERVAL = Duration.ofMillis(2);
 
-    private static final Duration ASK_MANY = Duration.ofMillis(10);
+    private static final Duration PING_INTERVAL_MANY = Duration.ofMillis(10);
 
     /** The timeout of each wait. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** How long the cluster must have been stable before a round. */
     private static final Duration REST = Duration.ofSeconds(4);
@@ -71,15 +71,15 @@ final class SpeedBench {
      */
     public static void main(String[] arguments) throws IOException {
         int rounds = Integer.parseInt(arguments[0]);
-        Path folder = Path.of(arguments[1]);
+        Path directory = Path.of(arguments[1]);
         List<String> chosen = List.of(arguments).subList(2, arguments.length);
         SpeedTable table = new SpeedTable();
         for (int i = 0; i < TRIALS.size(); i++) {
             if (chosen.isEmpty() || chosen.contains("" + (i + 1))) {
                 Trial trial = TRIALS.get(i);
                 table.add(trial, new SpeedBench(trial).run(rounds));
-                Files.writeString(folder.resolve("speed.json"), table.json());
-                Files.writeString(folder.resolve("speed.svg"), SpeedPlot.of(table));
+                Files.writeString(directory.resolve("speed.json"), table.json());
+                Files.writeString(directory.resolve("speed.svg"), SpeedPlot.of(table));
             }
         }
         System.out.print(table.text());
@@ -111,15 +111,15 @@ final class SpeedBench {
         Bench bench = benches.computeIfAbsent(product, this::build);
         boolean cold = trial.what() == Course.COLD_START;
         Duration gap = SpeedTable.NEVER;
-        if (cold || rests(product, bench)) {
+        if (cold || awaitStable(product, bench)) {
             long begin = System.nanoTime();
             bench.client().reset();
-            strike(product, bench.owner());
+            inject(product, bench.owner());
             if (cold) {
                 bench.lab().hosts().forEach(LabHost::startDaemon);
                 begin = System.nanoTime();
             }
-            if (until(() -> bench.client().all(cold ? 0 : 1))) {
+            if (until(() -> bench.client().areAllAnsweredBy(cold ? 0 : 1))) {
                 gap =
                         cold
                                 ? Duration.ofNanos(bench.client().movedAt() - begin)
@@ -137,18 +137,21 @@ final class SpeedBench {
     private Bench build(Product product) {
         Lab lab = product.build(trial.settings());
         EchoWatch client =
-                EchoWatch.start(lab, trial.floating(), trial.addresses() == 1 ? ASK : ASK_MANY);
+                EchoWatch.start(
+                        lab,
+                        trial.virtualIps(),
+                        trial.addresses() == 1 ? PING_INTERVAL : PING_INTERVAL_MANY);
         if (trial.what() != Course.COLD_START) {
             lab.hosts().forEach(LabHost::startDaemon);
         }
         return new Bench(lab, client);
     }
 
-    private void strike(Product product, LabHost owner) {
+    private void inject(Product product, LabHost owner) {
         switch (trial.what()) {
-            case POWER_CUT -> Fault.POWER.strike(owner);
-            case CABLE -> Fault.SERVICE_CUT.strike(owner);
-            case SWITCH -> product.leave(owner);
+            case POWER_CUT -> Fault.POWER.inject(owner);
+            case CABLE -> Fault.SERVICE_CUT.inject(owner);
+            case SWITCH -> product.handOver(owner);
             case COLD_START -> {}
         }
     }
@@ -157,16 +160,16 @@ final class SpeedBench {
         switch (trial.what()) {
             case POWER_CUT -> Fault.POWER.repair(owner);
             case CABLE -> Fault.SERVICE_CUT.repair(owner);
-            case SWITCH -> product.comeBack(owner);
+            case SWITCH -> product.takeBack(owner);
             case COLD_START -> {}
         }
     }
 
-    private static boolean rests(Product product, Bench bench) {
+    private static boolean awaitStable(Product product, Bench bench) {
         long[] since = {System.nanoTime()};
         return until(
                 () -> {
-                    if (!bench.client().all(0) || !product.calm(bench.lab())) {
+                    if (!bench.client().areAllAnsweredBy(0) || !product.isStable(bench.lab())) {
                         since[0] = System.nanoTime();
                     }
                     return System.nanoTime() - since[0] > REST.toNanos();
@@ -174,7 +177,7 @@ final class SpeedBench {
     }
 
     private static boolean until(BooleanSupplier holds) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 return false;

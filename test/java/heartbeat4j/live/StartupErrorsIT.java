@@ -19,7 +19,7 @@ import java.util.List;
 /** A daemon that cannot start names cause and fix, sets the exit code and leaves no files. */
 @LabTest
 class StartupErrorsIT {
-    private static void refused(Sandbox sandbox, int exit, String... messages) {
+    private static void assertRefused(Sandbox sandbox, int exit, String... messages) {
         Shell.Output output = sandbox.heartbeat("-f");
         for (String text : messages) {
             assertTrue(output.text().contains(text), () -> text + " not in:\n" + output.text());
@@ -37,7 +37,7 @@ class StartupErrorsIT {
 
             assertEquals(6, output.exit(), output::text);
             assertTrue(output.text().contains("chmod 600"), output::text);
-            assertEquals(List.of(), sandbox.leftBehind());
+            assertEquals(List.of(), sandbox.leftoverFiles());
         }
     }
 
@@ -48,8 +48,9 @@ class StartupErrorsIT {
             sandbox.write(
                     "etc/ha.cf", "rw-r--r--", sandbox.haCf().replace("node " + host, "node bob"));
 
-            refused(sandbox, 6, "this node, \"" + host + "\", is not among the nodes", "uname -n");
-            assertEquals(List.of(), sandbox.leftBehind());
+            assertRefused(
+                    sandbox, 6, "this node, \"" + host + "\", is not among the nodes", "uname -n");
+            assertEquals(List.of(), sandbox.leftoverFiles());
         }
     }
 
@@ -60,7 +61,7 @@ class StartupErrorsIT {
             sandbox.write("etc/authkeys", "rw-------", "auth 2\n1 sha1 x\n");
             sandbox.write("etc/haresources", "rw-r--r--", "carol Web\n");
 
-            refused(
+            assertRefused(
                     sandbox,
                     6,
                     "did you mean \"deadtime\"",
@@ -68,7 +69,7 @@ class StartupErrorsIT {
                     "authkeys:1",
                     "haresources:1",
                     "heartbeat not started");
-            assertEquals(List.of(), sandbox.leftBehind());
+            assertEquals(List.of(), sandbox.leftoverFiles());
         }
     }
 
@@ -76,8 +77,9 @@ class StartupErrorsIT {
     void portOfAnotherProgramIsNamed() throws Exception {
         try (DatagramSocket other = new DatagramSocket(0);
                 Sandbox sandbox = new Sandbox(other.getLocalPort())) {
-            refused(sandbox, 1, "Address already in use", "ss -lnup", other.getLocalPort() + "");
-            assertEquals(List.of("lib/hb_generation", "lib/hb_uuid"), sandbox.leftBehind());
+            assertRefused(
+                    sandbox, 1, "Address already in use", "ss -lnup", other.getLocalPort() + "");
+            assertEquals(List.of("lib/hb_generation", "lib/hb_uuid"), sandbox.leftoverFiles());
         }
     }
 
@@ -93,12 +95,12 @@ class StartupErrorsIT {
             assertTrue(unreadable.text().contains("start heartbeat as root"), unreadable::text);
             checkNamesWhatTheUserCannotRead(sandbox, Path.of(program).resolveSibling("ha"));
 
-            sandbox.run("chown", "65534", sandbox.folder("etc") + "/authkeys").mustSucceed();
+            sandbox.run("chown", "65534", sandbox.directory("etc") + "/authkeys").mustSucceed();
             Shell.Output unwritable =
                     sandbox.run(user[0], user[1], user[2], user[3], program, "-f");
             assertEquals(1, unwritable.exit(), unwritable::text);
             assertTrue(unwritable.text().contains("start heartbeat as root"), unwritable::text);
-            assertEquals(List.of(), sandbox.leftBehind());
+            assertEquals(List.of(), sandbox.leftoverFiles());
         }
     }
 
@@ -113,7 +115,7 @@ class StartupErrorsIT {
             "-v"
         };
         String resources = sandbox.read("etc/haresources");
-        Path hidden = sandbox.folder("hidden");
+        Path hidden = sandbox.directory("hidden");
         sandbox.write("hidden/notify", "rwx------", "#!/bin/sh\n");
         sandbox.run("chmod", "700", hidden.toString()).mustSucceed();
         sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + "notify " + hidden + "/notify\n");
@@ -146,7 +148,7 @@ class StartupErrorsIT {
             String generation = sandbox.read("lib/hb_generation");
             sandbox.run("sh", "-c", "dd if=/dev/zero of=" + disk + "/filler bs=1k 2>/dev/null");
 
-            refused(sandbox, 1, "hb_generation: No space left on device", "df -h " + disk);
+            assertRefused(sandbox, 1, "hb_generation: No space left on device", "df -h " + disk);
             assertEquals(generation, sandbox.read("lib/hb_generation"));
 
             Files.delete(disk.resolve("filler"));
@@ -159,28 +161,29 @@ class StartupErrorsIT {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.mount("lib", "ro");
 
-            refused(sandbox, 1, "Read-only file system", "mount it read-write");
-            assertEquals(List.of(), sandbox.leftBehind());
+            assertRefused(sandbox, 1, "Read-only file system", "mount it read-write");
+            assertEquals(List.of(), sandbox.leftoverFiles());
         }
     }
 
     @Test
     void tooLongPathOfTheControlSocketIsNamed() {
         try (Sandbox sandbox = new Sandbox()) {
-            sandbox.set("HA_RUN_DIR", sandbox.folder("run/" + "x".repeat(100)));
+            sandbox.set("HA_RUN_DIR", sandbox.directory("run/" + "x".repeat(100)));
 
-            refused(sandbox, 1, "cannot open control socket", "too long", "HA_RUN_DIR");
+            assertRefused(sandbox, 1, "cannot open control socket", "too long", "HA_RUN_DIR");
         }
     }
 
     @Test
     void directoryInThePlaceOfTheFifoIsNamed() {
         try (Sandbox sandbox = new Sandbox()) {
-            sandbox.folder("lib/fifo");
+            sandbox.directory("lib/fifo");
 
-            refused(sandbox, 1, "lib/fifo: it is a directory; remove it");
+            assertRefused(sandbox, 1, "lib/fifo: it is a directory; remove it");
             assertEquals(
-                    List.of("lib/fifo", "lib/hb_generation", "lib/hb_uuid"), sandbox.leftBehind());
+                    List.of("lib/fifo", "lib/hb_generation", "lib/hb_uuid"),
+                    sandbox.leftoverFiles());
         }
     }
 
@@ -204,14 +207,14 @@ class StartupErrorsIT {
     private static void aSecondDaemonFindsTheFirstAndSucceeds(Sandbox sandbox) {
         String pid = sandbox.pid();
 
-        refused(sandbox, 0, "heartbeat: already running [pid " + pid + "].");
+        assertRefused(sandbox, 0, "heartbeat: already running [pid " + pid + "].");
         assertTrue(sandbox.start().text().contains("already running"));
         assertEquals(pid, sandbox.pid());
     }
 
     private static void aScriptThatIsNotExecutableIsReportedWithTheRemedy(Sandbox sandbox) {
         sandbox.awaitLog("Giving up resources due to failure of Web");
-        sandbox.awaitLog("run: chmod +x " + sandbox.folder("etc") + "/resource.d/Web");
+        sandbox.awaitLog("run: chmod +x " + sandbox.directory("etc") + "/resource.d/Web");
         Shell.Output status = sandbox.command("ha", "status", "--verbose");
         assertTrue(status.text().contains("chmod +x"), status::text);
     }
@@ -224,14 +227,14 @@ class StartupErrorsIT {
     @Test
     void logFileInAMissingDirectoryIsReportedAndWrittenOnceThatExists() {
         try (Sandbox sandbox = new Sandbox()) {
-            String log = sandbox.folder + "/ha-log";
-            String elsewhere = sandbox.folder + "/logs/ha-log";
+            String log = sandbox.directory + "/ha-log";
+            String elsewhere = sandbox.directory + "/logs/ha-log";
             sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf().replace(log, elsewhere));
 
             Shell.Output start = sandbox.start();
             assertTrue(start.text().contains("Cannot write the log file " + elsewhere));
 
-            sandbox.folder("logs");
+            sandbox.directory("logs");
             Await.until(
                     "the log is written",
                     start::text,

@@ -60,7 +60,7 @@ class StatusPageIT {
             }
             // Before the daemons, so that the load of its startup delays no heartbeat.
             LabBrowser browser = new LabBrowser(lab, host);
-            cluster.started();
+            cluster.startAndAwaitGroups();
             browser.open(URL);
             await(lab, browser, "OK 2 of 2 nodes", Cluster.FLOATING + " running primary");
             await(lab, browser, "linux-ha as seen by secondary", "Database, Svc, director");
@@ -80,7 +80,7 @@ class StatusPageIT {
                     "node primary declared dead",
                     "started Database in",
                     "group " + Cluster.FLOATING + " is running");
-            screenshots(browser);
+            takeScreenshots(browser);
             assertNamesStayText(lab, host, browser);
 
             host.pause();
@@ -104,7 +104,7 @@ class StatusPageIT {
         // Skips the wait for an overdue refresh.
         String overdue =
                 "(document.getAnimations().forEach(it => it.finish()), document.body.innerText)";
-        lab.await("the data is hidden", () -> unknown(browser.evaluate(overdue)));
+        lab.await("the data is hidden", () -> showsUnknown(browser.evaluate(overdue)));
         // Only the refresh can show it again.
         await(lab, browser, "started Database in");
     }
@@ -116,15 +116,15 @@ class StatusPageIT {
     }
 
     private static void awaitUnknown(Lab lab, LabBrowser browser) {
-        lab.await("the page shows UNKNOWN and no data", () -> unknown(browser.text()));
+        lab.await("the page shows UNKNOWN and no data", () -> showsUnknown(browser.text()));
     }
 
-    private static boolean unknown(String text) {
+    private static boolean showsUnknown(String text) {
         return text.contains("UNKNOWN")
                 && Stream.of(Cluster.FLOATING, WARNING).noneMatch(text::contains);
     }
 
-    private static void screenshots(LabBrowser browser) throws IOException {
+    private static void takeScreenshots(LabBrowser browser) throws IOException {
         for (String scheme : new String[] {"light", "dark"}) {
             browser.display(1100, 990, scheme);
             browser.screenshot(Path.of("target/status-page-" + scheme + ".png"));

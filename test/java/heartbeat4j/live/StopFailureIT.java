@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** The stop of a resource fails: twice, for ever but in vain, and for ever. */
+/**
+ * A stop script fails twice, fails always for a stopped resource, and fails always for a running
+ * one.
+ */
 @LabTest
 class StopFailureIT {
     @ParameterizedTest
@@ -26,17 +29,17 @@ class StopFailureIT {
         rows.primary.setBehavior("p2", "stop", "times", "2");
         rows.primary.setBehavior("p2", "stop", "exit", "1");
         rows.primary.command("hb_standby", "all").mustSucceed();
-        rows.awaitMoves("p", PlannedMovesIT.AWAY);
+        rows.awaitMoves("p", PlannedMovesIT.TO_SECONDARY);
         rows.awaitRscStatus("none", "all");
         assertEquals(3, rows.calls("primary p2 stop"));
         assertEquals("on", rows.primary.power());
         rows.record(28, "ok");
         rows.primary.clearBehavior("p2", "stop", "times");
         rows.primary.clearBehavior("p2", "stop", "exit");
-        goHome(rows);
+        failBack(rows);
     }
 
-    private static void goHome(RowCluster rows) {
+    private static void failBack(RowCluster rows) {
         rows.secondary.command("hb_standby", "foreign").mustSucceed();
         rows.awaitRscStatus("local", "local");
     }
@@ -52,10 +55,13 @@ class StopFailureIT {
         assertEquals("on", rows.primary.power());
         rows.record(29, "ok");
         rows.primary.clearBehavior("p2", "stop", "exit");
-        goHome(rows);
+        failBack(rows);
     }
 
-    /** C reboots the machine for it; ours keeps the group, says so, and nobody else starts it. */
+    /**
+     * Heartbeat 3 reboots the host. heartbeat4j keeps the group and logs that, and the peer does
+     * not start it.
+     */
     private static void failsForEver(RowCluster rows) {
         rows.mark();
         rows.primary.setBehavior("p2", "stop", "exit", "1");

@@ -15,11 +15,11 @@ record SvcLog(List<Line> lines) {
 
     /** One line; {@code exit} is empty where an action begins. */
     record Line(double at, String host, String service, String action, String exit) {
-        boolean begins() {
+        boolean isBegin() {
             return exit.isEmpty();
         }
 
-        String what() {
+        String call() {
             return host + " " + service + " " + action;
         }
     }
@@ -42,16 +42,16 @@ record SvcLog(List<Line> lines) {
     }
 
     /** The successful starts and stops in order of their end, such as "primary p start". */
-    List<String> done() {
+    List<String> completedCalls() {
         return lines.stream()
                 .filter(l -> l.exit().equals("0") && !l.action().equals("status"))
-                .map(Line::what)
+                .map(Line::call)
                 .toList();
     }
 
     long count(String host, String service, String action) {
         String what = host + " " + service + " " + action;
-        return lines.stream().filter(l -> l.begins() && l.what().equals(what)).count();
+        return lines.stream().filter(l -> l.isBegin() && l.call().equals(what)).count();
     }
 
     /**
@@ -71,7 +71,7 @@ record SvcLog(List<Line> lines) {
         TreeSet<String> running = new TreeSet<>();
         List<String> wrong = new ArrayList<>();
         for (Line line : lines) {
-            if (line.action().equals("start") && line.begins()) {
+            if (line.action().equals("start") && line.isBegin()) {
                 running.stream()
                         .filter(r -> r.endsWith(" " + line.service()))
                         .filter(r -> !r.startsWith(line.host() + " "))

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 @LabTest
 @Order(1)
 class SystemdIT {
-    private static final String FOLDER = "/etc/systemd/system/";
+    private static final String UNIT_DIRECTORY = "/etc/systemd/system/";
     private static final String UNIT = "heartbeat.service";
 
     /** More than the unit's StartLimitBurst. */
@@ -27,12 +27,14 @@ class SystemdIT {
     /** Installs the unit, with these lines in a drop-in for its service section. */
     static void install(LabHost host, String... lines) {
         String home = host.program().command("ha").replaceAll("/bin/ha$", "");
-        String edit = "sed s,/usr/sbin/,%s/bin/, %s/share/heartbeat.service >" + FOLDER + UNIT;
+        String edit =
+                "sed s,/usr/sbin/,%s/bin/, %s/share/heartbeat.service >" + UNIT_DIRECTORY + UNIT;
         host.run("sh", "-c", edit.formatted(home, home)).mustSucceed();
         String more =
                 "[Service]\nStandardError=append:/var/log/console\n" + String.join("\n", lines);
-        host.run("mkdir", "-p", FOLDER + UNIT + ".d").mustSucceed();
-        host.run("sh", "-c", "echo \"$0\" >" + FOLDER + UNIT + ".d/test.conf", more).mustSucceed();
+        host.run("mkdir", "-p", UNIT_DIRECTORY + UNIT + ".d").mustSucceed();
+        host.run("sh", "-c", "echo \"$0\" >" + UNIT_DIRECTORY + UNIT + ".d/test.conf", more)
+                .mustSucceed();
         host.run("systemctl", "daemon-reload").mustSucceed();
     }
 
@@ -47,7 +49,9 @@ class SystemdIT {
     private static void assertNothingMoved(Cluster cluster, ArpWatch watch) {
         cluster.awaitRscStatus("local", "local");
         watch.assertNeverOnTwoHosts();
-        assertTrue(watch.all().only("primary", ArpWatch.MISSED), watch.all()::toString);
+        assertTrue(
+                watch.all().isAnsweredOnlyBy("primary", ArpWatch.TOLERATED_GAP),
+                watch.all()::toString);
         assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
     }
 
@@ -118,7 +122,7 @@ class SystemdIT {
             install(cluster.secondary);
             cluster.lab.hosts().forEach(host -> systemctl(host, "start").mustSucceed());
             cluster.awaitRscStatus("local", "local");
-            assertTrue(device.running());
+            assertTrue(device.isRunning());
 
             String hung = property(cluster.primary, "MainPID");
             cluster.primary.run("kill", "-STOP", hung).mustSucceed();

@@ -57,7 +57,7 @@ class SystemdResourcesIT {
             cluster.lab.await(
                     "primary has rejoined",
                     () ->
-                            cluster.secondary.sees(cluster.primary).equals("active")
+                            cluster.secondary.statusOf(cluster.primary).equals("active")
                                     && cluster.primary.rscStatus().matches("none|foreign"));
             atShutdownUnitsStopFromRightToLeft(cluster);
             haCheckFindsATriggerOfAnotherName(cluster.primary);
@@ -66,13 +66,13 @@ class SystemdResourcesIT {
 
     private static void install(LabHost host) {
         // systemd's own order contradicts that of haresources.
-        unit(host, "db@.service", SERVICE.formatted(0) + "[Unit]\nAfter=cache.service\n");
-        unit(host, "cache.service", SERVICE.formatted(1));
-        unit(host, "app.service", SERVICE.formatted(2));
-        unit(host, "storage.service", SERVICE.formatted(0));
-        unit(host, "resource-agents-deps.target", "[Unit]\nAfter=storage.service\n");
-        unit(host, "all.target", "[Unit]\nWants=member.service\n");
-        unit(
+        writeUnit(host, "db@.service", SERVICE.formatted(0) + "[Unit]\nAfter=cache.service\n");
+        writeUnit(host, "cache.service", SERVICE.formatted(1));
+        writeUnit(host, "app.service", SERVICE.formatted(2));
+        writeUnit(host, "storage.service", SERVICE.formatted(0));
+        writeUnit(host, "resource-agents-deps.target", "[Unit]\nAfter=storage.service\n");
+        writeUnit(host, "all.target", "[Unit]\nWants=member.service\n");
+        writeUnit(
                 host,
                 "member.service",
                 SERVICE.formatted(1) + "[Unit]\nPartOf=all.target\nBefore=all.target\n");
@@ -152,7 +152,7 @@ class SystemdResourcesIT {
     }
 
     private static void haCheckFindsATriggerOfAnotherName(LabHost host) {
-        unit(host, "nightly.timer", "[Timer]\nOnActiveSec=1d\nUnit=app.service\n");
+        writeUnit(host, "nightly.timer", "[Timer]\nOnActiveSec=1d\nUnit=app.service\n");
         host.run("systemctl", "add-wants", "multi-user.target", "nightly.timer").mustSucceed();
 
         String findings = host.command("ha", "check").text();
@@ -160,7 +160,7 @@ class SystemdResourcesIT {
         assertTrue(findings.contains("multi-user.target > nightly.timer > app.service"), findings);
     }
 
-    static void unit(LabHost host, String name, String text) {
+    static void writeUnit(LabHost host, String name, String text) {
         host.run("sh", "-c", "printf %s \"$1\" >\"$0\"", UNITS + name, text).mustSucceed();
     }
 

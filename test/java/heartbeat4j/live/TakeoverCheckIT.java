@@ -39,7 +39,7 @@ class TakeoverCheckIT {
                         "ha.d/haresources",
                         "rw-r--r--",
                         Cluster.RESOURCES.replace("Svc::s", "App::s"));
-                host.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.svc());
+                host.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.serviceScript());
             }
             aMissingCapabilityIsReportedBeforeAndAfterTheStart(cluster);
             aRemovedScriptIsReportedUntilItIsBack(cluster);
@@ -56,7 +56,7 @@ class TakeoverCheckIT {
         assertTrue(check.contains("haresources:1: warning: " + finding), check);
 
         standby.setDaemon(List.of("setpriv", WITHOUT_NET_ADMIN, "--inh-caps=-all", daemon, "-f"));
-        cluster.started();
+        cluster.startAndAwaitGroups();
 
         assertReported(cluster, standby, Cluster.FLOATING + "/24/eth0", finding);
     }
@@ -75,7 +75,7 @@ class TakeoverCheckIT {
                                 .text()
                                 .matches("(?s).*no_standby.*takeover_at_risk.*"));
 
-        standby.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.svc());
+        standby.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.serviceScript());
         standby.command("ha", "reload").mustSucceed();
 
         cluster.lab.await(

@@ -16,11 +16,11 @@ final class TestMessages {
     private static final String LOG = "words.log";
 
     /** Far longer than a delivery takes, so that a message that was not lost is not resent. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long RESEND_AFTER_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Lab lab;
-    private final List<String> said = new ArrayList<>();
-    private final List<Runnable> again = new ArrayList<>();
+    private final List<String> sent = new ArrayList<>();
+    private final List<Runnable> resends = new ArrayList<>();
 
     private TestMessages(Lab lab) {
         this.lab = lab;
@@ -41,15 +41,15 @@ final class TestMessages {
 
     /** The number of messages sent. */
     int count() {
-        return said.size();
+        return sent.size();
     }
 
-    void send(LabHost host, String word) {
-        send(host, word, "", " 0 0");
+    void send(LabHost host, String message) {
+        send(host, message, "", " 0 0");
     }
 
     /** Sends a message that is long enough to be compressed, if compression is enabled. */
-    void sendLarge(LabHost host, String word) {
+    void sendLarge(LabHost host, String message) {
         StringBuilder fields = new StringBuilder();
         for (int i = 1; i <= 9; i++) {
             fields.append("long")
@@ -58,18 +58,18 @@ final class TestMessages {
                     .append("not so random. ".repeat(28))
                     .append("\\n");
         }
-        send(host, word, fields.toString(), " 420 420");
+        send(host, message, fields.toString(), " 420 420");
     }
 
-    private void send(LabHost host, String word, String fields, String lengths) {
-        write(host, word, fields);
-        String line = host.name() + " " + word + lengths;
-        said.add(line);
+    private void send(LabHost host, String message, String fields, String lengths) {
+        write(host, message, fields);
+        String line = host.name() + " " + message + lengths;
+        sent.add(line);
         if (host.program() == Program.C) {
-            again.add(
+            resends.add(
                     () -> {
-                        if (!heard(host).contains(line)) {
-                            write(host, word, fields);
+                        if (!receivedBy(host).contains(line)) {
+                            write(host, message, fields);
                         }
                     });
         }
@@ -80,58 +80,59 @@ final class TestMessages {
      * start, C may lose what is written to its FIFO, even with a C peer.
      */
     void resendLost() {
-        AtomicLong next = new AtomicLong(System.nanoTime() + PATIENCE_NANOS);
+        AtomicLong next = new AtomicLong(System.nanoTime() + RESEND_AFTER_NANOS);
         lab.await(
                 "C hears its own words",
                 () -> {
-                    if (lostByC() && System.nanoTime() - next.get() > 0) {
-                        again.forEach(Runnable::run);
-                        next.addAndGet(PATIENCE_NANOS);
+                    if (hasHeartbeat3LostOne() && System.nanoTime() - next.get() > 0) {
+                        resends.forEach(Runnable::run);
+                        next.addAndGet(RESEND_AFTER_NANOS);
                     }
-                    return !lostByC();
+                    return !hasHeartbeat3LostOne();
                 });
     }
 
     /** Uses a single write, because concurrent writes of two scripts would be interleaved. */
-    private static void write(LabHost host, String word, String fields) {
-        String text = ">>>\\nt=word\\nword=" + word + "\\n" + fields + "<<<\\n";
+    private static void write(LabHost host, String message, String fields) {
+        String text = ">>>\\nt=word\\nword=" + message + "\\n" + fields + "<<<\\n";
         host.run("sh", "-c", "printf '" + text + "' >/var/lib/heartbeat/fifo").mustSucceed();
     }
 
     void awaitDeliveredOnce() {
         try {
-            lab.await("every word is heard by both", this::allHeard);
-        } catch (AssertionError notHeard) {
-            throw lostByC()
-                    ? new ScenarioRetry.LostScriptMessage("a word on its own host", "" + notHeard)
-                    : notHeard;
+            lab.await("every word is heard by both", this::areAllDelivered);
+        } catch (AssertionError notDelivered) {
+            throw hasHeartbeat3LostOne()
+                    ? new ScenarioRetry.LostScriptMessage(
+                            "a word on its own host", "" + notDelivered)
+                    : notDelivered;
         }
         for (LabHost host : lab.hosts()) {
-            assertEquals(sorted(said), sorted(heard(host)), "heard by " + host.name());
+            assertEquals(sorted(sent), sorted(receivedBy(host)), "heard by " + host.name());
         }
     }
 
     /** Whether a C node lacks one of its own messages, which pass only through its FIFO. */
-    private boolean lostByC() {
+    private boolean hasHeartbeat3LostOne() {
         return lab.hosts().stream()
                 .filter(host -> host.program() == Program.C)
-                .anyMatch(host -> !heard(host).containsAll(saidOn(host)));
+                .anyMatch(host -> !receivedBy(host).containsAll(sentBy(host)));
     }
 
-    private List<String> saidOn(LabHost host) {
-        return said.stream().filter(word -> word.startsWith(host.name() + " ")).toList();
+    private List<String> sentBy(LabHost host) {
+        return sent.stream().filter(message -> message.startsWith(host.name() + " ")).toList();
     }
 
-    private boolean allHeard() {
-        return lab.hosts().stream().allMatch(host -> heard(host).containsAll(said));
+    private boolean areAllDelivered() {
+        return lab.hosts().stream().allMatch(host -> receivedBy(host).containsAll(sent));
     }
 
-    private static List<String> heard(LabHost host) {
+    private static List<String> receivedBy(LabHost host) {
         return host.log(LOG).lines().toList();
     }
 
-    private static List<String> sorted(List<String> words) {
-        List<String> sorted = new ArrayList<>(words);
+    private static List<String> sorted(List<String> messages) {
+        List<String> sorted = new ArrayList<>(messages);
         Collections.sort(sorted);
         return sorted;
     }

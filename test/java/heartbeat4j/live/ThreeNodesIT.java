@@ -32,7 +32,7 @@ class ThreeNodesIT {
                             .replace("initdead 30", "initdead 120"));
             host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
             host.write("ha.d/haresources", "rw-r--r--", resources);
-            host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.svc());
+            host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.serviceScript());
         }
         return lab;
     }
@@ -41,18 +41,18 @@ class ThreeNodesIT {
         String members = "node alpha beta gamma\n" + String.join("\n", moreLines);
         Lab lab = build(members, "on", RESOURCES);
         lab.hosts().forEach(LabHost::startDaemon);
-        awaitHome(lab);
+        awaitPreferredOwners(lab);
         return lab;
     }
 
-    static void awaitHome(Lab lab) {
+    static void awaitPreferredOwners(Lab lab) {
         awaitOwner(lab, "a", "alpha");
         awaitOwner(lab, "b", "beta");
         awaitOwner(lab, "c", "gamma");
-        lab.await("all are settled", () -> lab.hosts().stream().allMatch(ThreeNodesIT::settled));
+        lab.await("all are settled", () -> lab.hosts().stream().allMatch(ThreeNodesIT::isSettled));
     }
 
-    private static boolean settled(LabHost host) {
+    private static boolean isSettled(LabHost host) {
         return !host.rscStatus().equals("transition");
     }
 
@@ -83,7 +83,7 @@ class ThreeNodesIT {
                         });
                 assertTrue(cut.command("ha", "status").text().contains("no quorum"));
                 cut.heal("eth0");
-                awaitHome(lab);
+                awaitPreferredOwners(lab);
             }
             SvcLog.of(lab).assertNeverOnTwoHosts();
         }
@@ -115,17 +115,21 @@ class ThreeNodesIT {
             String otherStatus = direction.equals("out") ? "active" : "dead";
             String oneStatus = direction.equals("in") ? "active" : "dead";
 
-            one.part(other, direction);
+            one.partitionFrom(other, direction);
             lab.await(
                     one.name() + " and " + other.name() + " are disconnected: " + direction,
-                    () -> one.sees(other).equals(otherStatus) && other.sees(one).equals(oneStatus));
-            awaitHome(lab);
+                    () ->
+                            one.statusOf(other).equals(otherStatus)
+                                    && other.statusOf(one).equals(oneStatus));
+            awaitPreferredOwners(lab);
 
-            one.join(other);
+            one.reconnectTo(other);
             lab.await(
                     "they are connected again",
-                    () -> one.sees(other).equals("active") && other.sees(one).equals("active"));
-            awaitHome(lab);
+                    () ->
+                            one.statusOf(other).equals("active")
+                                    && other.statusOf(one).equals("active"));
+            awaitPreferredOwners(lab);
         }
         SvcLog.of(lab).assertNeverOnTwoHosts();
         watch.assertNeverOnTwoHosts();
@@ -136,7 +140,7 @@ class ThreeNodesIT {
         awaitOwner(lab, "a", "gamma");
         lab.host("alpha").powerOn();
         lab.host("alpha").startDaemon();
-        awaitHome(lab);
+        awaitPreferredOwners(lab);
 
         watch.assertNeverOnTwoHosts();
     }
@@ -158,13 +162,15 @@ class ThreeNodesIT {
             watch.awaitOwners("alpha");
             for (LabHost host : lab.hosts()) {
                 host.command("ha", "restart", "--within", "90").mustSucceed();
-                awaitHome(lab);
+                awaitPreferredOwners(lab);
             }
 
             watch.assertNeverOnTwoHosts();
-            assertTrue(watch.all().only("alpha", ArpWatch.MISSED), watch.all()::toString);
+            assertTrue(
+                    watch.all().isAnsweredOnlyBy("alpha", ArpWatch.TOLERATED_GAP),
+                    watch.all()::toString);
             SvcLog log = SvcLog.of(lab);
-            assertEquals(3, log.done().size(), log.done()::toString);
+            assertEquals(3, log.completedCalls().size(), log.completedCalls()::toString);
         }
     }
 
@@ -172,8 +178,8 @@ class ThreeNodesIT {
         LabHost gamma = lab.host("gamma");
         gamma.command("ha", "move", "--reason", "a new kernel", "Svc::b", "gamma").mustSucceed();
         awaitOwner(lab, "b", "gamma");
-        String why = lab.host("beta").command("ha", "explain", "Svc::b").text();
-        assertTrue(why.contains("a new kernel"), why);
+        String explanation = lab.host("beta").command("ha", "explain", "Svc::b").text();
+        assertTrue(explanation.contains("a new kernel"), explanation);
         Shell.Output refused = gamma.command("ha", "move", "Svc::b", "delta");
         assertEquals(1, refused.exit());
         assertTrue(refused.text().contains("delta cannot own group Svc::b"), refused.text());

@@ -85,7 +85,7 @@ final class ThroughputBench {
             LabHost server = lab.host(name);
             WebServer.configure(server, NGINX_SERVER.formatted(name));
             WebServer.run(server);
-            BalancerLab.behind(server);
+            BalancerLab.routeThroughBalancers(server);
         }
         avoidPortExhaustion(lab.client());
         avoidPortExhaustion(proxy);
@@ -121,9 +121,9 @@ final class ThroughputBench {
                 series.rounds().add(Wrk.run(lab.client(), series.address(), mode, ROUND_SECONDS));
             }
         }
-        DirectorBench.say(title + ": heartbeat4j (masq)", director.summary());
-        DirectorBench.say(title + ": HAProxy (mode tcp)", haproxy.summary());
-        DirectorBench.say(
+        DirectorBench.printResult(title + ": heartbeat4j (masq)", director.summary());
+        DirectorBench.printResult(title + ": HAProxy (mode tcp)", haproxy.summary());
+        DirectorBench.printResult(
                 title + ": ratio (target: at least 1)",
                 String.format(Locale.ROOT, "%.2f", director.median() / haproxy.median()));
     }

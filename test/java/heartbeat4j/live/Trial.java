@@ -47,7 +47,7 @@ record Trial(Course what, Duration beat, int addresses) {
     }
 
     Product.Settings settings() {
-        long death = deathMillis();
+        long death = deadtimeMillis();
         String heartbeat =
                 beat.isZero()
                         ? ""
@@ -57,10 +57,10 @@ record Trial(Course what, Duration beat, int addresses) {
                 beat.isZero()
                         ? ""
                         : "version 3\n    advert_int %s".formatted(beat.toMillis() / 1000.0);
-        return new Product.Settings(heartbeat, keepalived, floating());
+        return new Product.Settings(heartbeat, keepalived, virtualIps());
     }
 
-    List<String> floating() {
+    List<String> virtualIps() {
         // The hosts' own addresses end with 5 and 6, the switch's with 254.
         return IntStream.range(0, addresses)
                 .mapToObj(i -> "198.51.100." + (PER_NETWORK + i))
@@ -68,7 +68,7 @@ record Trial(Course what, Duration beat, int addresses) {
     }
 
     /** The failure detection time, which is the same for all three products. */
-    private long deathMillis() {
+    private long deadtimeMillis() {
         return Math.round(SILENT_BEATS * beat.toMillis());
     }
 
@@ -78,7 +78,7 @@ record Trial(Course what, Duration beat, int addresses) {
                 beat.isZero()
                         ? "no word about time in the files"
                         : "a beat each %d ms, death after %d ms"
-                                .formatted(beat.toMillis(), deathMillis());
+                                .formatted(beat.toMillis(), deadtimeMillis());
         String count = addresses == 1 ? "1 address" : addresses + " addresses, the last one";
         return "%s; %s; %s".formatted(what.text, count, times);
     }

@@ -55,7 +55,7 @@ class TutorialIT {
         host.write("ha.d/authkeys", "rw-------", AUTHKEYS);
         host.write("ha.d/haresources", "rw-r--r--", "primary floatip\n");
         try {
-            String script = Files.readString(Lab.FOLDER.resolve("floatip"));
+            String script = Files.readString(Lab.DIRECTORY.resolve("floatip"));
             host.write("init.d/floatip", "rwxr--r--", script);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

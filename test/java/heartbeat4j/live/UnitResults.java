@@ -44,7 +44,7 @@ final class UnitResults {
     void check() {
         for (String line : UNITS.lines().toList()) {
             String[] parts = line.split("\\|", 2);
-            SystemdResourcesIT.unit(host, parts[0], parts[1].replace('|', '\n') + "\n");
+            SystemdResourcesIT.writeUnit(host, parts[0], parts[1].replace('|', '\n') + "\n");
         }
         aUnitThatDoesNotRunHasNotStarted();
         aFailedStopLastsUntilItIsReset();

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Follows the page on the way from Heartbeat 3 and back, command by command, on a pair of real C
- * nodes, while a client asks the address all the time.
+ * Follows the manual's upgrade from Heartbeat 3 and the downgrade, command by command, on a pair of
+ * real C nodes, while a client pings the virtual IP.
  */
 @LabTest
 @Order(1)
@@ -40,10 +40,11 @@ class UpgradeIT {
 
     @Test
     void everyCommandOfTheGuideWorksAndTheAddressStaysAlive() {
-        ScenarioRetry.run(() -> Lab.withSystemd(Pair.CJ, "alice", "bob"), UpgradeIT::thereAndBack);
+        ScenarioRetry.run(
+                () -> Lab.withSystemd(Pair.CJ, "alice", "bob"), UpgradeIT::upgradeAndDowngrade);
     }
 
-    private static void thereAndBack(Lab lab) {
+    private static void upgradeAndDowngrade(Lab lab) {
         try {
             lab.hosts().forEach(UpgradeIT::prepare);
             Map<String, Identity> before = identities(lab);
@@ -58,7 +59,7 @@ class UpgradeIT {
             SvcLog.of(lab).assertNeverOnTwoHosts();
             for (LabHost host : lab.hosts()) {
                 before.get(host.name()).assertKept(Identity.of(host));
-                // Between two C nodes too a report may overtake the last word of a hand-over.
+                // Even between two C nodes, a report may overtake the last message of a handover.
                 CLog.assertClean(host, CLog.Tolerated.LOSS);
             }
         } catch (IOException e) {
@@ -66,7 +67,10 @@ class UpgradeIT {
         }
     }
 
-    /** A Heartbeat that has lost the word of its own mach_down is in transition for ever. */
+    /**
+     * A Heartbeat 3 that has lost the message of its own mach_down script stays in transition
+     * forever.
+     */
     private static void follow(Guide guide, Lab lab) {
         try {
             guide.follow();
@@ -89,7 +93,7 @@ class UpgradeIT {
         host.write("ha.d/ha.cf", "rw-r--r--", HA_CF);
         host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
         host.write("ha.d/haresources", "rw-r--r--", HARESOURCES);
-        host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.svc());
+        host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.serviceScript());
         for (String folder : List.of("/opt", "/usr/local/sbin", "/usr/local/bin")) {
             host.run("mount", "-t", "tmpfs", "tmpfs", folder).mustSucceed();
         }
@@ -99,7 +103,7 @@ class UpgradeIT {
     private static Map<String, Identity> identities(Lab lab) {
         lab.await(
                 "both C nodes serve",
-                () -> lab.hosts().stream().allMatch(h -> Identity.of(h).complete()));
+                () -> lab.hosts().stream().allMatch(h -> Identity.of(h).isComplete()));
         Map<String, Identity> identities = new LinkedHashMap<>();
         lab.hosts().forEach(host -> identities.put(host.name(), Identity.of(host)));
         return identities;
@@ -116,11 +120,11 @@ class UpgradeIT {
                     host.run("cat", "/var/lib/heartbeat/hb_generation").line());
         }
 
-        boolean complete() {
+        boolean isComplete() {
             return generation.matches("\\d+") && !uuid.contains("No such");
         }
 
-        /** Two more lives: one of heartbeat4j, and then one of Heartbeat again. */
+        /** Expects two more generations: one of heartbeat4j, then one of Heartbeat 3. */
         void assertKept(Identity after) {
             assertEquals(files, after.files(), "no file was changed");
             assertEquals(uuid, after.uuid(), "hb_uuid is kept");

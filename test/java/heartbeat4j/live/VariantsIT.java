@@ -27,7 +27,7 @@ class VariantsIT {
                     "primary", "27777329-03cf-5454-eb50-6d4a91422a34",
                     "secondary", "371d0e2b-a362-abdf-684b-700a8a735678");
 
-    /** What is new in each cluster; several things that do not touch each other go together. */
+    /** The settings of each cluster; independent settings are tested together. */
     enum Variant {
         CRC_ZLIB_UCAST(
                 Pair.CJ,
@@ -95,26 +95,26 @@ class VariantsIT {
     @EnumSource
     void longMessagesAndAHandOverPassInEveryForm(Variant variant) {
         ScenarioRetry.run(
-                () -> Cluster.build(variant.pair, "off", 1), cluster -> pass(variant, cluster));
+                () -> Cluster.build(variant.pair, "off", 1), cluster -> scenario(variant, cluster));
     }
 
-    private static void pass(Variant variant, Cluster cluster) {
+    private static void scenario(Variant variant, Cluster cluster) {
         for (LabHost host : cluster.lab.hosts()) {
             host.write("ha.d/authkeys", "rw-------", variant.keys);
             host.write("ha.d/ha.cf", "rw-r--r--", Cluster.config("off", variant.lines));
             host.addIpv6();
         }
-        TestMessages words = TestMessages.on(cluster.lab);
+        TestMessages messages = TestMessages.on(cluster.lab);
         WireTap tap = WireTap.open(cluster.lab);
         long begun = Instant.now().getEpochSecond();
-        cluster.started();
+        cluster.startAndAwaitGroups();
 
         for (LabHost host : cluster.lab.hosts()) {
-            words.send(host, "short");
-            words.sendLarge(host, "long");
+            messages.send(host, "short");
+            messages.sendLarge(host, "long");
         }
-        words.resendLost();
-        words.awaitDeliveredOnce();
+        messages.resendLost();
+        messages.awaitDeliveredOnce();
         cluster.primary.command("hb_standby", "all").mustSucceed();
 
         cluster.awaitRscStatus("none", "all");

@@ -13,9 +13,9 @@ final class WebServer {
      * @param server the directives of the only server block
      */
     static void configure(LabHost host, String server) {
-        StringBuilder folders = new StringBuilder();
+        StringBuilder tempPaths = new StringBuilder();
         for (String kind : List.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")) {
-            folders.append("    %s_temp_path /run/nginx-%s;%n".formatted(kind, kind));
+            tempPaths.append("    %s_temp_path /run/nginx-%s;%n".formatted(kind, kind));
         }
         host.write(
                 "ha.d/nginx.conf",
@@ -32,7 +32,7 @@ final class WebServer {
                     }
                 }
                 """
-                        .formatted(folders, server));
+                        .formatted(tempPaths, server));
     }
 
     /** Starts nginx, or with arguments such as "-s stop" signals it. */

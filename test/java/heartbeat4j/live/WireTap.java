@@ -42,7 +42,7 @@ final class WireTap {
     /** A packet as it left its host. */
     @SuppressWarnings("ArrayRecordComponent") // compared by its content, where that matters
     record Heard(double at, Message message, Optional<Compression> compression, byte[] packet) {
-        boolean from(LabHost host) {
+        boolean isFrom(LabHost host) {
             return message.header().source().text().equals(host.name());
         }
 
@@ -61,7 +61,7 @@ final class WireTap {
 
     /** Starts the capture, which ends with the lab. */
     static WireTap open(Lab lab) {
-        WireTap tap = new WireTap(lab.folder().resolve("switch/log/tap.pcap"));
+        WireTap tap = new WireTap(lab.directory().resolve("switch/log/tap.pcap"));
         lab.client()
                 .runInBackground(
                         "tap.log",
@@ -88,10 +88,10 @@ final class WireTap {
     }
 
     /** All packets captured so far, except fragmented ones. */
-    List<Heard> heard() {
+    List<Heard> captured() {
         byte[] bytes = bytes();
         ByteBuffer records = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-        List<Heard> heard = new ArrayList<>();
+        List<Heard> captured = new ArrayList<>();
         int at = FILE_HEADER;
         while (at + RECORD_HEADER <= bytes.length) {
             int length = records.getInt(at + 8);
@@ -102,10 +102,10 @@ final class WireTap {
             }
             payload(Arrays.copyOfRange(bytes, at, at + length))
                     .flatMap(packet -> read(seconds, packet))
-                    .ifPresent(heard::add);
+                    .ifPresent(captured::add);
             at += length;
         }
-        return heard;
+        return captured;
     }
 
     private static Optional<byte[]> payload(byte[] frame) {
@@ -125,8 +125,8 @@ final class WireTap {
             boolean udp = frame[ETHERNET_HEADER + 6] == 17;
             return udp ? ETHERNET_HEADER + IPV6_HEADER + UDP_HEADER : 0;
         }
-        boolean whole = frame[12] == 8 && (frame[20] & 0x3f) == 0 && frame[21] == 0;
-        return whole ? ETHERNET_HEADER + (frame[14] & 0xf) * 4 + UDP_HEADER : 0;
+        boolean unfragmented = frame[12] == 8 && (frame[20] & 0x3f) == 0 && frame[21] == 0;
+        return unfragmented ? ETHERNET_HEADER + (frame[14] & 0xf) * 4 + UDP_HEADER : 0;
     }
 
     private static Optional<Heard> read(double at, byte[] packet) {
@@ -145,17 +145,18 @@ final class WireTap {
     }
 
     /** Counts that host's retransmissions, and asserts that each is identical to the original. */
-    long repeatedUnchanged(LabHost host) {
+    long countIdenticalRetransmissions(LabHost host) {
         Map<Numbered, byte[]> first = new HashMap<>();
         long repeated = 0;
-        for (Heard heard : heard()) {
-            long sequence = heard.message().header().sequence();
-            if (sequence == 0 || !heard.from(host)) {
+        for (Heard captured : captured()) {
+            long sequence = captured.message().header().sequence();
+            if (sequence == 0 || !captured.isFrom(host)) {
                 continue;
             }
-            byte[] before = first.putIfAbsent(new Numbered(heard.life(), sequence), heard.packet());
+            byte[] before =
+                    first.putIfAbsent(new Numbered(captured.life(), sequence), captured.packet());
             if (before != null) {
-                assertArrayEquals(before, heard.packet(), host.name() + " number " + sequence);
+                assertArrayEquals(before, captured.packet(), host.name() + " number " + sequence);
                 repeated++;
             }
         }
@@ -164,23 +165,25 @@ final class WireTap {
 
     /** The compression methods that the host has used. */
     Set<Compression> compressions(LabHost host) {
-        return heard().stream()
-                .filter(heard -> heard.from(host))
-                .flatMap(heard -> heard.compression().stream())
+        return captured().stream()
+                .filter(captured -> captured.isFrom(host))
+                .flatMap(captured -> captured.compression().stream())
                 .collect(Collectors.toSet());
     }
 
     /** The headers of the messages that the host has sent. */
     Set<Header> headers(LabHost host) {
-        return heard().stream()
-                .filter(heard -> heard.from(host))
-                .map(heard -> heard.message().header())
+        return captured().stream()
+                .filter(captured -> captured.isFrom(host))
+                .map(captured -> captured.message().header())
                 .collect(Collectors.toSet());
     }
 
     long count(LabHost host, Class<? extends Body> type) {
-        return heard().stream()
-                .filter(heard -> heard.from(host) && type.isInstance(heard.message().body()))
+        return captured().stream()
+                .filter(
+                        captured ->
+                                captured.isFrom(host) && type.isInstance(captured.message().body()))
                 .count();
     }
 
@@ -189,10 +192,11 @@ final class WireTap {
         long sent = 0;
         long acknowledged = 0;
         long longest = 0;
-        for (Heard heard : heard()) {
-            if (heard.from(host)) {
-                sent = Math.max(sent, heard.message().header().sequence());
-            } else if (heard.from(other) && heard.message().body() instanceof Body.Ack(long upTo)) {
+        for (Heard captured : captured()) {
+            if (captured.isFrom(host)) {
+                sent = Math.max(sent, captured.message().header().sequence());
+            } else if (captured.isFrom(other)
+                    && captured.message().body() instanceof Body.Ack(long upTo)) {
                 acknowledged = Math.max(acknowledged, upTo);
             }
             longest = Math.max(longest, sent - acknowledged);
@@ -203,31 +207,31 @@ final class WireTap {
     /** The number of heartbeats that the host has sent since its last message of that type. */
     long beatsSinceLast(LabHost host, Class<? extends Body> type) {
         long beats = 0;
-        for (Heard heard : heard()) {
-            if (heard.from(host)) {
-                beats = type.isInstance(heard.message().body()) ? 0 : beats + beat(heard);
+        for (Heard captured : captured()) {
+            if (captured.isFrom(host)) {
+                beats = type.isInstance(captured.message().body()) ? 0 : beats + beat(captured);
             }
         }
         return beats;
     }
 
-    private static int beat(Heard heard) {
-        return heard.message().body() instanceof Body.Status ? 1 : 0;
+    private static int beat(Heard captured) {
+        return captured.message().body() instanceof Body.Status ? 1 : 0;
     }
 
     /** Seconds from the last packet of one host to the other's report that it was fenced. */
-    double fromLastBeatToFenceReport(LabHost silent, LabHost judge) {
+    double fromLastBeatToFenceReport(LabHost silent, LabHost survivor) {
         double lastBeat = 0;
-        for (Heard heard : heard()) {
-            if (heard.from(silent)) {
-                lastBeat = heard.at();
-            } else if (heard.from(judge)
-                    && heard.message().body() instanceof Body.FenceReport(String node, _)
+        for (Heard captured : captured()) {
+            if (captured.isFrom(silent)) {
+                lastBeat = captured.at();
+            } else if (captured.isFrom(survivor)
+                    && captured.message().body() instanceof Body.FenceReport(String node, _)
                     && node.equals(silent.name())) {
-                return heard.at() - lastBeat;
+                return captured.at() - lastBeat;
             }
         }
         throw new AssertionError(
-                judge.name() + " has not said how " + silent.name() + " was fenced");
+                survivor.name() + " has not said how " + silent.name() + " was fenced");
     }
 }

@@ -9,16 +9,16 @@ import java.util.Map;
 
 class CountersTest {
     @Test
-    void onlyWhatHasHappenedIsShown() {
+    void onlyNonZeroCountersAreListed() {
         Counters counters = new Counters();
-        counters.count(Counter.PACKETS_FLOODED);
-        counters.count(Counter.PACKETS_FLOODED);
+        counters.increment(Counter.PACKETS_FLOODED);
+        counters.increment(Counter.PACKETS_FLOODED);
 
-        assertEquals(Map.of("flooded", 2L), counters.counted());
+        assertEquals(Map.of("flooded", 2L), counters.nonZeroCounts());
     }
 
     @Test
-    void eachCounterHasWordsOfItsOwn() {
+    void eachCounterHasAUniqueLabel() {
         assertEquals(
                 Counter.values().length,
                 Arrays.stream(Counter.values()).map(Counter::label).distinct().count());

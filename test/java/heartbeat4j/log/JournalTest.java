@@ -34,21 +34,21 @@ class JournalTest {
     private static final LogIdentity ALICE = new LogIdentity("alice", "heartbeat", 4711);
     private static final Instant START =
             LocalDateTime.of(2026, 11, 3, 4, 5, 6).atZone(ZoneId.systemDefault()).toInstant();
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String STAMP = "Nov 03 04:05:06 alice heartbeat: [4711]: ";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private volatile Instant now = START;
     private final List<String> syslog = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream stderr = new ByteArrayOutputStream();
 
     private Path logfile() {
-        return folder.resolve("ha-log");
+        return directory.resolve("ha-log");
     }
 
     private Path debugfile() {
-        return folder.resolve("ha-debug");
+        return directory.resolve("ha-debug");
     }
 
     private Journal journal(Path logfile, Path debugfile, int debugLevel) {
@@ -111,9 +111,9 @@ class JournalTest {
     void debugLinesGoOnlyToTheDebugFileAndOnlyWhenAsked() throws Exception {
         try (Journal journal = journal(logfile(), debugfile(), 0)) {
             journal.write(notice(Level.DEBUG, "unseen"));
-            assertEquals(1, journal.debugLevel(journal.debugLevel() + 1));
+            assertEquals(1, journal.setDebugLevel(journal.debugLevel() + 1));
             journal.write(notice(Level.DEBUG, "seen"));
-            journal.debugLevel(journal.debugLevel() - 1);
+            journal.setDebugLevel(journal.debugLevel() - 1);
             journal.write(notice(Level.DEBUG, "unseen too"));
             journal.write(notice(Level.INFO, "both"));
         }
@@ -127,8 +127,8 @@ class JournalTest {
     @Test
     void debugLevelStaysBetweenZeroAndTwoHundredFiftyFive() {
         try (Journal journal = journal(logfile(), debugfile(), 255)) {
-            assertEquals(255, journal.debugLevel(256));
-            assertEquals(0, journal.debugLevel(-1));
+            assertEquals(255, journal.setDebugLevel(256));
+            assertEquals(0, journal.setDebugLevel(-1));
         }
     }
 
@@ -145,19 +145,19 @@ class JournalTest {
     }
 
     @Test
-    void rotatedLogFileIsMadeAnewAfterASecond() throws Exception {
+    void rotatedLogFileIsRecreatedAfterASecond() throws Exception {
         try (Journal journal = journal(logfile(), debugfile(), 0)) {
             journal.write(notice(Level.INFO, "before"));
-            assertTrue(journal.flush(PATIENCE));
-            Files.move(logfile(), folder.resolve("ha-log.1"));
+            assertTrue(journal.flush(TIMEOUT));
+            Files.move(logfile(), directory.resolve("ha-log.1"));
 
             journal.write(notice(Level.INFO, "in the same second"));
-            assertTrue(journal.flush(PATIENCE));
+            assertTrue(journal.flush(TIMEOUT));
             now = START.plusSeconds(1);
             journal.write(notice(Level.INFO, "after"));
         }
 
-        List<String> rotated = Files.readAllLines(folder.resolve("ha-log.1"));
+        List<String> rotated = Files.readAllLines(directory.resolve("ha-log.1"));
         assertEquals(List.of(STAMP + "info: before", STAMP + "info: in the same second"), rotated);
         assertEquals(1, Files.readAllLines(logfile()).size());
         assertTrue(Files.readString(logfile()).contains("after"));
@@ -167,7 +167,7 @@ class JournalTest {
     void logFileThatIsCopiedAndEmptiedIsWrittenFromItsBeginning() throws Exception {
         try (Journal journal = journal(logfile(), debugfile(), 0)) {
             journal.write(notice(Level.INFO, "before"));
-            assertTrue(journal.flush(PATIENCE));
+            assertTrue(journal.flush(TIMEOUT));
             Files.write(logfile(), new byte[0]);
 
             journal.write(notice(Level.INFO, "after"));
@@ -177,13 +177,13 @@ class JournalTest {
     }
 
     @Test
-    void lostLinesAreToldWhenTheFileCanBeWrittenAgain() throws Exception {
-        Path late = folder.resolve("late");
+    void lostLinesAreReportedWhenTheFileCanBeWrittenAgain() throws Exception {
+        Path late = directory.resolve("late");
         try (Journal journal = journal(late.resolve("ha-log"), debugfile(), 0)) {
             journal.write(notice(Level.INFO, "one"));
-            assertTrue(journal.flush(PATIENCE));
+            assertTrue(journal.flush(TIMEOUT));
             journal.write(notice(Level.INFO, "two"));
-            assertTrue(journal.flush(PATIENCE));
+            assertTrue(journal.flush(TIMEOUT));
             assertEquals(2, journal.lostLines());
             Files.createDirectory(late);
             now = START.plusSeconds(1);
@@ -196,17 +196,21 @@ class JournalTest {
                 lines.getFirst().endsWith("WARN: 2 log lines before this one could not be written"),
                 lines.getFirst());
         assertTrue(lines.getLast().endsWith("info: three"), lines.getLast());
-        String told = "ERROR: Cannot write the log file " + late.resolve("ha-log") + ": No such";
-        assertEquals(1, syslog.stream().filter(line -> line.contains(told)).count(), "" + syslog);
+        String expectedWarning =
+                "ERROR: Cannot write the log file " + late.resolve("ha-log") + ": No such";
+        assertEquals(
+                1,
+                syslog.stream().filter(line -> line.contains(expectedWarning)).count(),
+                "" + syslog);
         assertTrue(Files.readString(debugfile()).contains("two"));
     }
 
     @Test
-    void fullDiskDoesNotStopTheOtherPlaces() throws Exception {
+    void fullDiskDoesNotStopOtherDestinations() throws Exception {
         // Every write to this device fails with "No space left on device".
         try (Journal journal = journal(Path.of("/dev/full"), debugfile(), 0)) {
             journal.write(notice(Level.INFO, "one"));
-            assertTrue(journal.flush(PATIENCE));
+            assertTrue(journal.flush(TIMEOUT));
 
             assertEquals(1, journal.lostLines());
         }
@@ -228,7 +232,7 @@ class JournalTest {
     }
 
     @Test
-    void slowDiskCostsLinesButNeverTime() throws Exception {
+    void slowSinkDropsLinesInsteadOfBlocking() throws Exception {
         CountDownLatch disk = new CountDownLatch(1);
         Syslog slow =
                 (_, text) -> {
@@ -249,17 +253,18 @@ class JournalTest {
             long lost = journal.lostLines();
             assertTrue(lost > 0, "nothing was dropped");
             disk.countDown();
-            assertTrue(journal.flush(PATIENCE));
+            assertTrue(journal.flush(TIMEOUT));
             journal.write(notice(Level.INFO, "end"));
-            assertTrue(journal.flush(PATIENCE));
+            assertTrue(journal.flush(TIMEOUT));
 
-            // In two parts where the first line was taken when others had been dropped.
-            Pattern told =
+            // The count is split over two warnings if the writer took its first line after some
+            // drops.
+            Pattern expectedWarning =
                     Pattern.compile(
                             "\\[4711]: WARN: (\\d+) log lines were dropped: writing was too slow");
             long sum =
                     syslog.stream()
-                            .map(told::matcher)
+                            .map(expectedWarning::matcher)
                             .filter(Matcher::matches)
                             .mapToLong(line -> Long.parseLong(line.group(1)))
                             .sum();
@@ -267,8 +272,8 @@ class JournalTest {
         }
     }
 
-    /** As syslog(3) does when the reader of /dev/log has stopped. */
-    private static final Syslog STANDING_STILL =
+    /** Blocks forever, as syslog(3) does when the reader of /dev/log has stopped. */
+    private static final Syslog BLOCKING_SYSLOG =
             (_, _) -> {
                 try {
                     new CountDownLatch(1).await();
@@ -278,13 +283,13 @@ class JournalTest {
             };
 
     @Test
-    void systemLogThatStandsStillHoldsUpNoFileAndIsTold() throws Exception {
+    void blockedSyslogIsReportedAndDoesNotDelayTheLogFile() throws Exception {
         JournalSettings settings =
                 new JournalSettings(
                         ALICE,
                         Optional.of(logfile()),
                         Optional.empty(),
-                        Optional.of(STANDING_STILL),
+                        Optional.of(BLOCKING_SYSLOG),
                         false,
                         0);
         try (Journal journal = new Journal(settings, () -> now)) {
@@ -297,13 +302,13 @@ class JournalTest {
         }
 
         List<String> lines = Files.readAllLines(logfile());
-        String told = "WARN: The system log is blocked; dropping and counting its lines";
-        assertEquals(1, lines.stream().filter(line -> line.endsWith(told)).count());
+        String expectedWarning = "WARN: The system log is blocked; dropping and counting its lines";
+        assertEquals(1, lines.stream().filter(line -> line.endsWith(expectedWarning)).count());
         assertEquals(AsyncSink.LINES_MAX * 2 + 2, lines.size());
     }
 
     private void awaitInFile(String text) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!Files.exists(logfile()) || !Files.readString(logfile()).contains(text)) {
             assertTrue(System.nanoTime() < end, "not written: " + text);
             Thread.sleep(10);
@@ -317,7 +322,7 @@ class JournalTest {
                         ALICE,
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.of(STANDING_STILL),
+                        Optional.of(BLOCKING_SYSLOG),
                         false,
                         0);
         try (Journal journal = new Journal(settings, () -> now)) {
@@ -378,7 +383,7 @@ class JournalTest {
             Log.write(notice(Level.WARN, "d"));
             Log.write(notice(Level.INFO, "e"));
             Log.write(notice(Level.DEBUG, "unseen"));
-            journal.debugLevel(1);
+            journal.setDebugLevel(1);
             Log.write(notice(Level.DEBUG, "f"));
         }
 
@@ -412,13 +417,14 @@ class JournalTest {
     void existingLoggerFollowsANewlyInstalledJournal() throws IOException {
         var logger = LoggerFactory.getLogger("library");
         for (String name : List.of("first", "second")) {
-            try (Journal journal = journal(folder.resolve(name), debugfile(), 0)) {
+            try (Journal journal = journal(directory.resolve(name), debugfile(), 0)) {
                 JournalProvider.install(journal);
                 logger.info("to {}", name);
             }
 
             assertEquals(
-                    List.of(STAMP + "info: to " + name), Files.readAllLines(folder.resolve(name)));
+                    List.of(STAMP + "info: to " + name),
+                    Files.readAllLines(directory.resolve(name)));
         }
     }
 }

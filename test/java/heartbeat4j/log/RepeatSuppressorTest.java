@@ -14,10 +14,10 @@ import java.util.List;
 class RepeatSuppressorTest {
     private static final Instant START = Instant.parse("2026-11-03T04:05:06Z");
 
-    private final RepeatSuppressor folding = new RepeatSuppressor();
+    private final RepeatSuppressor suppressor = new RepeatSuppressor();
 
     private List<LogLine> take(Instant when, String text) {
-        return folding.take(LogLine.of(when, Level.WARN, text));
+        return suppressor.filter(LogLine.of(when, Level.WARN, text));
     }
 
     private void repeat(int times, String text) {
@@ -35,10 +35,10 @@ class RepeatSuppressorTest {
         assertEquals(List.of(), take(START, "late"));
 
         Instant over = START.plus(RepeatSuppressor.PERIOD);
-        assertEquals(List.of(), folding.expired(over.minus(Duration.ofNanos(1))));
+        assertEquals(List.of(), suppressor.takeExpiredSummaries(over.minus(Duration.ofNanos(1))));
         assertEquals(
                 List.of(LogLine.of(over, Level.WARN, "repeated 2 more times, not logged: late")),
-                folding.expired(over));
+                suppressor.takeExpiredSummaries(over));
         assertEquals(1, take(over, "late").size());
     }
 
@@ -47,25 +47,25 @@ class RepeatSuppressorTest {
         repeat(RepeatSuppressor.REPEATS_MAX + 1, "late");
 
         assertEquals(1, take(START, "other").size());
-        assertEquals(1, folding.take(LogLine.of(START, Level.INFO, "late")).size());
+        assertEquals(1, suppressor.filter(LogLine.of(START, Level.INFO, "late")).size());
     }
 
     @Test
-    void linesOfOneKindAreFoldedHoweverTheirTextsDiffer() {
+    void linesOfOneKindAreSuppressedEvenIfTheirTextsDiffer() {
         int written = 0;
         for (int i = 0; i < 1_000; i++) {
             LogLine line = LogLine.of(START, Level.WARN, "packet " + i, "packets dropped: flooded");
-            written += folding.take(line).size();
+            written += suppressor.filter(line).size();
         }
 
         assertEquals(RepeatSuppressor.REPEATS_MAX, written);
         assertEquals(
                 "repeated 990 more times, not logged: packets dropped: flooded",
-                folding.finish(START).getFirst().text());
+                suppressor.finish(START).getFirst().text());
     }
 
     @Test
-    void beyondTheBoundTheOldestIsToldAndForgotten() {
+    void oldestEntryIsReportedAndEvictedAtTheLimit() {
         repeat(RepeatSuppressor.REPEATS_MAX + 5, "first");
         for (int i = 1; i < RepeatSuppressor.LINES_MAX; i++) {
             assertEquals(1, take(START, "line " + i).size());
@@ -89,11 +89,12 @@ class RepeatSuppressorTest {
     }
 
     @Test
-    void closingTellsAllCounts() {
+    void finishReportsAllCounts() {
         repeat(RepeatSuppressor.REPEATS_MAX + 7, "late");
 
         assertEquals(
-                "repeated 7 more times, not logged: late", folding.finish(START).getFirst().text());
-        assertEquals(List.of(), folding.finish(START));
+                "repeated 7 more times, not logged: late",
+                suppressor.finish(START).getFirst().text());
+        assertEquals(List.of(), suppressor.finish(START));
     }
 }

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Whatever stands in the files, an import ends with files or with mistakes. */
+/** Tests that an import of any input yields files or errors, and never throws. */
 @Tag("slow")
 class ImportFuzzTest {
     private static final String BYTES = " \t\n\r{}\"'\\#!$~@()/=.:-0159aV\u00e2\u00ff";
@@ -43,9 +43,9 @@ class ImportFuzzTest {
     }
 
     @Property(tries = 4000, seed = "1", shrinking = ShrinkingMode.BOUNDED)
-    void mutatedFilesEndWithFilesOrMistakes(@ForAll Random random) {
-        Input alice = new Input("alice", "alice.conf", mutated(random));
-        Input bob = new Input("bob", "bob.conf", mutated(random));
+    void importOfMutatedFilesNeverThrows(@ForAll Random random) {
+        Input alice = new Input("alice", "alice.conf", mutate(random));
+        Input bob = new Input("bob", "bob.conf", mutate(random));
         List<Input> inputs = random.nextBoolean() ? List.of(alice) : List.of(alice, bob);
 
         ImportResult imported =
@@ -57,8 +57,8 @@ class ImportFuzzTest {
     }
 
     @Property(tries = 2000, seed = "1", shrinking = ShrinkingMode.BOUNDED)
-    void oneFormOfALdirectordFileIsReadAsTheSameForm(@ForAll Random random) {
-        if (LdirectordImport.run("a", mutated(random)) instanceof ImportResult.Ready once) {
+    void ldirectordImportIsIdempotent(@ForAll Random random) {
+        if (LdirectordImport.run("a", mutate(random)) instanceof ImportResult.Ready once) {
             String text = once.files().get(LdirectordImport.LDIRECTORD_CF);
 
             ImportResult.Ready again =
@@ -69,11 +69,11 @@ class ImportFuzzTest {
         }
     }
 
-    private static String mutated(Random random) {
-        return mutated(SAMPLES.get(random.nextInt(SAMPLES.size())), random.nextInt(6), random);
+    private static String mutate(Random random) {
+        return mutate(SAMPLES.get(random.nextInt(SAMPLES.size())), random.nextInt(6), random);
     }
 
-    static String mutated(String sample, int mutations, Random random) {
+    static String mutate(String sample, int mutations, Random random) {
         StringBuilder text = new StringBuilder(sample);
         for (int i = mutations; i > 0; i--) {
             int at = random.nextInt(text.length() + 1);

@@ -51,7 +51,7 @@ class ImportValidityTest {
         for (SourceFiles source : SourceFiles.all()) {
             var ready =
                     assertInstanceOf(
-                            ImportResult.Ready.class, source.imported(new ImportCoverage()));
+                            ImportResult.Ready.class, source.runImport(new ImportCoverage()));
 
             for (int features = 0; features < 4; features++) {
                 assertErrorsAreAnnounced(ready, new Node(features % 2 == 1, features >= 2));
@@ -62,11 +62,11 @@ class ImportValidityTest {
     @Property(tries = 4000, seed = "1", shrinking = ShrinkingMode.OFF)
     void everyErrorInTheImportOfAMutatedFileIsAnnounced(@ForAll Random random) {
         String sample = SAMPLES.get(random.nextInt(SAMPLES.size()));
-        String text = ImportFuzzTest.mutated(sample, random.nextInt(4), random);
+        String text = ImportFuzzTest.mutate(sample, random.nextInt(4), random);
         Node node = new Node(random.nextBoolean(), random.nextBoolean());
 
         String outcome = "not written";
-        if (imported(text) instanceof ImportResult.Ready ready) {
+        if (runImport(text) instanceof ImportResult.Ready ready) {
             outcome = assertErrorsAreAnnounced(ready, node) == 0 ? "valid" : "announced";
         }
 
@@ -78,8 +78,8 @@ class ImportValidityTest {
                 });
     }
 
-    private static ImportResult imported(String text) {
-        if (LdirectordImport.recognises("input", text)) {
+    private static ImportResult runImport(String text) {
+        if (LdirectordImport.isLdirectordFile("input", text)) {
             return LdirectordImport.run("input", text);
         }
         List<Input> inputs = List.of(new Input("alice", "input", text));
@@ -90,7 +90,7 @@ class ImportValidityTest {
     private static int assertErrorsAreAnnounced(ImportResult.Ready ready, Node node) {
         assertClusterFilesAreValid(ready);
         String text = ready.files().getOrDefault(LdirectordImport.LDIRECTORD_CF, "");
-        DirectorFile.Read read = DirectorFileParser.read(PlainText.of(text), node);
+        DirectorFile.Read read = DirectorFileParser.read(PlainText.normalize(text), node);
         List<Problem> errors = new ArrayList<>(read.problems());
         if (read instanceof DirectorFile.Read.Accepted accepted) {
             errors.addAll(accepted.file().limits());
@@ -100,7 +100,7 @@ class ImportValidityTest {
         for (Problem error : errors) {
             boolean byLine =
                     toDo.matches("(?s).*ldirectord.cf:(\\d+,)*" + error.line() + "[, ].*")
-                            && toDo.contains(ConfigText.visible(error.text()));
+                            && toDo.contains(ConfigText.printable(error.text()));
             boolean byName =
                     node.unknownNames().stream()
                             .filter(error.text()::contains)
@@ -158,7 +158,7 @@ class ImportValidityTest {
         }
 
         @Override
-        public boolean has(String file) {
+        public boolean fileExists(String file) {
             return files;
         }
 

@@ -18,29 +18,29 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Imports the small files under test/config/imports and compares what comes of them; {@code
- * -Drewrite} writes that down instead, to be read before it is committed.
+ * Imports the cases under test/config/imports and compares the results. {@code -Drewrite} updates
+ * the expected results instead; review them before committing.
  *
- * <p>A case begins with {@code === FACT}. Then each input stands below {@code --- NAME.conf}, and
- * below {@code >>>} the result: mistakes, or remarks and the lines of the new files that matter.
+ * <p>A case begins with {@code === FACT}. Each input follows {@code --- NAME.conf}. The result
+ * follows {@code >>>}: either errors, or remarks and the relevant lines of the generated files.
  */
 class ImportsTest {
-    private static final Path FOLDER = Path.of("test/config/imports");
+    private static final Path DIRECTORY = Path.of("test/config/imports");
     private static final String KEY = "00".repeat(32);
 
     static List<String> files() throws IOException {
-        try (Stream<Path> files = Files.list(FOLDER)) {
+        try (Stream<Path> files = Files.list(DIRECTORY)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
     }
 
     @ParameterizedTest
     @MethodSource("files")
-    void eachFactHolds(String name) throws IOException {
-        Path file = FOLDER.resolve(name);
+    void eachCaseProducesItsExpectedResult(String name) throws IOException {
+        Path file = DIRECTORY.resolve(name);
         String expected = Files.readString(file, StandardCharsets.ISO_8859_1);
 
-        String actual = played(expected);
+        String actual = runCases(expected);
 
         if (System.getProperty("rewrite") != null) {
             Files.writeString(file, actual, StandardCharsets.ISO_8859_1);
@@ -49,7 +49,7 @@ class ImportsTest {
         }
     }
 
-    private static String played(String text) {
+    private static String runCases(String text) {
         StringBuilder all = new StringBuilder();
         for (String part : text.split("(?m)^(?==== )")) {
             String input = part.split("(?m)^>>>", 2)[0];
@@ -66,19 +66,19 @@ class ImportsTest {
         String[] parts = text.split("(?m)^--- ");
         for (int i = 1; i < parts.length; i++) {
             String[] file = parts[i].split("\n", 2);
-            // A small arrow ends a line as Windows does.
+            // <CR> and <BOM> are placeholders for a carriage return and a UTF-8 byte order mark.
             String content = file[1].replace("<CR>", "\r").replace("<BOM>", "\u00ef\u00bb\u00bf");
             inputs.add(new Input(file[0].replaceFirst("\\..*", ""), file[0], content));
         }
         Input first = inputs.getFirst();
-        if (LdirectordImport.recognises(first.file(), first.text())) {
+        if (LdirectordImport.isLdirectordFile(first.file(), first.text())) {
             return lines(LdirectordImport.run(first.file(), first.text()));
         }
         List<String> peers = inputs.size() == 1 ? List.of("bob") : List.of();
-        return lines(KeepalivedImport.run(inputs, peers, ImportsTest::included, KEY));
+        return lines(KeepalivedImport.run(inputs, peers, ImportsTest::resolveInclude, KEY));
     }
 
-    private static List<IncludeResolver.Source> included(String pattern, String from) {
+    private static List<IncludeResolver.Source> resolveInclude(String pattern, String from) {
         return pattern.equals("more.conf")
                 ? List.of(
                         new IncludeResolver.Source(
@@ -88,8 +88,7 @@ class ImportsTest {
 
     private static List<String> lines(ImportResult imported) {
         return switch (imported) {
-            case ImportResult.Refused(var mistakes) ->
-                    mistakes.stream().map(Object::toString).toList();
+            case ImportResult.Refused(var errors) -> errors.stream().map(Object::toString).toList();
             case ImportResult.Unusable(var problems) ->
                     problems.stream().map(Object::toString).toList();
             case ImportResult.Ready ready -> lines(ready);
@@ -106,13 +105,13 @@ class ImportsTest {
                 .forEach(
                         (name, text) -> {
                             if (!name.equals(ConfigFiles.AUTHKEYS)) {
-                                text.lines().filter(ImportsTest::matters).forEach(lines::add);
+                                text.lines().filter(ImportsTest::isRelevant).forEach(lines::add);
                             }
                         });
         return lines;
     }
 
-    private static boolean matters(String line) {
+    private static boolean isRelevant(String line) {
         return !line.isBlank() && !line.matches("(# |logfacility|node |flap_damping ).*");
     }
 }

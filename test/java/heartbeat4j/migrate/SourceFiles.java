@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param files texts by their paths; those that are included too
  */
 record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
-    private static final Path FOLDER = Path.of("test/config/sources");
+    private static final Path DIRECTORY = Path.of("test/config/sources");
 
     private static final Pattern WORD =
             Pattern.compile(
@@ -34,14 +34,14 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
     private static final Pattern COMMENT = Pattern.compile("(?s)^((?:\"[^\"]*\"|[^\"#!])*)[#!].*");
 
     /**
-     * A word as it stands in the file.
+     * A token of a source file.
      *
-     * @param start where in the text of the file
-     * @param line all of its line, without what is in front
+     * @param start its offset in the text of the file
+     * @param line its line, without the comment and surrounding whitespace
      */
     record Word(SourcePosition place, int start, String text, String line) {
-        /** What could stand there as well. */
-        List<String> others() {
+        /** Returns other plausible values for this token. */
+        List<String> replacements() {
             List<String> others = new ArrayList<>();
             if (text.matches("-?\\d+")) {
                 int number = Integer.parseInt(text);
@@ -50,13 +50,13 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
                 others.add(text.replaceFirst("\\d(?=(/\\d+)?$)", "3"));
                 others.add(text.replaceFirst("\\d(?=(/\\d+)?$)", "4"));
             }
-            String other = OTHERS.get(text);
+            String other = REPLACEMENTS.get(text);
             others.add(other == null ? text.replaceFirst("([\"']?)$", "x$1") : other);
             return others;
         }
     }
 
-    private static final Map<String, String> OTHERS =
+    private static final Map<String, String> REPLACEMENTS =
             Map.ofEntries(
                     Map.entry("MASTER", "BACKUP"),
                     Map.entry("BACKUP", "MASTER"),
@@ -71,10 +71,10 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
 
     static List<SourceFiles> all() {
         Map<String, String> texts = new TreeMap<>();
-        try (Stream<Path> walk = Files.walk(FOLDER)) {
+        try (Stream<Path> walk = Files.walk(DIRECTORY)) {
             for (Path file : walk.filter(Files::isRegularFile).toList()) {
                 String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-                texts.put(FOLDER.relativize(file).toString(), text);
+                texts.put(DIRECTORY.relativize(file).toString(), text);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -107,12 +107,12 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
         return new SourceFiles(name, hosts, files);
     }
 
-    boolean ofLdirectord() {
+    boolean isLdirectord() {
         return name.endsWith(".cf");
     }
 
-    ImportResult imported(ImportCoverage coverage) {
-        if (ofLdirectord()) {
+    ImportResult runImport(ImportCoverage coverage) {
+        if (isLdirectord()) {
             return LdirectordImport.run(name, files.get(name));
         }
         List<Input> inputs = new ArrayList<>();
@@ -122,10 +122,10 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
         }
         List<String> peers = hosts.size() == 1 ? List.of("bob", "carol") : List.of();
         return KeepalivedImport.run(
-                inputs, peers, Map.of(), this::included, "00".repeat(32), coverage);
+                inputs, peers, Map.of(), this::resolveInclude, "00".repeat(32), coverage);
     }
 
-    private List<IncludeResolver.Source> included(String pattern, String from) {
+    private List<IncludeResolver.Source> resolveInclude(String pattern, String from) {
         int slash = from.lastIndexOf('/');
         String full = (slash < 0 ? "" : from.substring(0, slash + 1)) + pattern;
         Pattern glob = Pattern.compile(full.replace(".", "\\.").replace("*", "[^/]*"));
@@ -135,7 +135,7 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
                 .toList();
     }
 
-    /** All but comments, by a rule of its own. */
+    /** Returns all tokens outside comments, without using the product's tokenizer. */
     List<Word> words() {
         List<Word> words = new ArrayList<>();
         files.forEach(
@@ -162,7 +162,7 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
         return words;
     }
 
-    /** The same with another word in the place of that one. */
+    /** Returns a copy in which the token is replaced. */
     SourceFiles with(Word word, String other) {
         Map<String, String> changed = new TreeMap<>(files);
         changed.computeIfPresent(

@@ -41,10 +41,10 @@ class VerdictsTest {
             "checktimeout=3\n%s\nvirtual=192.0.2.10:80\n\treal=192.0.2.101:80 gate 1\n%s\n";
 
     @Test
-    void whatKeepalivedAcceptsIsAccepted() throws IOException {
-        List<String> different = compared("keepalived-lines.txt", VerdictsTest::keepalived);
+    void verdictsMatchKeepalivedExceptForTheListedLines() throws IOException {
+        List<String> different = differingLines("keepalived-lines.txt", VerdictsTest::keepalived);
 
-        // What keepalived only grumbles at is left out with a remark, or has no meaning here.
+        // Lines that keepalived only warns about are skipped with a remark, or are irrelevant here.
         assertEquals(
                 List.of(
                         "state master",
@@ -61,10 +61,10 @@ class VerdictsTest {
     }
 
     @Test
-    void linesOfLdirectordAreJudgedAsListed() throws IOException {
-        List<String> different = compared("ldirectord-lines.txt", VerdictsTest::ldirectord);
+    void verdictsMatchLdirectordExceptForTheListedLines() throws IOException {
+        List<String> different = differingLines("ldirectord-lines.txt", VerdictsTest::ldirectord);
 
-        // A blank at the end does no harm; the others ldirectord takes for something else.
+        // A trailing space is harmless here; ldirectord misinterprets the other lines.
         assertEquals(
                 List.of(
                         "autoreload=yes_",
@@ -75,7 +75,7 @@ class VerdictsTest {
     }
 
     /** The lines on which the other program's verdict is not ours. */
-    private static List<String> compared(String file, Function<String, ImportResult> imported)
+    private static List<String> differingLines(String file, Function<String, ImportResult> imported)
             throws IOException {
         List<String> different = new ArrayList<>();
         for (String row : Files.readAllLines(Path.of("test/config", file))) {

@@ -57,10 +57,10 @@ class EndpointsTest {
         }
 
         @Override
-        public CompletableFuture<NodeState> node() {
+        public CompletableFuture<NodeState> requestNodeState() {
             requests.add(new CompletableFuture<>());
             if (stalled) {
-                now = now.plus(SharedSnapshot.ANSWER_MAX);
+                now = now.plus(SharedSnapshot.ANSWER_TIMEOUT);
             } else {
                 answer();
             }
@@ -73,7 +73,7 @@ class EndpointsTest {
         }
 
         @Override
-        public CompletableFuture<List<DirectorView.Service>> virtualServices() {
+        public CompletableFuture<List<DirectorView.Service>> requestVirtualServices() {
             return CompletableFuture.completedFuture(services);
         }
 
@@ -370,11 +370,11 @@ class EndpointsTest {
     @Test
     void takeoversAreCountedAndTimed() throws IOException, InterruptedException {
         for (String reason : List.of("node_failure", OwnershipReason.ALREADY_RUNNING.code())) {
-            takeovers.recorded(HistoryEvent.of(EventKind.GROUP_ACQUIRED).withReason(reason));
+            takeovers.onEventRecorded(HistoryEvent.of(EventKind.GROUP_ACQUIRED).withReason(reason));
         }
-        takeovers.recorded(HistoryEvent.of(EventKind.GROUP_RELEASED).withReason("standby"));
-        takeovers.completed(failover("Db", Failover.Result.OK));
-        takeovers.completed(failover("Db", Failover.Result.FAILED));
+        takeovers.onEventRecorded(HistoryEvent.of(EventKind.GROUP_RELEASED).withReason("standby"));
+        takeovers.onFailoverCompleted(failover("Db", Failover.Result.OK));
+        takeovers.onFailoverCompleted(failover("Db", Failover.Result.FAILED));
 
         assertHasLine(metrics(), "heartbeat_takeovers_total{reason=\"node_failure\"} 1.0");
         assertHasLine(metrics(), "heartbeat_releases_total{reason=\"node_failure\"} 0.0");

@@ -85,7 +85,7 @@ class HttpListenerTest {
         return socket;
     }
 
-    private static String received(Socket socket) throws IOException {
+    private static String readResponse(Socket socket) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             socket.getInputStream().transferTo(bytes);
@@ -95,12 +95,12 @@ class HttpListenerTest {
         return bytes.toString(ISO_8859_1);
     }
 
-    private String ask(String request) throws IOException {
-        return received(send(request + "\r\n\r\n"));
+    private String exchange(String request) throws IOException {
+        return readResponse(send(request + "\r\n\r\n"));
     }
 
     private void assertStatus(int expected, String request) throws IOException {
-        String response = ask(request);
+        String response = exchange(request);
         assertTrue(response.startsWith("HTTP/1.1 " + expected + " "), response);
     }
 
@@ -125,8 +125,8 @@ class HttpListenerTest {
 
     @Test
     void servesGetHeadAndOptionsOnly() throws IOException {
-        assertTrue(ask("GET /a%20b?c HTTP/1.1\r\nHost: x").endsWith("\r\n\r\n/a b\n"));
-        assertTrue(ask("HEAD /a HTTP/1.1").matches("(?s).*Content-Length: 3\r\n.*\r\n\r\n"));
+        assertTrue(exchange("GET /a%20b?c HTTP/1.1\r\nHost: x").endsWith("\r\n\r\n/a b\n"));
+        assertTrue(exchange("HEAD /a HTTP/1.1").matches("(?s).*Content-Length: 3\r\n.*\r\n\r\n"));
         assertStatus(200, "OPTIONS /a HTTP/1.0");
         assertStatus(200, "OPTIONS * HTTP/1.1");
         assertStatus(405, "POST /a HTTP/1.1\r\nContent-Length: 1000000000");
@@ -146,12 +146,12 @@ class HttpListenerTest {
     @Test
     void onlyUncompressedLargeResponsesAreRateLimited() throws IOException {
         for (int i = 0; i < HttpListener.UNCOMPRESSED_PER_SECOND_MAX; i++) {
-            assertTrue(ask("GET /large HTTP/1.1").endsWith("\r\n\r\nx"));
+            assertTrue(exchange("GET /large HTTP/1.1").endsWith("\r\n\r\nx"));
         }
 
         assertStatus(429, "GET /large HTTP/1.1");
         assertStatus(200, "GET /small HTTP/1.1");
-        String response = ask("GET /large HTTP/1.1\r\nAccept-Encoding: br, gzip");
+        String response = exchange("GET /large HTTP/1.1\r\nAccept-Encoding: br, gzip");
         byte[] body = response.split("\r\n\r\n", 2)[1].getBytes(ISO_8859_1);
         try (InputStream plain = new GZIPInputStream(new ByteArrayInputStream(body))) {
             assertEquals("x", new String(plain.readAllBytes(), ISO_8859_1));
@@ -166,7 +166,7 @@ class HttpListenerTest {
 
         advanceUntilReadable(slow, HttpListener.REQUEST_TIME_MAX);
 
-        assertEquals("", received(slow));
+        assertEquals("", readResponse(slow));
     }
 
     @Test
@@ -177,7 +177,7 @@ class HttpListenerTest {
         // The listener checks all connections in one pass, the oldest first.
         advanceUntilReadable(send(""), HttpListener.WRITE_TIME_MAX);
 
-        assertTrue(received(slow).length() < (HUGE_MEGABYTES << 20));
+        assertTrue(readResponse(slow).length() < (HUGE_MEGABYTES << 20));
     }
 
     @Test
@@ -189,9 +189,9 @@ class HttpListenerTest {
         check.setSoTimeout(200);
         assertThrows(SocketTimeoutException.class, () -> check.getInputStream().read());
 
-        advanceUntilReadable(check, HttpListener.CROWDED_TIME_MAX);
+        advanceUntilReadable(check, HttpListener.SATURATED_TIME_MAX);
 
-        assertTrue(received(check).endsWith("/health\n"));
+        assertTrue(readResponse(check).endsWith("/health\n"));
         assertTrue(nanos.get() < HttpListener.REQUEST_TIME_MAX.toNanos());
     }
 

@@ -162,7 +162,7 @@ class StatusPageTest {
                         List.of(NodeName.of("carol")));
         var service = new DirectorView.Service("192.0.2.10:80 tcp", "rr", true, "", servers);
         String html =
-                StatusPage.of(
+                StatusPage.render(
                         PublicStatus.of(state),
                         Optional.of(List.of(PublicStatus.VirtualService.of(service))),
                         failovers);

@@ -17,117 +17,117 @@ import java.util.Map;
 class SystemdNotifierTest {
     private static final long PID = 7;
     private static final Moment START = new Moment(0);
-    private static final Map<String, String> WATCHED =
+    private static final Map<String, String> WATCHDOG_ENVIRONMENT =
             Map.of(
                     "NOTIFY_SOCKET", "/run/systemd/notify",
                     "WATCHDOG_USEC", "30000000",
                     "WATCHDOG_PID", "7");
 
-    private final List<String> told = new ArrayList<>();
-    private final List<String> complaints = new ArrayList<>();
-    private Outcome answer = new Outcome.Done();
+    private final List<String> sent = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private Outcome sendResult = new Outcome.Done();
 
-    private SystemdNotifier supervisor(Map<String, String> environment) {
+    private SystemdNotifier notifier(Map<String, String> environment) {
         return SystemdNotifier.of(
                 environment,
                 PID,
-                word -> {
-                    told.add(word);
-                    return answer;
+                message -> {
+                    sent.add(message);
+                    return sendResult;
                 });
     }
 
-    private void turn(SystemdNotifier systemd, int fromSecond, int toSecond) {
+    private void runLoop(SystemdNotifier systemd, int fromSecond, int toSecond) {
         for (int second = fromSecond; second < toSecond; second++) {
-            systemd.pingWatchdog(START.plus(Duration.ofSeconds(second)), complaints::add);
+            systemd.pingWatchdog(START.plus(Duration.ofSeconds(second)), warnings::add);
         }
     }
 
     @Test
-    void loopThatTurnsSaysSoThreeTimesWithinTheLimit() {
-        turn(supervisor(WATCHED), 0, 30);
+    void watchdogIsPingedThreeTimesPerTimeout() {
+        runLoop(notifier(WATCHDOG_ENVIRONMENT), 0, 30);
 
-        assertEquals(List.of("WATCHDOG=1", "WATCHDOG=1", "WATCHDOG=1"), told);
+        assertEquals(List.of("WATCHDOG=1", "WATCHDOG=1", "WATCHDOG=1"), sent);
     }
 
     @Test
-    void limitIsDeadtimeButNeitherLongerThanTheUnitsNorTwoSeconds() {
-        SystemdNotifier systemd = supervisor(WATCHED);
+    void timeoutIsDeadtimeClampedBetweenTwoSecondsAndTheUnitsValue() {
+        SystemdNotifier systemd = notifier(WATCHDOG_ENVIRONMENT);
 
-        systemd.limit(Duration.ofSeconds(60));
-        assertEquals(List.of(), told);
-        systemd.limit(Duration.ofSeconds(10));
-        systemd.limit(Duration.ofSeconds(10));
-        systemd.limit(Duration.ofMillis(400));
+        systemd.setDeadtime(Duration.ofSeconds(60));
+        assertEquals(List.of(), sent);
+        systemd.setDeadtime(Duration.ofSeconds(10));
+        systemd.setDeadtime(Duration.ofSeconds(10));
+        systemd.setDeadtime(Duration.ofMillis(400));
 
-        assertEquals(List.of("WATCHDOG_USEC=10000000", "WATCHDOG_USEC=2000000"), told);
+        assertEquals(List.of("WATCHDOG_USEC=10000000", "WATCHDOG_USEC=2000000"), sent);
     }
 
     @Test
     void armedWatchdogDeviceExpiresBeforeSystemdKillsTheDaemon() {
-        SystemdNotifier systemd = supervisor(WATCHED);
-        systemd.limit(Duration.ofSeconds(30));
+        SystemdNotifier systemd = notifier(WATCHDOG_ENVIRONMENT);
+        systemd.setDeadtime(Duration.ofSeconds(30));
 
-        systemd.outlast(Duration.ofSeconds(28));
-        systemd.limit(Duration.ofSeconds(20));
-        systemd.outlast(Duration.ZERO);
+        systemd.setDeviceTimeout(Duration.ofSeconds(28));
+        systemd.setDeadtime(Duration.ofSeconds(20));
+        systemd.setDeviceTimeout(Duration.ZERO);
 
-        assertEquals(List.of("WATCHDOG_USEC=84000000", "WATCHDOG_USEC=20000000"), told);
+        assertEquals(List.of("WATCHDOG_USEC=84000000", "WATCHDOG_USEC=20000000"), sent);
     }
 
     @Test
-    void shorterLimitIsKeptFromTheNextTurnOn() {
-        SystemdNotifier systemd = supervisor(WATCHED);
-        turn(systemd, 0, 1);
-        systemd.limit(Duration.ofSeconds(3));
-        told.clear();
+    void shorterTimeoutAppliesFromTheNextIteration() {
+        SystemdNotifier systemd = notifier(WATCHDOG_ENVIRONMENT);
+        runLoop(systemd, 0, 1);
+        systemd.setDeadtime(Duration.ofSeconds(3));
+        sent.clear();
 
-        turn(systemd, 1, 4);
+        runLoop(systemd, 1, 4);
 
-        assertEquals(3, told.size());
+        assertEquals(3, sent.size());
     }
 
     @Test
-    void nobodyIsToldWhereNobodyWatches() {
+    void nothingIsSentWithoutASystemdWatchdog() {
         for (Map<String, String> environment :
                 List.of(
                         Map.<String, String>of(),
                         Map.of("WATCHDOG_USEC", "30000000", "WATCHDOG_PID", "8"),
                         Map.of("WATCHDOG_USEC", "0"),
                         Map.of("WATCHDOG_USEC", "soon"))) {
-            SystemdNotifier systemd = supervisor(environment);
-            systemd.limit(Duration.ofSeconds(1));
-            turn(systemd, 0, 100);
+            SystemdNotifier systemd = notifier(environment);
+            systemd.setDeadtime(Duration.ofSeconds(1));
+            runLoop(systemd, 0, 100);
         }
 
-        assertEquals(List.of(), told);
+        assertEquals(List.of(), sent);
     }
 
     @Test
-    void wordThatIsNotHeardIsSaidAgainInTheNextTurnAndComplainedOfOnce() {
-        answer = new Outcome.Failed("its queue is full");
-        SystemdNotifier systemd = supervisor(WATCHED);
-        turn(systemd, 0, 3);
-        answer = new Outcome.Done();
-        turn(systemd, 3, 10);
+    void failedPingIsRetriedEachIterationAndLoggedOnce() {
+        sendResult = new Outcome.Failed("its queue is full");
+        SystemdNotifier systemd = notifier(WATCHDOG_ENVIRONMENT);
+        runLoop(systemd, 0, 3);
+        sendResult = new Outcome.Done();
+        runLoop(systemd, 3, 10);
 
-        assertEquals(4, told.size());
-        assertEquals(List.of("its queue is full"), complaints);
+        assertEquals(4, sent.size());
+        assertEquals(List.of("its queue is full"), warnings);
     }
 
     @Test
-    void aProcessThatSystemdHasNotStartedKnows() {
-        assertTrue(supervisor(WATCHED).present());
-        assertFalse(supervisor(Map.of("NOTIFY_SOCKET", "")).present());
+    void systemdIsDetectedByNotifySocket() {
+        assertTrue(notifier(WATCHDOG_ENVIRONMENT).isPresent());
+        assertFalse(notifier(Map.of("NOTIFY_SOCKET", "")).isPresent());
     }
 
     @Test
     void theStopTimeoutIsExtendedOnlyForRaisedScriptLimits() {
-        SystemdNotifier systemd = supervisor(WATCHED);
+        SystemdNotifier systemd = notifier(WATCHDOG_ENVIRONMENT);
 
-        systemd.extendStop(Duration.ZERO);
-        systemd.extendStop(Duration.ofMinutes(55));
+        systemd.extendStopTimeout(Duration.ZERO);
+        systemd.extendStopTimeout(Duration.ofMinutes(55));
 
-        assertEquals(List.of("EXTEND_TIMEOUT_USEC=3600000000"), told);
+        assertEquals(List.of("EXTEND_TIMEOUT_USEC=3600000000"), sent);
     }
 }

@@ -14,36 +14,38 @@ import java.util.function.Consumer;
  */
 final class AbsentNodes {
     private final World world;
-    private final List<Machine> few;
+    private final List<Machine> absentMachines;
     private final boolean dead;
     private boolean absent;
 
-    private AbsentNodes(World world, List<Machine> few, boolean dead) {
+    private AbsentNodes(World world, List<Machine> absentMachines, boolean dead) {
         this.world = world;
-        this.few = List.copyOf(few);
+        this.absentMachines = List.copyOf(absentMachines);
         this.dead = dead;
     }
 
     /** Chooses such a set in one run out of three. */
-    static Optional<AbsentNodes> drawn(World world, Random random) {
+    static Optional<AbsentNodes> draw(World world, Random random) {
         List<Machine> machines = new ArrayList<>(world.machines());
         Collections.shuffle(machines, random);
-        boolean quorum = world.cast().council() && world.cast().quorum();
+        boolean quorum = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
         int most = quorum ? (machines.size() - 1) / 2 : machines.size() - 1;
-        List<Machine> few = machines.subList(0, 1 + random.nextInt(most));
+        List<Machine> absentMachines = machines.subList(0, 1 + random.nextInt(most));
         boolean dead = random.nextBoolean() || !quorum;
         return random.nextInt(3) == 0
-                ? Optional.of(new AbsentNodes(world, few, dead))
+                ? Optional.of(new AbsentNodes(world, absentMachines, dead))
                 : Optional.empty();
     }
 
     List<Machine> present() {
-        return world.machines().stream().filter(machine -> !few.contains(machine)).toList();
+        return world.machines().stream()
+                .filter(machine -> !absentMachines.contains(machine))
+                .toList();
     }
 
     /** These must not be started before they come back. */
     List<Machine> withoutPower() {
-        return dead ? few : List.of();
+        return dead ? absentMachines : List.of();
     }
 
     boolean areAbsent() {
@@ -52,12 +54,12 @@ final class AbsentNodes {
 
     void leave() {
         absent = true;
-        String who = few.stream().map(Machine::name).toList().toString();
+        String who = absentMachines.stream().map(Machine::name).toList().toString();
         world.trace(dead ? "power" : "network", "LEFT OUT " + who);
         if (dead) {
-            few.forEach(Machine::powerCut);
+            absentMachines.forEach(Machine::powerCut);
         } else {
-            Cuts.apart(world, few, present());
+            Cuts.partition(world, absentMachines, present());
         }
     }
 
@@ -65,6 +67,6 @@ final class AbsentNodes {
         absent = false;
         world.trace("world", "ALL ARE BACK");
         world.network().heal();
-        few.forEach(start);
+        absentMachines.forEach(start);
     }
 }

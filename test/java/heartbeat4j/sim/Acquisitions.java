@@ -18,7 +18,7 @@ final class Acquisitions {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Begun(long at, long[] silences) {}
 
-    private final Map<String, Begun> asked = new TreeMap<>();
+    private final Map<String, Begun> probed = new TreeMap<>();
     private final Map<String, Begun> begun = new TreeMap<>();
     private final Map<String, Long> startedAt = new TreeMap<>();
 
@@ -26,13 +26,14 @@ final class Acquisitions {
         return machine.name() + " " + group;
     }
 
-    void launched(String key, long now, int index, Verb verb, Supplier<long[]> heard) {
+    void onScriptLaunched(
+            String key, long now, int index, Verb verb, Supplier<long[]> currentSilences) {
         if (verb == Verb.STATUS && index == 0) {
-            asked.put(key, new Begun(now, heard.get()));
+            probed.put(key, new Begun(now, currentSilences.get()));
         }
-        boolean walks = verb == Verb.START || (verb == Verb.STATUS && index > 0);
-        if (walks && asked.containsKey(key)) {
-            begun.put(key, asked.get(key));
+        boolean continuesAcquisition = verb == Verb.START || (verb == Verb.STATUS && index > 0);
+        if (continuesAcquisition && probed.containsKey(key)) {
+            begun.put(key, probed.get(key));
         }
         if (verb == Verb.START) {
             startedAt.put(key, now);
@@ -40,7 +41,7 @@ final class Acquisitions {
     }
 
     /** When the latest acquisition began; 0 if there was none. */
-    long began(String key) {
+    long beganAt(String key) {
         return begun.containsKey(key) ? begun.get(key).at() : 0;
     }
 

@@ -47,23 +47,24 @@ final class AdminChaos {
     }
 
     void begin(HostChaos reloads) {
-        if (new Random(seed * 0x9E3779B97F4A7C15L + 42).nextBoolean() && !world.bySides()) {
+        if (new Random(seed * 0x9E3779B97F4A7C15L + 42).nextBoolean()
+                && !world.mayUseHeartbeat3Protocol()) {
             manualMoves = Optional.of(new ManualMoves(world, seed, reloads));
             manualMoves.get().begin();
         }
         long mean = (1 + random.nextInt(4)) * deadtime() / 2;
-        world.agenda().nowAndThen(random, mean, () -> !healed, this::randomCommand);
+        world.scheduler().repeatRandomly(random, mean, () -> !healed, this::randomCommand);
     }
 
     private void randomCommand() {
         Machine machine = any(world.machines());
         List<AdminStatus.Setting> active =
-                settings(machine).stream().filter(it -> isFree(it.kind())).toList();
+                settings(machine).stream().filter(it -> mayChange(it.kind())).toList();
         if (random.nextInt(3) < active.size()) {
             end(machine, any(active));
             return;
         }
-        Kind kind = any(Stream.of(Kind.values()).filter(this::isFree).toList());
+        Kind kind = any(Stream.of(Kind.values()).filter(this::mayChange).toList());
         String group = any(world.groups()).name().text();
         String target =
                 switch (kind) {
@@ -75,7 +76,7 @@ final class AdminChaos {
         command(machine, kind, target, true, Optional.of(time).filter(_ -> random.nextBoolean()));
     }
 
-    private boolean isFree(Kind kind) {
+    private boolean mayChange(Kind kind) {
         return kind != Kind.MAINTENANCE || manualMoves.isEmpty();
     }
 
@@ -91,7 +92,7 @@ final class AdminChaos {
     private void command(
             Machine on, Kind kind, String target, boolean set, Optional<Duration> time) {
         world.trace(on.name(), "OPERATOR %s %s %s %s".formatted(kind, target, set, time));
-        on.order(
+        on.submitCommand(
                 new Event.OperatorCommand.Administer(
                         kind, target, set, time, "root", world.wallSeconds()));
     }
@@ -107,29 +108,30 @@ final class AdminChaos {
                     for (Machine machine : world.machines()) {
                         settings(machine).forEach(it -> end(machine, it));
                     }
-                    return world.machines().stream().allMatch(it -> it.admin().on().isEmpty());
+                    return world.machines().stream()
+                            .allMatch(it -> it.admin().activeSettings().isEmpty());
                 });
     }
 
     /** Checks the effect of one random setting. Begins and ends in a healthy cluster. */
-    void settingsWork(Runnable awaitLiveness, long bound) {
-        if (world.bySides()) {
+    void verifyRandomSetting(Runnable awaitLiveness, long bound) {
+        if (world.mayUseHeartbeat3Protocol()) {
             return;
         }
         switch (any(List.of(Kind.values()))) {
-            case MAINTENANCE -> maintenanceWorks(bound);
-            case STANDBY -> standbyWorks(bound);
-            case DISABLED -> disableWorks(bound);
+            case MAINTENANCE -> verifyMaintenance(bound);
+            case STANDBY -> verifyStandby(bound);
+            case DISABLED -> verifyDisable(bound);
         }
         if (new Random(seed * 0x9E3779B97F4A7C15L + 43).nextInt(8) == 0) {
-            offStaysOff(bound);
+            verifyEndedSettingStaysOff(bound);
         }
         heal(bound);
         awaitLiveness.run();
     }
 
     /** The setting is ended while a node is down, and so are more settings than a node stores. */
-    private void offStaysOff(long bound) {
+    private void verifyEndedSettingStaysOff(long bound) {
         Machine absent = any(world.machines());
         List<Machine> present = world.others(absent);
         List<Group> file = world.groups();
@@ -146,13 +148,13 @@ final class AdminChaos {
                 "the setting does not end while %s is down".formatted(absent.name()),
                 () -> {
                     settings(machine).forEach(it -> end(machine, it));
-                    return present.stream().allMatch(it -> it.admin().on().isEmpty());
+                    return present.stream().allMatch(it -> it.admin().activeSettings().isEmpty());
                 });
         for (Group spare : longer.subList(file.size(), longer.size())) {
             command(machine, Kind.DISABLED, spare.name().text(), false, Optional.empty());
             command(machine, Kind.MAINTENANCE, spare.name().text(), false, Optional.empty());
         }
-        pass(2);
+        runForDeadtimes(2);
         present.forEach(it -> it.reload(file));
         chaos.keepOff(List.of());
         rebootAll();
@@ -161,41 +163,41 @@ final class AdminChaos {
                 "%s keeps a setting that was ended".formatted(absent.name()),
                 () -> {
                     for (Machine other : present) {
-                        List<AdminSetting.SettingKey> on = other.admin().on();
+                        List<AdminSetting.SettingKey> on = other.admin().activeSettings();
                         require(on.isEmpty(), "%s brings back %s", absent.name(), on);
                     }
-                    return absent.admin().on().isEmpty();
+                    return absent.admin().activeSettings().isEmpty();
                 });
     }
 
     /** The operator stops a group by hand, and may start it on another node, or a part of it. */
-    private void maintenanceWorks(long bound) {
+    private void verifyMaintenance(long bound) {
         Group group = any(world.groups());
         set(Kind.MAINTENANCE, "", bound);
-        pass(2);
+        runForDeadtimes(2);
         long launches = world.verifier().admin().launches();
         for (Machine machine : world.machines()) {
             if (machine.scripts().runsAll(group.name())) {
                 world.trace(machine.name(), "OPERATOR stops " + group.name());
                 for (int i = group.resources().size() - 1; i >= 0; i--) {
-                    machine.scripts().die(group.name(), i, false);
+                    machine.scripts().crash(group.name(), i, false);
                 }
             }
         }
-        pass(1);
-        Machine other = any(world.order(group));
+        runForDeadtimes(1);
+        Machine other = any(world.eligibleOwners(group));
         for (int i = 0, count = random.nextInt(group.resources().size() + 1); i < count; i++) {
             world.trace(other.name(), "OPERATOR starts " + group.resources().get(i));
             other.scripts().startByHand(new ResourceSlot(group, i));
         }
-        pass(3);
+        runForDeadtimes(3);
         require(
                 world.verifier().admin().launches() == launches,
                 "a script ran during maintenance, before %s s",
                 Time.text(world.now()));
     }
 
-    private void standbyWorks(long bound) {
+    private void verifyStandby(long bound) {
         Machine node = any(world.machines());
         set(Kind.STANDBY, node.name().text(), bound);
         BooleanSupplier moved =
@@ -208,17 +210,17 @@ final class AdminChaos {
     }
 
     private boolean runsWithout(Machine node, Group group) {
-        return world.order(group).stream().allMatch(it -> it == node)
+        return world.eligibleOwners(group).stream().allMatch(it -> it == node)
                 || world.others(node).stream().anyMatch(it -> it.scripts().runsAll(group.name()));
     }
 
-    private void disableWorks(long bound) {
+    private void verifyDisable(long bound) {
         Group group = any(world.groups());
         set(Kind.DISABLED, group.name().text(), bound);
         BooleanSupplier stopped =
                 () ->
                         world.groups().stream()
-                                .allMatch(it -> it.equals(group) ? stopped(it) : runs(it));
+                                .allMatch(it -> it.equals(group) ? isStopped(it) : runs(it));
         await(bound, "not only %s is stopped".formatted(group.name()), stopped);
         rebootAll();
         await(bound, "%s is not disabled after a reboot".formatted(group.name()), stopped);
@@ -229,7 +231,7 @@ final class AdminChaos {
     }
 
     /** Whether the group is stopped everywhere, apart from resources that another line needs. */
-    private boolean stopped(Group group) {
+    private boolean isStopped(Group group) {
         List<Resource> needed =
                 world.groups().stream()
                         .filter(it -> !it.equals(group))
@@ -237,7 +239,7 @@ final class AdminChaos {
                         .toList();
         return world.machines().stream()
                 .flatMap(it -> it.scripts().active().stream())
-                .allMatch(it -> needed.stream().anyMatch(it.resource()::same));
+                .allMatch(it -> needed.stream().anyMatch(it.resource()::isSameAs));
     }
 
     private void rebootAll() {
@@ -251,19 +253,21 @@ final class AdminChaos {
         await(
                 bound,
                 "not all nodes store " + kind,
-                () -> world.machines().stream().allMatch(it -> it.admin().on().size() == 1));
+                () ->
+                        world.machines().stream()
+                                .allMatch(it -> it.admin().activeSettings().size() == 1));
     }
 
     private void await(long bound, String failure, BooleanSupplier reached) {
         long end = world.now() + bound;
         while (!reached.getAsBoolean()) {
             require(world.now() < end, "%s, at %s s", failure, Time.text(world.now()));
-            world.agenda().runUntil(world.now() + world.timing().keepalive().toNanos());
+            world.scheduler().runUntil(world.now() + world.timing().keepalive().toNanos());
         }
     }
 
-    private void pass(int deadtimes) {
-        world.agenda().runUntil(world.now() + deadtimes * deadtime());
+    private void runForDeadtimes(int deadtimes) {
+        world.scheduler().runUntil(world.now() + deadtimes * deadtime());
     }
 
     private long deadtime() {

@@ -21,7 +21,7 @@ final class AdminDisk {
     void store(AdminState changed) {
         state = changed;
         savedAt = world.wallSeconds();
-        List<AdminSetting.SettingKey> on = on();
+        List<AdminSetting.SettingKey> on = activeSettings();
         onSince.keySet().retainAll(on);
         on.forEach(key -> onSince.putIfAbsent(key, world.now()));
     }
@@ -30,12 +30,12 @@ final class AdminDisk {
         return state.after(world.wallSeconds() - savedAt);
     }
 
-    List<AdminSetting.SettingKey> on() {
+    List<AdminSetting.SettingKey> activeSettings() {
         return state.settings().stream().filter(AdminSetting::on).map(AdminSetting::key).toList();
     }
 
     /** Whether the setting was switched on before {@code time} and is still on. */
-    boolean onBefore(AdminSetting.Kind kind, String target, long time) {
+    boolean wasActiveBefore(AdminSetting.Kind kind, String target, long time) {
         return !onSince.isEmpty()
                 && onSince.getOrDefault(new AdminSetting.SettingKey(kind, target), Long.MAX_VALUE)
                         < time;

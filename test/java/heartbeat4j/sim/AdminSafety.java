@@ -43,47 +43,49 @@ final class AdminSafety {
         beforeLaunch = operator;
     }
 
-    void startedByHand(Machine machine, ResourceSlot place) {
-        startedByHand.add(machine.name() + " " + place.id());
+    void onStartedByHand(Machine machine, ResourceSlot slot) {
+        startedByHand.add(machine.name() + " " + slot.id());
     }
 
     /** Whether an operator has started the resource, and maintenance has not ended there since. */
-    boolean unknownToDaemon(Machine machine, ResourceSlot place) {
-        return startedByHand.contains(machine.name() + " " + place.id())
+    boolean isUnknownToDaemon(Machine machine, ResourceSlot slot) {
+        return startedByHand.contains(machine.name() + " " + slot.id())
                 && !machine.admin().read().unprobed().isEmpty();
     }
 
-    void launched(Machine machine, GroupName group, ResourceSlot place, Verb verb) {
+    void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {
         beforeLaunch.run();
         launches++;
         if (verb != Verb.STATUS) {
-            startedByHand.remove(machine.name() + " " + place.id());
+            startedByHand.remove(machine.name() + " " + slot.id());
         }
         String key = Acquisitions.key(machine, group);
         if (verb == Verb.STATUS) {
             lastLaunch.put(key, world.now());
         }
-        if (verb != Verb.START || world.bySides() || machine.admin().on().isEmpty()) {
+        if (verb != Verb.START
+                || world.mayUseHeartbeat3Protocol()
+                || machine.admin().activeSettings().isEmpty()) {
             return;
         }
         long decided = lastLaunch.getOrDefault(key, 0L);
         AdminDisk disk = machine.admin();
         String target = target(machine, group);
         // Maintenance keeps addresses up, and postpones the other two settings.
-        boolean postponed = pinned(machine, place.line());
+        boolean postponed = isPinned(machine, slot.line());
         boolean maintenance =
-                disk.onBefore(Kind.MAINTENANCE, AdminSetting.CLUSTER, decided)
-                        || disk.onBefore(Kind.MAINTENANCE, target, decided);
-        boolean disabled = disk.onBefore(Kind.DISABLED, target, decided);
-        boolean standby = disk.onBefore(Kind.STANDBY, machine.name().text(), decided);
+                disk.wasActiveBefore(Kind.MAINTENANCE, AdminSetting.CLUSTER, decided)
+                        || disk.wasActiveBefore(Kind.MAINTENANCE, target, decided);
+        boolean disabled = disk.wasActiveBefore(Kind.DISABLED, target, decided);
+        boolean standby = disk.wasActiveBefore(Kind.STANDBY, machine.name().text(), decided);
         require(
-                (!(maintenance || disabled) || (place.address() && postponed))
+                (!(maintenance || disabled) || (slot.isAddress() && postponed))
                         && (!standby || postponed),
                 "%s starts %s at %s s against %s",
                 machine.name(),
-                place.resource(),
+                slot.resource(),
                 Time.text(world.now()),
-                disk.on());
+                disk.activeSettings());
     }
 
     private static String target(Machine machine, GroupName group) {
@@ -96,7 +98,7 @@ final class AdminSafety {
     }
 
     /** Whether the line, or one that may move with it, is in maintenance or not yet probed. */
-    private static boolean pinned(Machine machine, Group line) {
+    private static boolean isPinned(Machine machine, Group line) {
         List<GroupName> unmanaged =
                 machine.status().map(status -> status.admin().unmanaged()).orElse(List.of());
         List<Group> linked = new ArrayList<>(List.of(line));

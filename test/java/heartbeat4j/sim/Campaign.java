@@ -26,7 +26,7 @@ final class Campaign {
     private static final long STAGE = 20_000;
 
     /** One feature seed in this many has three nodes: 2/3 with ping nodes, 1/3 with quorum off. */
-    private static final int COUNCIL_EVERY = 64;
+    private static final int MULTI_NODE_EVERY = 64;
 
     /** In one seed of this many, operators use maintenance, standby and disabled groups. */
     private static final int ADMINISTERED_EVERY = 7;
@@ -39,7 +39,7 @@ final class Campaign {
 
     private final OptionalInt nodes;
     private final Optional<Row> row;
-    private final boolean heartbeat;
+    private final boolean withHeartbeat3;
     private final List<String> failures = new ArrayList<>();
     private long seeds;
     private long restarts;
@@ -53,12 +53,12 @@ final class Campaign {
      *
      * @param row only this row of the guarantee table; absent for all
      * @param nodes only clusters of this size; absent for all sizes
-     * @param heartbeat only pairs with one Heartbeat 3.0.6
+     * @param withHeartbeat3 only pairs with one Heartbeat 3.0.6
      */
-    Campaign(Optional<Row> row, OptionalInt nodes, boolean heartbeat) {
+    Campaign(Optional<Row> row, OptionalInt nodes, boolean withHeartbeat3) {
         this.row = row;
         this.nodes = nodes;
-        this.heartbeat = heartbeat;
+        this.withHeartbeat3 = withHeartbeat3;
     }
 
     /** Runs the seeds and returns a replay line for each that fails. */
@@ -74,11 +74,11 @@ final class Campaign {
     }
 
     private static Simulation.Report run(long seed) {
-        return Simulation.run(seed, Sabotage.NONE, World.UNREAD);
+        return Simulation.run(seed, Sabotage.NONE, World.NO_TRANSCRIPT);
     }
 
     /** Runs seeds until the count, the time limit or a few failures; returns the failures. */
-    List<String> from(long first, long count, long nanos) {
+    List<String> runFrom(long first, long count, long nanos) {
         System.out.printf("simulator: seeds from %d%n", first);
         long began = System.nanoTime();
         long next = first;
@@ -114,11 +114,11 @@ final class Campaign {
         if (row.isPresent()) {
             return Topology.seed(row.get(), number);
         }
-        if (heartbeat) {
+        if (withHeartbeat3) {
             return ClusterSetup.MIXED_FROM + number;
         }
         if (nodes.isPresent()) {
-            return council(number, nodes.getAsInt());
+            return multiNodeSeed(number, nodes.getAsInt());
         }
         long first = number % ADMINISTERED_EVERY == 0 ? AdminChaos.SEEDS_FROM : Topology.SEEDS_FROM;
         return number % 4 == 3 ? featureSeed(number / 4) : first + number - number / 4;
@@ -132,27 +132,27 @@ final class Campaign {
      * heartbeat4j.
      */
     private static long featureSeed(long number) {
-        if (number % COUNCIL_EVERY == 0) {
-            return council(number / COUNCIL_EVERY, 3);
+        if (number % MULTI_NODE_EVERY == 0) {
+            return multiNodeSeed(number / MULTI_NODE_EVERY, 3);
         }
         return switch ((int) (number % 8)) {
             case 1 ->
-                    (number % COUNCIL_EVERY == 1
+                    (number % MULTI_NODE_EVERY == 1
                                     ? ClusterSetup.MANY_GROUPS_FROM
-                                    : ClusterSetup.SIDES_FROM)
+                                    : ClusterSetup.EARLIER_RELEASE_FROM)
                             + number;
-            case 5 -> ClusterSetup.EXCHANGED_FROM + number;
+            case 5 -> ClusterSetup.RELEASE_SWITCH_FROM + number;
             case 3, 7 -> -number;
             default -> number;
         };
     }
 
-    private static long council(long number, int nodes) {
-        long council = ClusterSetup.council(number, nodes);
+    private static long multiNodeSeed(long number, int nodes) {
+        long baseSeed = ClusterSetup.multiNodeSeed(number, nodes);
         return switch ((int) (number % 3)) {
-            case 0 -> council;
-            case 1 -> ClusterSetup.watched(council);
-            default -> ClusterSetup.withoutQuorum(council);
+            case 0 -> baseSeed;
+            case 1 -> ClusterSetup.withPingNodes(baseSeed);
+            default -> ClusterSetup.withoutQuorum(baseSeed);
         };
     }
 

@@ -15,7 +15,7 @@ import java.util.Random;
  */
 final class Chaos {
     private final World world;
-    private final Random chaos;
+    private final Random random;
     private final Cuts cuts;
     private boolean healed;
     private boolean ending;
@@ -23,10 +23,10 @@ final class Chaos {
     private List<Machine> off = List.of();
     private long timedMovesEnd;
 
-    Chaos(World world, Random chaos) {
+    Chaos(World world, Random random) {
         this.world = world;
-        this.chaos = chaos;
-        this.cuts = new Cuts(world, chaos);
+        this.random = random;
+        this.cuts = new Cuts(world, random);
     }
 
     /** How many daemons were started. */
@@ -49,15 +49,17 @@ final class Chaos {
                                 world.timing().initdead().toNanos(),
                                 3 * world.timing().deadtime().toNanos());
         for (Machine machine : world.machines()) {
-            long delay = chaos.nextBoolean() ? 0 : chaos.nextLong(latest);
-            world.agenda().in(delay, () -> start(machine));
+            long delay = random.nextBoolean() ? 0 : random.nextLong(latest);
+            world.scheduler().schedule(delay, () -> start(machine));
         }
-        plan(world.faults().crashMean(), this::crashMachine);
-        plan(world.faults().daemonCrashMean(), this::crashDaemon);
-        plan(world.faults().cutMean(), world.cast().council() ? this::cutOfCouncil : this::cut);
-        plan(world.faults().pauseMean(), this::pause);
-        plan(world.faults().suspendMean(), this::suspend);
-        plan(world.faults().operatorMean(), this::operate);
+        scheduleFault(world.faults().crashMean(), this::crashMachine);
+        scheduleFault(world.faults().daemonCrashMean(), this::crashDaemon);
+        scheduleFault(
+                world.faults().cutMean(),
+                world.clusterSetup().isMultiNode() ? this::cutMultiNode : this::cutPair);
+        scheduleFault(world.faults().pauseMean(), this::pause);
+        scheduleFault(world.faults().suspendMean(), this::suspend);
+        scheduleFault(world.faults().operatorMean(), this::runOperatorCommand);
     }
 
     /** Stops injecting faults. */
@@ -66,38 +68,38 @@ final class Chaos {
     }
 
     /** From now on, a daemon that exits is restarted at once. */
-    void startWhoExits() {
+    void restartOnExit() {
         world.whenExited(this::start);
     }
 
     /** Stops restarting daemons. */
-    void endStarts() {
+    void stopRestarting() {
         ending = true;
         world.whenExited(_ -> {});
     }
 
-    void plan(long mean, Runnable fault) {
+    void scheduleFault(long mean, Runnable fault) {
         if (mean == 0 || healed) {
             return;
         }
-        long delay = (long) (-Math.log(1 - chaos.nextDouble()) * mean);
-        world.agenda()
-                .in(
+        long delay = (long) (-Math.log(1 - random.nextDouble()) * mean);
+        world.scheduler()
+                .schedule(
                         delay,
                         () -> {
                             if (!healed) {
                                 fault.run();
-                                plan(mean, fault);
+                                scheduleFault(mean, fault);
                             }
                         });
     }
 
-    Machine any() {
-        return world.machines().get(chaos.nextInt(world.machines().size()));
+    Machine anyMachine() {
+        return world.machines().get(random.nextInt(world.machines().size()));
     }
 
-    private long about(long length) {
-        return (long) (length * (0.1 + 1.8 * chaos.nextDouble()));
+    private long jitter(long length) {
+        return (long) (length * (0.1 + 1.8 * random.nextDouble()));
     }
 
     /** Keeps these machines off until the next call, even if a start was scheduled. */
@@ -114,50 +116,50 @@ final class Chaos {
 
     private void startLater(Machine machine, long length) {
         if (!healed) {
-            world.agenda().in(about(length), () -> start(machine));
+            world.scheduler().schedule(jitter(length), () -> start(machine));
         }
     }
 
     /** A fenced machine always boots again, also after healing. */
     private void startAgain(Machine machine) {
-        world.agenda().in(about(world.faults().downLength()), () -> start(machine));
+        world.scheduler().schedule(jitter(world.faults().downLength()), () -> start(machine));
     }
 
     private void crashMachine() {
-        List<Machine> victims = chaos.nextInt(6) == 0 ? several() : List.of(any());
+        List<Machine> victims = random.nextInt(6) == 0 ? severalMachines() : List.of(anyMachine());
         for (Machine machine : victims) {
             world.trace(machine.name(), "POWER CUT");
             machine.powerCut();
-            if (chaos.nextInt(10) == 0) {
+            if (random.nextInt(10) == 0) {
                 machine.loseGeneration();
             }
             startLater(machine, world.faults().downLength());
         }
     }
 
-    private List<Machine> several() {
-        return world.cast().council()
-                ? world.machines().stream().filter(_ -> chaos.nextBoolean()).toList()
+    private List<Machine> severalMachines() {
+        return world.clusterSetup().isMultiNode()
+                ? world.machines().stream().filter(_ -> random.nextBoolean()).toList()
                 : world.machines();
     }
 
     private void crashDaemon() {
-        Machine machine = any();
+        Machine machine = anyMachine();
         world.trace(machine.name(), "DAEMON CRASH");
         machine.crashDaemon();
         startLater(machine, world.faults().downLength());
     }
 
-    private void cutOfCouncil() {
-        cuts.cut(world.now() + about(world.faults().cutLength()));
+    private void cutMultiNode() {
+        cuts.cut(world.now() + jitter(world.faults().cutLength()));
     }
 
-    private void cut() {
-        int from = chaos.nextInt(2);
+    private void cutPair() {
+        int from = random.nextInt(2);
         int to = 1 - from;
-        boolean oneWay = chaos.nextDouble() < world.faults().oneWay();
-        boolean allLinks = chaos.nextBoolean();
-        long until = world.now() + about(world.faults().cutLength());
+        boolean oneWay = random.nextDouble() < world.faults().oneWay();
+        boolean allLinks = random.nextBoolean();
+        long until = world.now() + jitter(world.faults().cutLength());
         world.trace(
                 "network",
                 "CUT %d->%d %s %s until %s"
@@ -178,12 +180,12 @@ final class Chaos {
     }
 
     private void pause() {
-        Machine machine = any();
+        Machine machine = anyMachine();
         world.trace(machine.name(), "PAUSE");
         machine.pause();
-        world.agenda()
-                .in(
-                        about(world.faults().pauseLength()),
+        world.scheduler()
+                .schedule(
+                        jitter(world.faults().pauseLength()),
                         () -> {
                             world.trace(machine.name(), "RESUME");
                             machine.resume();
@@ -191,52 +193,52 @@ final class Chaos {
     }
 
     private void suspend() {
-        Machine machine = any();
+        Machine machine = anyMachine();
         world.trace(machine.name(), "SUSPEND");
         machine.suspend();
-        world.agenda()
-                .in(
-                        about(world.faults().pauseLength()),
+        world.scheduler()
+                .schedule(
+                        jitter(world.faults().pauseLength()),
                         () -> {
                             world.trace(machine.name(), "WAKES UP");
                             machine.wakeUp();
                         });
     }
 
-    private void operate() {
-        Machine machine = any();
-        if (world.cast().council() && chaos.nextInt(3) == 0) {
+    private void runOperatorCommand() {
+        Machine machine = anyMachine();
+        if (world.clusterSetup().isMultiNode() && random.nextInt(3) == 0) {
             move(machine);
             return;
         }
-        int choice = chaos.nextInt(8);
+        int choice = random.nextInt(8);
         world.trace(machine.name(), "OPERATOR " + choice);
         switch (choice) {
             case 0 -> machine.shutdown();
             case 1, 2, 3 ->
-                    machine.order(
+                    machine.submitCommand(
                             new Event.OperatorCommand.Standby(
-                                    Holdings.values()[1 + chaos.nextInt(3)]));
+                                    Holdings.values()[1 + random.nextInt(3)]));
             case 4 -> {
                 for (Machine each : world.machines()) {
-                    each.order(new Event.OperatorCommand.Standby(Holdings.ALL));
+                    each.submitCommand(new Event.OperatorCommand.Standby(Holdings.ALL));
                 }
             }
-            case 5 -> machine.order(new Event.OperatorCommand.Takeover("failback"));
+            case 5 -> machine.submitCommand(new Event.OperatorCommand.Takeover("failback"));
             default ->
-                    machine.order(
+                    machine.submitCommand(
                             new Event.OperatorCommand.Takeover(
-                                    Holdings.values()[1 + chaos.nextInt(3)].word()));
+                                    Holdings.values()[1 + random.nextInt(3)].word()));
         }
     }
 
     /** Moves a group to any node, even a dead one or a witness, permanently or for a time. */
     private void move(Machine asked) {
-        GroupName group = world.groups().get(chaos.nextInt(world.groups().size())).name();
-        NodeName to = any().name();
-        Duration left = Duration.ofSeconds(chaos.nextBoolean() ? 0 : 1 + chaos.nextInt(90));
+        GroupName group = world.groups().get(random.nextInt(world.groups().size())).name();
+        NodeName to = anyMachine().name();
+        Duration left = Duration.ofSeconds(random.nextBoolean() ? 0 : 1 + random.nextInt(90));
         world.trace(asked.name(), "OPERATOR moves %s to %s for %s".formatted(group, to, left));
         timedMovesEnd = Math.max(timedMovesEnd, world.now() + left.toNanos());
-        asked.order(new Event.OperatorCommand.Move(group, to, left, "simulated"));
+        asked.submitCommand(new Event.OperatorCommand.Move(group, to, left, "simulated"));
     }
 }

@@ -28,19 +28,19 @@ record ClusterSetup(
     static final long MIXED_FROM = 1_000_000_000_000_000L;
 
     /** Seeds from here on have three machines or more. */
-    static final long COUNCIL_FROM = 2_000_000_000_000_000L;
+    static final long MULTI_NODE_FROM = 2_000_000_000_000_000L;
 
     /** Seeds from here on also have ping nodes, and an operator who moves a group. */
-    static final long WATCHED_COUNCIL_FROM = 3_000_000_000_000_000L;
+    static final long MULTI_NODE_WITH_PINGS_FROM = 3_000_000_000_000_000L;
 
     /** Seeds from here on are like the previous range, with {@code quorum off}. */
     static final long QUORUM_OFF_FROM = 4_000_000_000_000_000L;
 
     /** Seeds from here on are pairs of earlier releases, which move whole resource sets only. */
-    static final long SIDES_FROM = 5_000_000_000_000_000L;
+    static final long EARLIER_RELEASE_FROM = 5_000_000_000_000_000L;
 
     /** Seeds from here on are pairs whose nodes switch between this and such an earlier release. */
-    static final long EXCHANGED_FROM = 6_000_000_000_000_000L;
+    static final long RELEASE_SWITCH_FROM = 6_000_000_000_000_000L;
 
     /** Seeds from here on are clusters of any size with a dozen groups that move independently. */
     static final long MANY_GROUPS_FROM = 7_000_000_000_000_000L;
@@ -51,23 +51,25 @@ record ClusterSetup(
                     "judy", "karl", "lena", "mike", "nina", "otto", "paula");
 
     /** Cluster sizes, indexed by seed; the last three entries include a witness. */
-    private static final int[] COUNCIL_SIZES = {3, 3, 5, 3, 3, 5, 3, 3, 5, 3, 3, 5, 9, 3, 3, 3};
+    private static final int[] MULTI_NODE_SIZES = {3, 3, 5, 3, 3, 5, 3, 3, 5, 3, 3, 5, 9, 3, 3, 3};
 
     private static final int WITH_WITNESS_FROM = 13;
 
     static boolean isMixed(long seed) {
-        return seed > MIXED_FROM && seed < COUNCIL_FROM;
+        return seed > MIXED_FROM && seed < MULTI_NODE_FROM;
     }
 
-    static boolean isCouncil(long seed) {
+    static boolean isMultiNodeSeed(long seed) {
         if (seed >= Topology.SEEDS_FROM) {
             return machines(seed) > 2;
         }
-        return hasManyGroups(seed) ? seed % 3 > 0 : seed >= COUNCIL_FROM && seed < SIDES_FROM;
+        return hasManyGroups(seed)
+                ? seed % 3 > 0
+                : seed >= MULTI_NODE_FROM && seed < EARLIER_RELEASE_FROM;
     }
 
-    static boolean isWatchedCouncil(long seed) {
-        return seed >= WATCHED_COUNCIL_FROM && seed < SIDES_FROM;
+    static boolean isMultiNodeSeedWithPings(long seed) {
+        return seed >= MULTI_NODE_WITH_PINGS_FROM && seed < EARLIER_RELEASE_FROM;
     }
 
     static boolean hasManyGroups(long seed) {
@@ -76,23 +78,23 @@ record ClusterSetup(
 
     /** Which groups move together on the heartbeat4j nodes of this seed. */
     static GroupMoves moves(long seed) {
-        if (seed >= SIDES_FROM && seed < EXCHANGED_FROM) {
+        if (seed >= EARLIER_RELEASE_FROM && seed < RELEASE_SWITCH_FROM) {
             return GroupMoves.AS_HEARTBEAT;
         }
-        boolean varies = !isCouncil(seed) || seed >= Topology.SEEDS_FROM;
+        boolean varies = !isMultiNodeSeed(seed) || seed >= Topology.SEEDS_FROM;
         boolean alone = hasManyGroups(seed) || (varies && Math.floorMod(seed, 5) < 2);
         return alone ? GroupMoves.ALONE : GroupMoves.TOGETHER;
     }
 
-    static boolean isExchanged(long seed) {
-        return seed >= EXCHANGED_FROM && seed < MANY_GROUPS_FROM;
+    static boolean switchesReleases(long seed) {
+        return seed >= RELEASE_SWITCH_FROM && seed < MANY_GROUPS_FROM;
     }
 
     /** Whether the seed's cluster has ping nodes, as about one pair in four does. */
     static boolean hasPingNodes(long seed) {
         return seed < 0
-                || isWatchedCouncil(seed)
-                || (seed >= SIDES_FROM && seed < MANY_GROUPS_FROM && seed % 7 < 2);
+                || isMultiNodeSeedWithPings(seed)
+                || (seed >= EARLIER_RELEASE_FROM && seed < MANY_GROUPS_FROM && seed % 7 < 2);
     }
 
     static boolean needsQuorum(long seed) {
@@ -105,46 +107,46 @@ record ClusterSetup(
     static int machines(long seed) {
         return Topology.of(seed)
                 .map(Topology::machines)
-                .orElseGet(() -> isCouncil(seed) ? COUNCIL_SIZES[kind(seed)] : 2);
+                .orElseGet(() -> isMultiNodeSeed(seed) ? MULTI_NODE_SIZES[kind(seed)] : 2);
     }
 
     static int witnesses(long seed) {
         return Topology.of(seed)
                 .map(Topology::witnesses)
-                .orElseGet(() -> isCouncil(seed) && kind(seed) >= WITH_WITNESS_FROM ? 1 : 0);
+                .orElseGet(() -> isMultiNodeSeed(seed) && kind(seed) >= WITH_WITNESS_FROM ? 1 : 0);
     }
 
     private static int kind(long seed) {
-        return (int) (seed % COUNCIL_SIZES.length);
+        return (int) (seed % MULTI_NODE_SIZES.length);
     }
 
     /** The {@code number}th seed among those with that many machines. */
-    static long council(long number, int machines) {
+    static long multiNodeSeed(long number, int machines) {
         int[] kinds =
-                IntStream.range(0, COUNCIL_SIZES.length)
-                        .filter(kind -> COUNCIL_SIZES[kind] == machines)
+                IntStream.range(0, MULTI_NODE_SIZES.length)
+                        .filter(kind -> MULTI_NODE_SIZES[kind] == machines)
                         .toArray();
         Verifier.require(kinds.length > 0, "no worlds of %d machines", machines);
-        long round = COUNCIL_FROM / COUNCIL_SIZES.length + number / kinds.length;
-        return round * COUNCIL_SIZES.length + kinds[(int) (number % kinds.length)];
+        long round = MULTI_NODE_FROM / MULTI_NODE_SIZES.length + number / kinds.length;
+        return round * MULTI_NODE_SIZES.length + kinds[(int) (number % kinds.length)];
     }
 
     /** The corresponding seed of the same cluster size with ping nodes and a planned move. */
-    static long watched(long council) {
-        return council - COUNCIL_FROM + WATCHED_COUNCIL_FROM;
+    static long withPingNodes(long multiNodeSeed) {
+        return multiNodeSeed - MULTI_NODE_FROM + MULTI_NODE_WITH_PINGS_FROM;
     }
 
     /** The corresponding seed of the same cluster size with {@code quorum off}. */
-    static long withoutQuorum(long council) {
-        return council - COUNCIL_FROM + QUORUM_OFF_FROM;
+    static long withoutQuorum(long multiNodeSeed) {
+        return multiNodeSeed - MULTI_NODE_FROM + QUORUM_OFF_FROM;
     }
 
     /** A pair of heartbeat4j nodes. */
-    static ClusterSetup ours(Failback failback) {
-        return ours(failback, 2, 0);
+    static ClusterSetup heartbeat4jOnly(Failback failback) {
+        return heartbeat4jOnly(failback, 2, 0);
     }
 
-    static ClusterSetup ours(Failback failback, int machines, int witnesses) {
+    static ClusterSetup heartbeat4jOnly(Failback failback, int machines, int witnesses) {
         return new ClusterSetup(
                 Collections.nCopies(machines, Kind.OURS),
                 Collections.nCopies(machines, failback),
@@ -157,13 +159,14 @@ record ClusterSetup(
      * A pair of heartbeat4j and Heartbeat 3. Their auto_failback settings sometimes differ, but
      * both or neither are legacy: otherwise even two Heartbeat 3 nodes lose groups.
      */
-    static ClusterSetup mixed(Random random, boolean firstIsC) {
+    static ClusterSetup mixed(Random random, boolean firstIsHeartbeat3) {
         Failback[] values = Failback.values();
         Failback first = values[random.nextInt(values.length)];
         Failback drawn = random.nextInt(5) == 0 ? values[random.nextInt(values.length)] : first;
         boolean alike = (first == Failback.LEGACY) == (drawn == Failback.LEGACY);
         Failback second = alike ? drawn : first;
-        List<Kind> kinds = firstIsC ? List.of(Kind.C, Kind.OURS) : List.of(Kind.OURS, Kind.C);
+        List<Kind> kinds =
+                firstIsHeartbeat3 ? List.of(Kind.C, Kind.OURS) : List.of(Kind.OURS, Kind.C);
         return new ClusterSetup(kinds, List.of(first, second), 0, true, GroupMoves.TOGETHER);
     }
 
@@ -177,12 +180,12 @@ record ClusterSetup(
         return new ClusterSetup(kinds, failbacks, witnesses, quorum, other);
     }
 
-    boolean mixed() {
+    boolean hasHeartbeat3() {
         return kinds.contains(Kind.C);
     }
 
     /** Whether there are more than two nodes, so that ownership is decided by votes. */
-    boolean council() {
+    boolean isMultiNode() {
         return size() > 2;
     }
 
@@ -191,7 +194,7 @@ record ClusterSetup(
     }
 
     /** The node names of a cluster of that size. */
-    static List<String> all(int machines) {
+    static List<String> nodeNames(int machines) {
         return NAMES.subList(0, machines);
     }
 
@@ -200,7 +203,7 @@ record ClusterSetup(
     }
 
     /** Whether the machine is a witness, which votes but never owns a group. */
-    boolean witness(int index) {
+    boolean isWitness(int index) {
         return index >= size() - witnesses;
     }
 }

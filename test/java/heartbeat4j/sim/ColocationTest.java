@@ -28,7 +28,7 @@ class ColocationTest {
     private final List<String> script = new ArrayList<>();
 
     ColocationTest(int size) {
-        nodes = List.of(String.join(" ", ClusterSetup.all(size)).split(" "));
+        nodes = List.of(String.join(" ", ClusterSetup.nodeNames(size)).split(" "));
     }
 
     @Test

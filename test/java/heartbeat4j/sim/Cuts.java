@@ -26,12 +26,12 @@ final class Cuts {
         boolean oneWay = random.nextDouble() < world.faults().oneWay();
         String kind =
                 switch (random.nextInt(KINDS)) {
-                    case 0 -> between(first, machines.get(1), oneWay, allLinks, until);
+                    case 0 -> cutBetween(first, machines.get(1), oneWay, allLinks, until);
                     case 1 -> isolate(first, allLinks, until);
                     case 2 -> split(machines, oneWay, allLinks, until);
-                    case 3 -> deaf(first, allLinks, until);
-                    case 4 -> mute(first, allLinks, until);
-                    default -> triangle(machines, allLinks, until);
+                    case 3 -> cutInbound(first, allLinks, until);
+                    case 4 -> cutOutbound(first, allLinks, until);
+                    default -> cutPartially(machines, allLinks, until);
                 };
         world.trace(
                 "network",
@@ -39,10 +39,10 @@ final class Cuts {
                         .formatted(kind, allLinks ? "all links" : "one", Time.text(until)));
     }
 
-    private String between(Machine a, Machine b, boolean oneWay, boolean allLinks, long until) {
-        path(a, b, allLinks, until);
+    private String cutBetween(Machine a, Machine b, boolean oneWay, boolean allLinks, long until) {
+        cutPath(a, b, allLinks, until);
         if (!oneWay) {
-            path(b, a, allLinks, until);
+            cutPath(b, a, allLinks, until);
         }
         return "%s %s %s".formatted(a.name(), oneWay ? "to" : "and", b.name());
     }
@@ -54,18 +54,18 @@ final class Cuts {
     }
 
     private String isolate(Machine machine, boolean allLinks, long until) {
-        deaf(machine, allLinks, until);
-        mute(machine, allLinks, until);
+        cutInbound(machine, allLinks, until);
+        cutOutbound(machine, allLinks, until);
         return machine.name() + " from all";
     }
 
-    private String deaf(Machine machine, boolean allLinks, long until) {
-        world.others(machine).forEach(other -> path(other, machine, allLinks, until));
+    private String cutInbound(Machine machine, boolean allLinks, long until) {
+        world.others(machine).forEach(other -> cutPath(other, machine, allLinks, until));
         return "all to " + machine.name();
     }
 
-    private String mute(Machine machine, boolean allLinks, long until) {
-        world.others(machine).forEach(other -> path(machine, other, allLinks, until));
+    private String cutOutbound(Machine machine, boolean allLinks, long until) {
+        world.others(machine).forEach(other -> cutPath(machine, other, allLinks, until));
         return machine.name() + " to all";
     }
 
@@ -74,16 +74,17 @@ final class Cuts {
         List<Machine> some = machines.subList(0, size);
         for (Machine from : some) {
             for (Machine to : machines.subList(size, machines.size())) {
-                between(from, to, oneWay, allLinks, until);
+                cutBetween(from, to, oneWay, allLinks, until);
             }
         }
         return (oneWay ? "one way from the rest: " : "from the rest: ") + names(some);
     }
 
     /** Cuts the first machine off from the second and from the middle one; other paths stay up. */
-    private String triangle(List<Machine> machines, boolean allLinks, long until) {
-        between(machines.get(0), machines.get(1), false, allLinks, until);
-        return between(machines.get(0), machines.get(machines.size() / 2), false, allLinks, until);
+    private String cutPartially(List<Machine> machines, boolean allLinks, long until) {
+        cutBetween(machines.get(0), machines.get(1), false, allLinks, until);
+        return cutBetween(
+                machines.get(0), machines.get(machines.size() / 2), false, allLinks, until);
     }
 
     private static String names(List<Machine> machines) {
@@ -91,23 +92,23 @@ final class Cuts {
     }
 
     /** Cuts two sets of machines apart until healed, in both directions and on all links. */
-    static void apart(World world, List<Machine> some, List<Machine> rest) {
+    static void partition(World world, List<Machine> some, List<Machine> rest) {
         for (Machine one : some) {
             for (Machine other : rest) {
-                oneWay(world, one, other);
-                oneWay(world, other, one);
+                cutOneWay(world, one, other);
+                cutOneWay(world, other, one);
             }
         }
     }
 
     /** Cuts one direction until healed, on all links. */
-    static void oneWay(World world, Machine from, Machine to) {
+    static void cutOneWay(World world, Machine from, Machine to) {
         for (int link = 0; link < world.linkCount(); link++) {
             world.network().cut(from.index(), to.index(), link, Long.MAX_VALUE);
         }
     }
 
-    private void path(Machine from, Machine to, boolean allLinks, long until) {
+    private void cutPath(Machine from, Machine to, boolean allLinks, long until) {
         int links = allLinks ? world.linkCount() : 1;
         for (int link = 0; link < links; link++) {
             world.network().cut(from.index(), to.index(), link, until);

@@ -25,18 +25,18 @@ class CutsTest {
                     Duration.ofSeconds(5),
                     Duration.ofMillis(250));
 
-    private final List<String> happened = new ArrayList<>();
+    private final List<String> transcript = new ArrayList<>();
 
     private World world(int machines) {
         return new World(
                 new Random(1),
-                Faults.drawn(new Random(1), TIMING.deadtime().toNanos()),
+                Faults.draw(new Random(1), TIMING.deadtime().toNanos()),
                 TIMING,
-                ClusterSetup.ours(Failback.ON, machines, 0),
+                ClusterSetup.heartbeat4jOnly(Failback.ON, machines, 0),
                 List.of(World.group("alice", "web")),
                 Sabotage.NONE,
                 Method.CRC,
-                happened::add);
+                transcript::add);
     }
 
     @Test
@@ -45,18 +45,18 @@ class CutsTest {
         Machine alice = world.machines().get(0);
         Machine carol = world.machines().get(2);
 
-        Cuts.apart(world, List.of(alice), List.of(carol));
+        Cuts.partition(world, List.of(alice), List.of(carol));
 
-        assertEquals(List.of("0>1", "1>0", "1>2", "2>1"), open(world));
+        assertEquals(List.of("0>1", "1>0", "1>2", "2>1"), openPaths(world));
     }
 
     @Test
     void oneWayCutLeavesTheOtherDirection() {
         World world = world(3);
 
-        Cuts.oneWay(world, world.machines().get(0), world.machines().get(1));
+        Cuts.cutOneWay(world, world.machines().get(0), world.machines().get(1));
 
-        assertEquals(List.of("0>2", "1>0", "1>2", "2>0", "2>1"), open(world));
+        assertEquals(List.of("0>2", "1>0", "1>2", "2>0", "2>1"), openPaths(world));
     }
 
     @Test
@@ -64,21 +64,21 @@ class CutsTest {
         World world = world(5);
         Machine erin = world.machines().get(4);
 
-        Cuts.apart(world, List.of(erin), world.others(erin));
+        Cuts.partition(world, List.of(erin), world.others(erin));
 
-        assertTrue(open(world).stream().noneMatch(path -> path.contains("4")));
-        assertEquals(12, open(world).size());
+        assertTrue(openPaths(world).stream().noneMatch(path -> path.contains("4")));
+        assertEquals(12, openPaths(world).size());
     }
 
     @Test
     void healingRestoresEveryPath() {
         World world = world(3);
         Machine bob = world.machines().get(1);
-        Cuts.apart(world, List.of(bob), world.others(bob));
+        Cuts.partition(world, List.of(bob), world.others(bob));
 
         world.network().heal();
 
-        assertEquals(6, open(world).size());
+        assertEquals(6, openPaths(world).size());
     }
 
     /** The generator produces chains, isolated nodes, and nodes that only send or only receive. */
@@ -91,7 +91,7 @@ class CutsTest {
         for (int i = 0; i < 1000; i++) {
             world.network().heal();
             cuts.cut(Time.SECOND);
-            shapes.add(String.join(" ", open(world)));
+            shapes.add(String.join(" ", openPaths(world)));
         }
 
         assertTrue(shapes.contains("0>1 0>2 1>0 2>0"), "chain over alice");
@@ -101,7 +101,7 @@ class CutsTest {
         assertTrue(shapes.contains("0>2 1>0 1>2 2>0 2>1"), "one path, one way");
     }
 
-    private static List<String> open(World world) {
+    private static List<String> openPaths(World world) {
         List<String> open = new ArrayList<>();
         for (Machine from : world.machines()) {
             for (Machine to : world.others(from)) {

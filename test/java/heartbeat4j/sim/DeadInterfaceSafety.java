@@ -14,7 +14,7 @@ import java.util.function.ToLongBiFunction;
  */
 final class DeadInterfaceSafety {
     private final World world;
-    private final ActivityHistory attention;
+    private final ActivityHistory history;
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
@@ -23,38 +23,40 @@ final class DeadInterfaceSafety {
      * @param silence how long the first machine has received no heartbeat from the second
      */
     DeadInterfaceSafety(
-            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
+            World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
-        this.attention = attention;
+        this.history = history;
         this.silence = silence;
     }
 
     /** Called once in every keepalive. */
     void audit(Machine machine) {
-        boolean ours = world.kind(machine.index()) == NodeProgram.Kind.OURS;
-        boolean untold = world.bySides() && world.cast().failbacks().contains(Failback.LEGACY);
-        if (!ours || untold || !machine.attentive()) {
+        boolean isHeartbeat4j = world.kind(machine.index()) == NodeProgram.Kind.OURS;
+        boolean legacyProtocol =
+                world.mayUseHeartbeat3Protocol()
+                        && world.clusterSetup().failbacks().contains(Failback.LEGACY);
+        if (!isHeartbeat4j || legacyProtocol || !machine.isResponsive()) {
             return;
         }
-        long limit = world.timing().deadtime().toNanos() + world.checks().longest();
+        long limit = world.timing().deadtime().toNanos() + world.checks().reactionNanosMax();
         long from = world.now() - limit;
         boolean alone =
                 world.others(machine).stream()
                         .allMatch(other -> silence.applyAsLong(machine, other) > limit);
-        if (!alone || attention.wasAway(machine, from, world.now())) {
+        if (!alone || history.wasUnresponsive(machine, from, world.now())) {
             return;
         }
         for (Group group : world.groups()) {
             GroupName name = group.name();
-            boolean dead = world.checks().cutOff(machine, name) > limit;
+            boolean dead = world.checks().interfaceDownNanos(machine, name) > limit;
             // No script is aborted for a dead interface, and a group may queue behind another's.
             boolean stops =
-                    attention.releases(machine, group, from)
-                            || attention.sharedScriptRan(machine, group, from);
+                    history.isReleasing(machine, group, from)
+                            || history.sharedScriptRan(machine, group, from);
             require(
                     !dead
                             || stops
-                            || world.lies(name)
+                            || world.hasUnreliableStatus(name)
                             || !SimulatedLeases.isAddress(group, 0)
                             || !machine.scripts().runs(name, 0),
                     "%s keeps the address of %s at %s s, on a dead interface and alone for %s s",

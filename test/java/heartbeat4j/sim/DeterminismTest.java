@@ -38,8 +38,8 @@ class DeterminismTest {
     @Test
     void differentSeedsProduceDifferentTraces() {
         assertNotEquals(
-                Simulation.run(3, Sabotage.NONE, World.UNREAD).traceHash(),
-                Simulation.run(7, Sabotage.NONE, World.UNREAD).traceHash());
+                Simulation.run(3, Sabotage.NONE, World.NO_TRANSCRIPT).traceHash(),
+                Simulation.run(7, Sabotage.NONE, World.NO_TRANSCRIPT).traceHash());
     }
 
     /** Detects collections whose iteration order is salted per JVM. */

@@ -29,10 +29,10 @@ final class DocumentedWaits {
      * @param up the machines that run a daemon and reach each other
      */
     boolean anyApplies(Group group, List<Machine> up) {
-        List<Machine> owners = world.order(group).stream().filter(up::contains).toList();
-        return up.stream().anyMatch(it -> it.scripts().changing(group.name()))
-                || world.fences().filter(it -> it.inProgress(up)).isPresent()
-                || up.stream().anyMatch(it -> !it.admin().on().isEmpty())
+        List<Machine> owners = world.eligibleOwners(group).stream().filter(up::contains).toList();
+        return up.stream().anyMatch(it -> it.scripts().mayDelay(group.name()))
+                || world.fences().filter(it -> it.isInProgress(up)).isPresent()
+                || up.stream().anyMatch(it -> !it.admin().activeSettings().isEmpty())
                 || owners.stream().allMatch(this::awaitsInitdead)
                 || (needsEveryVote() && up.stream().anyMatch(this::awaitsInitdead))
                 || up.stream().anyMatch(it -> extendsDeadtime(it, up))
@@ -44,17 +44,17 @@ final class DocumentedWaits {
 
     /** Such a daemon does not vote before it has fenced the silent node itself. */
     private boolean needsEveryVote() {
-        return world.fences().isPresent() && !world.cast().quorum();
+        return world.fences().isPresent() && !world.clusterSetup().quorum();
     }
 
     /** A starting daemon takes nothing while it has yet to receive heartbeats from some peer. */
     private boolean awaitsInitdead(Machine machine) {
-        return world.now() < machine.bornAt() + world.timing().initdead().toNanos()
+        return world.now() < machine.generationStartedAt() + world.timing().initdead().toNanos()
                 && world.others(machine).stream()
                         .anyMatch(
                                 peer ->
                                         world.verifier().silence(machine, peer)
-                                                >= world.now() - machine.bornAt());
+                                                >= world.now() - machine.generationStartedAt());
     }
 
     /** A planned restart of an absent peer, or poor local health, delays its death. */
@@ -63,7 +63,8 @@ final class DocumentedWaits {
         for (Machine peer : world.others(machine)) {
             long silence = world.verifier().silence(machine, peer);
             if (!up.contains(peer) && silence > deadtime) {
-                long limit = Math.max(deadtime, restarts.announced(peer, world.now() - silence));
+                long limit =
+                        Math.max(deadtime, restarts.announcedSilence(peer, world.now() - silence));
                 // The factor is at most 3; testing that first avoids most status calls.
                 if (silence < 3 * limit && silence < limit * healthFactor(machine)) {
                     return true;
@@ -77,13 +78,15 @@ final class DocumentedWaits {
      * In a pair, the fence delay includes the time that the peer needs to declare this node dead.
      */
     private boolean delaysFencingForOwnRestart(Machine machine) {
-        if (world.cast().council() || world.fences().filter(it -> it.delay() > 0).isEmpty()) {
+        if (world.clusterSetup().isMultiNode()
+                || world.fences().filter(it -> it.delay() > 0).isEmpty()) {
             return false;
         }
         long silence = world.verifier().silence(machine, world.other(machine));
         long deadtime = world.timing().deadtime().toNanos();
         return silence > deadtime
-                && silence < 3 * restarts.announced(machine, world.now() - silence - deadtime);
+                && silence
+                        < 3 * restarts.announcedSilence(machine, world.now() - silence - deadtime);
     }
 
     private static double healthFactor(Machine machine) {
@@ -101,7 +104,7 @@ final class DocumentedWaits {
     }
 
     private boolean failedWithin(Machine machine, Verb verb, long nanos) {
-        return machine.scripts().failedSince(verb, world.now() - nanos);
+        return machine.scripts().hasFailedSince(verb, world.now() - nanos);
     }
 
     /**
@@ -109,10 +112,10 @@ final class DocumentedWaits {
      */
     private boolean awaitsMonitor(Group group, Machine machine) {
         for (Monitor monitor : world.checks().rules().monitors()) {
-            boolean exhausted = machine.scripts().deaths(group.name()) > monitor.restarts();
+            boolean exhausted = machine.scripts().crashCount(group.name()) > monitor.restarts();
             long wait = monitor.interval().toNanos() * monitor.fall() + (exhausted ? RETRY : 0);
             if (monitor.group().equals(group.name())
-                    && machine.scripts().diedSince(group.name(), world.now() - wait)) {
+                    && machine.scripts().hasCrashedSince(group.name(), world.now() - wait)) {
                 return true;
             }
         }

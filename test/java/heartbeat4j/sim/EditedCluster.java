@@ -42,7 +42,7 @@ final class EditedCluster {
                         random,
                         faults,
                         TIMING,
-                        ClusterSetup.ours(Failback.OFF, 5, 0),
+                        ClusterSetup.heartbeat4jOnly(Failback.OFF, 5, 0),
                         first.adapt(lines),
                         sabotage,
                         Method.CRC,
@@ -76,7 +76,7 @@ final class EditedCluster {
     }
 
     void run(long seconds) {
-        world.agenda().runUntil(world.now() + seconds * Time.SECOND);
+        world.scheduler().runUntil(world.now() + seconds * Time.SECOND);
     }
 
     /** Returns whether the condition has come true within that time. */
@@ -97,7 +97,7 @@ final class EditedCluster {
     }
 
     /** Empty if all members have loaded the file, see no obstacle, and run each line once. */
-    Optional<String> missing(ClusterFile file) {
+    Optional<String> unmetCondition(ClusterFile file) {
         for (Machine machine : machines(file)) {
             if (!machine.daemonRuns()
                     || !machine.loadedFile().equals(Optional.of(file))

@@ -15,27 +15,27 @@ import java.util.Optional;
 record EngineProgram(Engine engine) implements NodeProgram {
     @Override
     public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
-        engine.packetArrived(now, packet, link, sender);
+        engine.onPacket(now, packet, link, sender);
     }
 
     @Override
     public void timePassed(Moment now) {
-        engine.timePassed(now);
+        engine.onTimePassed(now);
     }
 
     @Override
     public void scriptFinished(Moment now, JobId job, ScriptResult result) {
-        engine.scriptFinished(now, job, result);
+        engine.onScriptFinished(now, job, result);
     }
 
     @Override
-    public void operatorAsked(Moment now, RequestId request, Event.OperatorCommand order) {
-        engine.operatorCommand(now, request, order);
+    public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {
+        engine.onOperatorCommand(now, request, command);
     }
 
     @Override
-    public void shutdownAsked(Moment now, String why) {
-        engine.requestShutdown(now, why);
+    public void requestShutdown(Moment now, String reason) {
+        engine.requestShutdown(now, reason);
     }
 
     @Override
@@ -44,8 +44,8 @@ record EngineProgram(Engine engine) implements NodeProgram {
     }
 
     @Override
-    public boolean ended() {
-        return engine.ended();
+    public boolean hasEnded() {
+        return engine.hasEnded();
     }
 
     @Override

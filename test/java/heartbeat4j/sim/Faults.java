@@ -61,7 +61,7 @@ record Faults(
                     0,
                     0);
 
-    static Faults drawn(Random random, long deadtime) {
+    static Faults draw(Random random, long deadtime) {
         return new Faults(
                 1 + random.nextInt(2),
                 sometimes(random, 0.5) * random.nextDouble() * 0.3,
@@ -91,7 +91,7 @@ record Faults(
      * a fault of heartbeat4j. With slower scripts, Heartbeat 3 hands over groups that its own
      * takeover script is still starting.
      */
-    Faults calm() {
+    Faults withoutFailures() {
         return new Faults(
                 links,
                 0,
@@ -142,7 +142,7 @@ record Faults(
                 driftPartsPerMillion);
     }
 
-    boolean harmless() {
+    boolean isHarmless() {
         return crashMean + daemonCrashMean + cutMean + pauseMean + suspendMean == 0
                 && loss + duplicates + flips + replays + scriptFails + scriptHangs + scriptLies
                         == 0;

@@ -20,13 +20,13 @@ final class FenceCommandChaos {
     }
 
     void begin() {
-        plan(this::fence);
-        plan(this::powerOff);
+        schedule(this::fence);
+        schedule(this::powerOff);
     }
 
-    private void plan(Runnable command) {
+    private void schedule(Runnable command) {
         if (random.nextInt(ONE_IN) == 0) {
-            world.agenda().nowAndThen(random, 6 * deadtime(), () -> !healed, command);
+            world.scheduler().repeatRandomly(random, 6 * deadtime(), () -> !healed, command);
         }
     }
 
@@ -36,17 +36,17 @@ final class FenceCommandChaos {
 
     /** Any node may be named; the daemon refuses itself, and everything without a device. */
     private void fence() {
-        Machine asked = any(world.machines());
+        Machine machine = any(world.machines());
         Machine victim = any(world.machines());
-        world.trace(asked.name(), "OPERATOR fences " + victim.name());
-        asked.order(new OperatorCommand.Fence(victim.name()));
+        world.trace(machine.name(), "OPERATOR fences " + victim.name());
+        machine.submitCommand(new OperatorCommand.Fence(victim.name()));
     }
 
     private void powerOff() {
         Machine victim = any(world.machines());
         world.trace(victim.name(), "OPERATOR powers it off");
         victim.powerCut();
-        world.agenda().in(random.nextLong(3 * deadtime()), () -> confirm(victim));
+        world.scheduler().schedule(random.nextLong(3 * deadtime()), () -> confirm(victim));
     }
 
     /**
@@ -59,14 +59,15 @@ final class FenceCommandChaos {
         }
         victim.powerCut();
         boolean everywhere = random.nextBoolean();
-        for (Machine asked : everywhere ? world.others(victim) : List.of(any(world.machines()))) {
-            if (asked.attentive()) {
+        for (Machine machine : everywhere ? world.others(victim) : List.of(any(world.machines()))) {
+            if (machine.isResponsive()) {
                 world.trace(
-                        asked.name(), "OPERATOR confirms that %s is off".formatted(victim.name()));
-                asked.order(new OperatorCommand.ConfirmFence(victim.name()));
+                        machine.name(),
+                        "OPERATOR confirms that %s is off".formatted(victim.name()));
+                machine.submitCommand(new OperatorCommand.ConfirmFence(victim.name()));
             }
         }
-        world.fenced(victim);
+        world.onFenced(victim);
     }
 
     private long deadtime() {

@@ -16,10 +16,10 @@ import java.util.function.ToLongBiFunction;
  */
 final class FenceSafety {
     /** Allows for clock drift. */
-    private static final double EXACT = 0.998;
+    private static final double DRIFT_FACTOR = 0.998;
 
     private final World world;
-    private final ActivityHistory attention;
+    private final ActivityHistory history;
     private final ToLongBiFunction<Machine, Machine> silence;
     private final Map<Integer, Long> begun = new TreeMap<>();
     private final Map<Integer, Long> ended = new TreeMap<>();
@@ -30,17 +30,16 @@ final class FenceSafety {
      *
      * @param silence how long the first machine has had no evidence that the second is alive
      */
-    FenceSafety(
-            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
+    FenceSafety(World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
-        this.attention = attention;
+        this.history = history;
         this.silence = silence;
     }
 
-    void begins(Machine by, Machine victim, String reason) {
+    void onAttemptStarted(Machine by, Machine victim, String reason) {
         if (reason.equals(FenceLog.REASON_DEAD)) {
             requireEvidence(by, victim);
-            requireTurn(by, victim);
+            requireFenceDelay(by, victim);
         }
         begun.put(by.index(), world.now());
         attempts++;
@@ -51,13 +50,13 @@ final class FenceSafety {
         return attempts;
     }
 
-    void ends(Machine by) {
+    void onAttemptEnded(Machine by) {
         begun.remove(by.index());
         ended.put(by.index(), world.now());
     }
 
     private void requireEvidence(Machine by, Machine victim) {
-        long deadtime = (long) (world.timing().deadtime().toNanos() * EXACT);
+        long deadtime = (long) (world.timing().deadtime().toNanos() * DRIFT_FACTOR);
         require(
                 silence.applyAsLong(by, victim) >= deadtime,
                 "%s resets %s at %s s, heard %s s before",
@@ -66,27 +65,27 @@ final class FenceSafety {
                 Time.text(world.now()),
                 Time.text(silence.applyAsLong(by, victim)));
         require(
-                !attention.wasLate(by, world.now() - deadtime),
+                !history.hasStalledSince(by, world.now() - deadtime),
                 "%s resets %s at %s s, and was late itself within the last deadtime",
                 by.name(),
                 victim.name(),
                 Time.text(world.now()));
     }
 
-    private void requireTurn(Machine by, Machine victim) {
+    private void requireFenceDelay(Machine by, Machine victim) {
         long delay = world.fences().orElseThrow().delay();
         Long other = begun.get(victim.index());
-        if (delay == 0 || world.cast().council() || other == null) {
+        if (delay == 0 || world.clusterSetup().isMultiNode() || other == null) {
             return;
         }
         long here = silence.applyAsLong(by, victim);
         long there = silence.applyAsLong(victim, by);
-        if (!undisturbed(by, here) || !undisturbed(victim, there)) {
+        if (!isUndisturbed(by, here) || !isUndisturbed(victim, there)) {
             return;
         }
         long apart = world.now() - other;
         long least =
-                (long) (delay * EXACT)
+                (long) (delay * DRIFT_FACTOR)
                         - Math.abs(here - there)
                         - world.timing().keepalive().toNanos();
         require(
@@ -101,11 +100,11 @@ final class FenceSafety {
     /**
      * Whether the daemon has had no restart, stall or finished fence attempt during the silence.
      */
-    private boolean undisturbed(Machine machine, long silent) {
+    private boolean isUndisturbed(Machine machine, long silent) {
         long since = world.now() - silent;
         return machine.daemonRuns()
                 && machine.startedAt() < since
                 && ended.getOrDefault(machine.index(), Long.MIN_VALUE) < since
-                && !attention.wasAway(machine, since, world.now());
+                && !history.wasUnresponsive(machine, since, world.now());
     }
 }

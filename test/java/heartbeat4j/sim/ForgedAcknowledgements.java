@@ -20,13 +20,13 @@ final class ForgedAcknowledgements {
         this.forger = forger;
     }
 
-    private boolean forged() {
+    private boolean isActive() {
         return world.sabotage() == Sabotage.DEAF_NODE_SAYS_THAT_IT_HEARS;
     }
 
     /** Records the sender's latest heartbeat. */
-    void overhear(int from, byte[] packet) {
-        if (forged()) {
+    void recordSent(int from, byte[] packet) {
+        if (isActive()) {
             Forger.read(packet)
                     .filter(message -> message.body() instanceof Body.Status)
                     .ifPresent(message -> newest.put(from, message.header()));
@@ -34,27 +34,28 @@ final class ForgedAcknowledgements {
     }
 
     /** Returns the packet unchanged unless this sabotage is active. */
-    byte[] between(int to, byte[] packet) {
-        return forged() && newest.containsKey(to)
-                ? forger.changed(packet, message -> hearing(newest.get(to), message))
+    byte[] forge(int to, byte[] packet) {
+        return isActive() && newest.containsKey(to)
+                ? forger.rewrite(packet, message -> withAcknowledgement(newest.get(to), message))
                 : packet;
     }
 
-    private static Message hearing(Message.Header beat, Message message) {
+    private static Message withAcknowledgement(Message.Header beat, Message message) {
         if (!(message.body() instanceof Body.Status status) || status.claim().isEmpty()) {
             return message;
         }
-        Body.Claim said = status.claim().get();
-        Body.Claim hearing =
-                new Body.Claim(said.holdings(), said.stable(), beat.generation(), beat.sequence());
+        Body.Claim original = status.claim().get();
+        Body.Claim forged =
+                new Body.Claim(
+                        original.holdings(), original.stable(), beat.generation(), beat.sequence());
         return new Message(
                 message.header(),
                 new Body.Status(
                         status.state(),
                         status.deadtimeMillis(),
                         status.protocol(),
-                        Optional.of(hearing),
-                        status.ownership().map(voice -> hearing(beat, voice)),
+                        Optional.of(forged),
+                        status.ownership().map(voice -> withAcknowledgement(beat, voice)),
                         status.addresses(),
                         status.health(),
                         status.fence(),
@@ -66,10 +67,15 @@ final class ForgedAcknowledgements {
                 message.extra());
     }
 
-    private static OwnershipReport hearing(Message.Header beat, OwnershipReport said) {
+    private static OwnershipReport withAcknowledgement(
+            Message.Header beat, OwnershipReport original) {
         OwnershipReport.Echo echo =
                 new OwnershipReport.Echo(beat.source(), beat.generation(), beat.sequence());
         return new OwnershipReport(
-                said.ready(), said.quorate(), said.voteTimeout(), List.of(echo), said.entries());
+                original.ready(),
+                original.quorate(),
+                original.voteTimeout(),
+                List.of(echo),
+                original.entries());
     }
 }

@@ -16,26 +16,26 @@ final class ForgedHealth {
     }
 
     /** Returns the packet unchanged unless this sabotage is active. */
-    byte[] of(byte[] packet) {
+    byte[] forge(byte[] packet) {
         boolean forged =
                 world.sabotage() == Sabotage.HEALTH_IS_NOT_TOLD
                         || world.sabotage() == Sabotage.POINTS_ARE_NOT_TOLD;
-        return forged ? forger.changed(packet, this::well) : packet;
+        return forged ? forger.rewrite(packet, this::asHealthy) : packet;
     }
 
-    private Message well(Message message) {
+    private Message asHealthy(Message message) {
         if (!(message.body() instanceof Body.Status status)) {
             return message;
         }
-        HealthReport said = status.health();
+        HealthReport original = status.health();
         boolean checks = world.sabotage() == Sabotage.POINTS_ARE_NOT_TOLD;
-        HealthReport well =
+        HealthReport healthy =
                 new HealthReport(
-                        checks ? said.health() : 0,
-                        said.failedStarts(),
-                        said.tiebreakWait(),
-                        checks ? HealthPenalty.NONE : said.penalty(),
-                        !checks && said.undecided());
-        return new Message(message.header(), status.withHealth(well), message.extra());
+                        checks ? original.health() : 0,
+                        original.failedStarts(),
+                        original.tiebreakWait(),
+                        checks ? HealthPenalty.NONE : original.penalty(),
+                        !checks && original.undecided());
+        return new Message(message.header(), status.withHealth(healthy), message.extra());
     }
 }

@@ -25,17 +25,18 @@ final class ForgedVotes {
     }
 
     /** Returns the packet unchanged unless a vote sabotage applies to this sender. */
-    byte[] between(int from, int to, byte[] packet) {
+    byte[] forge(int from, int to, byte[] packet) {
         if (world.sabotage() == Sabotage.VOTE_IS_FREED_EARLY) {
-            return forger.changed(packet, message -> with(message, ForgedVotes::impatient));
+            return forger.rewrite(
+                    packet, message -> with(message, ForgedVotes::withShortVoteTimeout));
         }
         NodeName receiver = world.machines().get(to).name();
-        return gives(world.machines().get(from))
-                ? forger.changed(packet, message -> with(message, v -> votingFor(receiver, v)))
+        return votesForEveryNode(world.machines().get(from))
+                ? forger.rewrite(packet, message -> with(message, v -> votingFor(receiver, v)))
                 : packet;
     }
 
-    private boolean gives(Machine voter) {
+    private boolean votesForEveryNode(Machine voter) {
         return switch (world.sabotage()) {
             case VOTE_IS_GIVEN_TWICE -> true;
             case VOTE_IS_FORGOTTEN_AT_RESTART ->
@@ -66,30 +67,32 @@ final class ForgedVotes {
                 : message;
     }
 
-    private static OwnershipReport impatient(OwnershipReport voice) {
+    private static OwnershipReport withShortVoteTimeout(OwnershipReport report) {
         return new OwnershipReport(
-                voice.ready(),
-                voice.quorate(),
+                report.ready(),
+                report.quorate(),
                 Duration.ofMillis(1),
-                voice.echoes(),
-                voice.entries());
+                report.echoes(),
+                report.entries());
     }
 
-    private OwnershipReport votingFor(NodeName receiver, OwnershipReport voice) {
-        List<OwnershipReport.Entry> words =
-                world.groups().stream().map(g -> word(voice, g.name(), receiver)).toList();
+    private OwnershipReport votingFor(NodeName receiver, OwnershipReport report) {
+        List<OwnershipReport.Entry> entries =
+                world.groups().stream()
+                        .map(g -> entryVotingFor(report, g.name(), receiver))
+                        .toList();
         return new OwnershipReport(
-                voice.ready(), voice.quorate(), voice.voteTimeout(), voice.echoes(), words);
+                report.ready(), report.quorate(), report.voteTimeout(), report.echoes(), entries);
     }
 
-    private static OwnershipReport.Entry word(
-            OwnershipReport voice, GroupName group, NodeName receiver) {
-        Optional<OwnershipReport.Entry> said =
-                voice.entries().stream().filter(word -> word.group().equals(group)).findFirst();
+    private static OwnershipReport.Entry entryVotingFor(
+            OwnershipReport report, GroupName group, NodeName receiver) {
+        Optional<OwnershipReport.Entry> original =
+                report.entries().stream().filter(entry -> entry.group().equals(group)).findFirst();
         return new OwnershipReport.Entry(
                 group,
-                said.map(OwnershipReport.Entry::stance).orElse(OwnershipReport.Stance.IDLE),
+                original.map(OwnershipReport.Entry::stance).orElse(OwnershipReport.Stance.IDLE),
                 Optional.of(receiver),
-                said.flatMap(OwnershipReport.Entry::handover));
+                original.flatMap(OwnershipReport.Entry::handover));
     }
 }

@@ -20,16 +20,16 @@ final class Forger {
     private record Newest(Generation generation, long sequence) {}
 
     private final Keyring keyring;
-    private final EncodingOptions sending;
+    private final EncodingOptions encodingOptions;
     private final Map<Integer, Newest> newest = new TreeMap<>();
 
-    Forger(Keyring keyring, EncodingOptions sending) {
+    Forger(Keyring keyring, EncodingOptions encodingOptions) {
         this.keyring = keyring;
-        this.sending = sending;
+        this.encodingOptions = encodingOptions;
     }
 
     /** Records the sender's latest generation and sequence number. */
-    void overhear(int from, byte[] packet) {
+    void recordSent(int from, byte[] packet) {
         read(packet)
                 .map(Message::header)
                 .filter(header -> header.sequence() > 0)
@@ -37,7 +37,7 @@ final class Forger {
     }
 
     /** Returns the same message with its sender's next sequence number. */
-    byte[] renumbered(int from, byte[] packet) {
+    byte[] renumber(int from, byte[] packet) {
         Optional<Message> message = read(packet).filter(m -> m.header().sequence() > 0);
         if (message.isEmpty()) {
             return packet;
@@ -45,16 +45,16 @@ final class Forger {
         Newest next = newest.get(from);
         newest.put(from, new Newest(next.generation(), next.sequence() + 1));
         Message renumbered = with(message.get(), next.generation(), next.sequence() + 1);
-        return sealed(renumbered).orElse(packet);
+        return seal(renumbered).orElse(packet);
     }
 
     /** Applies a change to the message and signs the result. */
-    byte[] changed(byte[] packet, UnaryOperator<Message> change) {
-        return read(packet).map(change).flatMap(this::sealed).orElse(packet);
+    byte[] rewrite(byte[] packet, UnaryOperator<Message> change) {
+        return read(packet).map(change).flatMap(this::seal).orElse(packet);
     }
 
-    private Optional<byte[]> sealed(Message message) {
-        return PacketCodec.encode(MessageCodec.encode(message), sending, keyring::sign)
+    private Optional<byte[]> seal(Message message) {
+        return PacketCodec.encode(MessageCodec.encode(message), encodingOptions, keyring::sign)
                         instanceof Encoded.Body(byte[] body)
                 ? Optional.of(Envelope.seal(body, keyring.sign(body)))
                 : Optional.empty();

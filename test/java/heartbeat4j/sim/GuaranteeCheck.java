@@ -38,26 +38,26 @@ final class GuaranteeCheck {
     private static final class Overlap {
         final Machine taker;
         final Machine owner;
-        final ResourceSlot place;
+        final ResourceSlot slot;
 
         /** Time since its cause ended in which neither host worked on a stop. */
         long idleNanos;
 
-        Overlap(Machine taker, Machine owner, ResourceSlot place) {
+        Overlap(Machine taker, Machine owner, ResourceSlot slot) {
             this.taker = taker;
             this.owner = owner;
-            this.place = place;
+            this.slot = slot;
         }
 
-        boolean ended() {
-            return !taker.scripts().active().contains(place)
-                    || !owner.scripts().active().contains(place);
+        boolean hasEnded() {
+            return !taker.scripts().active().contains(slot)
+                    || !owner.scripts().active().contains(slot);
         }
     }
 
     private final World world;
     private final Reception reception;
-    private final ActivityHistory attention;
+    private final ActivityHistory history;
     private final Heartbeat3Faults heartbeat3;
     private final long keepalive;
     private final long deadtime;
@@ -68,16 +68,16 @@ final class GuaranteeCheck {
     GuaranteeCheck(
             World world,
             Reception reception,
-            ActivityHistory attention,
+            ActivityHistory history,
             Heartbeat3Faults heartbeat3) {
         this.world = world;
         this.reception = reception;
-        this.attention = attention;
+        this.history = history;
         this.heartbeat3 = heartbeat3;
         this.keepalive = world.timing().keepalive().toNanos();
         this.deadtime = world.timing().deadtime().toNanos();
         this.voteTimeout = MajoritySafety.voteTimeout(world.timing());
-        world.agenda().in(keepalive, this::tick);
+        world.scheduler().schedule(keepalive, this::tick);
     }
 
     Coverage coverage() {
@@ -85,75 +85,77 @@ final class GuaranteeCheck {
     }
 
     /** A start script is launched. */
-    void starts(Machine taker, ResourceSlot place) {
+    void onStartLaunched(Machine taker, ResourceSlot slot) {
         for (Machine owner : world.others(taker)) {
-            if (owner.scripts().active().contains(place)
-                    && !taker.scripts().runs(place)
-                    && applies(taker, owner, place)) {
+            if (owner.scripts().active().contains(slot)
+                    && !taker.scripts().runs(slot)
+                    && applies(taker, owner, slot)) {
                 require(
-                        mayBegin(taker, owner, place)
-                                || heartbeat3.explains(taker, owner, place.group()),
+                        mayBegin(taker, owner, slot)
+                                || heartbeat3.explains(taker, owner, slot.group()),
                         "row %s: %s starts %s at %s s while it is active on %s",
                         Row.of(world),
                         taker.name(),
-                        place.resource(),
+                        slot.resource(),
                         Time.text(world.now()),
                         owner.name());
-                overlaps.add(new Overlap(taker, owner, place));
+                overlaps.add(new Overlap(taker, owner, slot));
             }
         }
     }
 
     private void tick() {
-        overlaps.removeIf(Overlap::ended);
+        overlaps.removeIf(Overlap::hasEnded);
         for (Overlap overlap : overlaps) {
             require(
                     mayLast(overlap) || heartbeat3.neverYields(),
                     "row %s: %s is still active on %s and %s at %s s, and neither stops it",
                     Row.of(world),
-                    overlap.place.resource(),
+                    overlap.slot.resource(),
                     overlap.owner.name(),
                     overlap.taker.name(),
                     Time.text(world.now()));
         }
         world.machines().forEach(this::sample);
-        world.agenda().in(keepalive, this::tick);
+        world.scheduler().schedule(keepalive, this::tick);
     }
 
     // ---- the guarantee table ----
 
     /** Whether the table's assumptions hold and the resource is meant for one node at a time. */
-    private boolean applies(Machine taker, Machine owner, ResourceSlot place) {
-        return !world.lies(place.group())
-                && !place.runsPerNode(world.groups())
+    private boolean applies(Machine taker, Machine owner, ResourceSlot slot) {
+        return !world.hasUnreliableStatus(slot.group())
+                && !slot.runsPerNode(world.groups())
                 && !(Row.of(world) == Row.WATCHDOG
-                        && (watchdogPaused(owner) || watchdogPaused(taker) || unguarded(owner)));
+                        && (wasWatchdogPaused(owner)
+                                || wasWatchdogPaused(taker)
+                                || isUnguarded(owner)));
     }
 
     /** The watchdog has stopped, and the daemon that stands in for it was hung or dead since. */
-    private boolean unguarded(Machine owner) {
+    private boolean isUnguarded(Machine owner) {
         return owner.watchdog().stoppedAt().stream()
-                .anyMatch(since -> attention.wasAway(owner, since, world.now()));
+                .anyMatch(since -> history.wasUnresponsive(owner, since, world.now()));
     }
 
-    private boolean watchdogPaused(Machine machine) {
-        return attention.wasSuspended(
+    private boolean wasWatchdogPaused(Machine machine) {
+        return history.wasSuspended(
                 machine, world.now() - WatchdogTiming.of(world.timing()).takeoverWait().toNanos());
     }
 
-    private boolean mayBegin(Machine taker, Machine owner, ResourceSlot place) {
+    private boolean mayBegin(Machine taker, Machine owner, ResourceSlot slot) {
         // Either node may be the one that took over, while the other was still starting its line.
         boolean ownerLost =
-                reception.missed(taker, owner, world.now() - deadtime)
+                reception.hasTimedOutSince(taker, owner, world.now() - deadtime)
                         || isRemovedAndSilent(taker, owner);
         boolean takerLost =
-                reception.missed(owner, taker, world.now() - deadtime)
-                        && taker.startedAt() < attention.startedAt(owner, place);
+                reception.hasTimedOutSince(owner, taker, world.now() - deadtime)
+                        && taker.startedAt() < history.startedAt(owner, slot);
         return switch (Row.of(world)) {
             case FENCING, WATCHDOG -> false;
             case QUORUM ->
-                    (ownerLost && (hungOrDead(owner, place) || stillStopping(owner, place)))
-                            || (takerLost && justThawed(taker))
+                    (ownerLost && (isHungOrDead(owner, slot) || isStillStopping(owner, slot)))
+                            || (takerLost && hasJustThawed(taker))
                             || ((ownerLost || takerLost) && bothReachTiebreaker());
             case PLAIN -> ownerLost || takerLost;
         };
@@ -164,7 +166,7 @@ final class GuaranteeCheck {
      * node is lost if its daemon is dead, or has sent no heartbeat for deadtime.
      */
     private boolean isRemovedAndSilent(Machine taker, Machine owner) {
-        return !(owner.daemonRuns() && reception.sends(owner))
+        return !(owner.daemonRuns() && reception.isSending(owner))
                 && taker.loadedFile().filter(it -> !it.nodes().contains(owner.name())).isPresent();
     }
 
@@ -173,14 +175,14 @@ final class GuaranteeCheck {
         Machine taker = overlap.taker;
         Machine owner = overlap.owner;
         boolean apart =
-                reception.missed(taker, owner, world.now() - keepalive)
-                        || reception.missed(owner, taker, world.now() - keepalive);
-        if (hungOrDead(owner, overlap.place)
-                || hungOrDead(taker, overlap.place)
+                reception.hasTimedOutSince(taker, owner, world.now() - keepalive)
+                        || reception.hasTimedOutSince(owner, taker, world.now() - keepalive);
+        if (isHungOrDead(owner, overlap.slot)
+                || isHungOrDead(taker, overlap.slot)
                 || (apart && (Row.of(world) == Row.PLAIN || bothReachTiebreaker()))) {
             overlap.idleNanos = 0;
-        } else if (!attention.stops(owner, overlap.place)
-                && !attention.stops(taker, overlap.place)) {
+        } else if (!history.isStoppingResource(owner, overlap.slot)
+                && !history.isStoppingResource(taker, overlap.slot)) {
             overlap.idleNanos += keepalive;
         }
         // Each direction can lose heartbeats for almost deadtime without being cut.
@@ -190,18 +192,20 @@ final class GuaranteeCheck {
     // ---- terms of the table ----
 
     /** A dead daemon is replaced when its successor has had the time to ask for votes. */
-    private boolean hungOrDead(Machine machine, ResourceSlot place) {
+    private boolean isHungOrDead(Machine machine, ResourceSlot slot) {
         long startup = world.timing().initdead().toNanos() + voteTimeout;
-        return attention.wasAway(machine, world.now() - keepalive, world.now())
-                || justThawed(machine)
-                || (attention.orphan(machine, place) && world.now() < machine.bornAt() + startup);
+        return history.wasUnresponsive(machine, world.now() - keepalive, world.now())
+                || hasJustThawed(machine)
+                || (history.isOrphan(machine, slot)
+                        && world.now() < machine.generationStartedAt() + startup);
     }
 
     /**
-     * Whether a VM pause has just ended: its clock stood still, so its votes have yet to expire.
+     * Whether a VM pause has just ended. The machine's clock was stopped, so its votes have yet to
+     * expire.
      */
-    private boolean justThawed(Machine machine) {
-        return attention.wasFrozen(machine, world.now() - voteTimeout / 2);
+    private boolean hasJustThawed(Machine machine) {
+        return history.wasFrozen(machine, world.now() - voteTimeout / 2);
     }
 
     /**
@@ -209,12 +213,12 @@ final class GuaranteeCheck {
      * sends none is silent rather than unreachable. Voters must have left it half a vote timeout
      * for the stop.
      */
-    private boolean stillStopping(Machine owner, ResourceSlot place) {
+    private boolean isStillStopping(Machine owner, ResourceSlot slot) {
 
         long due = world.now() - voteTimeout / 2 + keepalive;
-        return attention.stops(owner, place)
-                && (!world.cast().council() || attention.beganStopBy(owner, place, due))
-                && (reception.sends(owner) || world.bySides());
+        return history.isStoppingResource(owner, slot)
+                && (!world.clusterSetup().isMultiNode() || history.beganStopBy(owner, slot, due))
+                && (reception.isSending(owner) || world.mayUseHeartbeat3Protocol());
     }
 
     private boolean bothReachTiebreaker() {
@@ -224,7 +228,7 @@ final class GuaranteeCheck {
                                 world.tiebreaker().addresses().stream()
                                         .anyMatch(
                                                 it ->
-                                                        world.pings().answered(machine, it)
+                                                        world.pings().lastReplyAt(machine, it)
                                                                 > world.now() - voteTimeout));
     }
 
@@ -232,7 +236,9 @@ final class GuaranteeCheck {
 
     private void sample(Machine owner) {
         for (Machine peer : world.machines()) {
-            if (peer != owner && peer.attentive() && reception.missed(peer, owner, world.now())) {
+            if (peer != owner
+                    && peer.isResponsive()
+                    && reception.hasTimedOutSince(peer, owner, world.now())) {
                 owner.scripts()
                         .active()
                         .forEach(it -> coverage = coverage.plus(verdict(peer, owner, it)));
@@ -240,10 +246,10 @@ final class GuaranteeCheck {
         }
     }
 
-    private Coverage verdict(Machine taker, Machine owner, ResourceSlot place) {
-        if (!applies(taker, owner, place)) {
+    private Coverage verdict(Machine taker, Machine owner, ResourceSlot slot) {
+        if (!applies(taker, owner, slot)) {
             return Coverage.EXCLUDED;
         }
-        return mayBegin(taker, owner, place) ? Coverage.EXEMPT : Coverage.CHECKED;
+        return mayBegin(taker, owner, slot) ? Coverage.EXEMPT : Coverage.CHECKED;
     }
 }

@@ -17,9 +17,10 @@ final class Haresources {
     private final List<NodeName> owners;
     private int added;
 
-    Haresources(Random random, ClusterSetup cast) {
+    Haresources(Random random, ClusterSetup clusterSetup) {
         this.random = random;
-        this.owners = cast.names().subList(0, cast.size() - cast.witnesses());
+        this.owners =
+                clusterSetup.names().subList(0, clusterSetup.size() - clusterSetup.witnesses());
     }
 
     /**
@@ -27,7 +28,7 @@ final class Haresources {
      *
      * @param addressOnTwoNodes lines of different nodes name one address
      */
-    List<Group> drawn(boolean addressOnTwoNodes) {
+    List<Group> draw(boolean addressOnTwoNodes) {
         int first = random.nextInt(owners.size());
         String one = owners.get(first).text();
         String other = owners.get((first + 1) % owners.size()).text();
@@ -63,7 +64,7 @@ final class Haresources {
     /**
      * The file after one edit. A line is named after its first resource, so most edits rename one.
      */
-    List<Group> edited(List<Group> file) {
+    List<Group> edit(List<Group> file) {
         List<Group> lines = new ArrayList<>(file);
         int at = random.nextInt(lines.size());
         Group line = lines.remove(at);
@@ -74,7 +75,7 @@ final class Haresources {
         boolean shares =
                 lines.stream()
                         .flatMap(it -> it.resources().stream())
-                        .anyMatch(it -> resources.stream().anyMatch(it::same));
+                        .anyMatch(it -> resources.stream().anyMatch(it::isSameAs));
         switch (random.nextInt(shares ? 2 : 7)) {
             case 0 -> resources.addFirst(Resource.parse("198.51.100." + ++added));
             case 1 -> resources.add(Resource.parse("service" + ++added));
@@ -100,7 +101,7 @@ final class Haresources {
      *
      * @param resource the edit applies to this resource, or to its line
      */
-    List<Group> regrouped(List<Group> file, Resource resource) {
+    List<Group> regroup(List<Group> file, Resource resource) {
         Group from =
                 file.stream()
                         .filter(it -> it.resources().contains(resource))
@@ -135,7 +136,7 @@ final class Haresources {
         return file.stream()
                 .filter(it -> !it.equals(line))
                 .flatMap(it -> it.resources().stream())
-                .anyMatch(it -> line.resources().stream().anyMatch(it::same));
+                .anyMatch(it -> line.resources().stream().anyMatch(it::isSameAs));
     }
 
     private static Group line(NodeName node, List<Resource> resources) {

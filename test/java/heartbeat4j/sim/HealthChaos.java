@@ -28,7 +28,7 @@ final class HealthChaos {
 
     private final World world;
     private final Random random;
-    private final Random cables;
+    private final Random interfaceRandom;
     private boolean healed;
 
     HealthChaos(World world, long seed) {
@@ -36,12 +36,15 @@ final class HealthChaos {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 6);
         boolean drawn = random.nextInt(ONE_IN) == 0;
         if (drawn || world.sabotage().breaksHealth()) {
-            world.watch(rules(), world.timing().keepalive().toNanos() * (1 + random.nextInt(3)));
+            world.setHealthChecks(
+                    rules(), world.timing().keepalive().toNanos() * (1 + random.nextInt(3)));
         }
-        this.cables = new Random(seed * 0x9E3779B97F4A7C15L + 12);
-        if (cables.nextInt(ONE_IN) == 0 && !world.sabotage().breaksHealth()) {
+        this.interfaceRandom = new Random(seed * 0x9E3779B97F4A7C15L + 12);
+        if (interfaceRandom.nextInt(ONE_IN) == 0 && !world.sabotage().breaksHealth()) {
             GroupName one = world.groups().getFirst().name();
-            world.checks().watchInterface("eth0", cables.nextBoolean() ? List.of(one) : List.of());
+            world.checks()
+                    .watchInterface(
+                            "eth0", interfaceRandom.nextBoolean() ? List.of(one) : List.of());
         }
     }
 
@@ -72,25 +75,26 @@ final class HealthChaos {
     }
 
     /** Whether this run has any health check. */
-    boolean present() {
+    boolean isEnabled() {
         return !world.checks().checks().isEmpty();
     }
 
     void begin() {
-        if (present()) {
+        if (isEnabled()) {
             long mean = deadtime() * (1 + random.nextInt(8));
-            world.agenda().nowAndThen(random, mean, () -> !healed, this::befall);
+            world.scheduler().repeatRandomly(random, mean, () -> !healed, this::changeRandomCheck);
         }
     }
 
     /** Changes one check on one machine, or on all at once, as when a shared router fails. */
-    private void befall() {
+    private void changeRandomCheck() {
         Check check = world.checks().checks().get(random.nextInt(world.checks().checks().size()));
         Machine machine = world.machines().get(random.nextInt(world.machines().size()));
         boolean good = random.nextBoolean();
         for (Machine each : random.nextInt(4) == 0 ? world.machines() : List.of(machine)) {
             world.checks().set(each, check.name(), good);
-            boolean carriesHeartbeats = cables.nextBoolean() && !world.faults().harmless();
+            boolean carriesHeartbeats =
+                    interfaceRandom.nextBoolean() && !world.faults().isHarmless();
             if (!good && check.name().text().equals("eth0") && carriesHeartbeats) {
                 isolate(each);
             }
@@ -100,7 +104,7 @@ final class HealthChaos {
 
     /** Cuts the machine off, as if its heartbeats used the failed interface. */
     private void isolate(Machine machine) {
-        long until = world.now() + (long) (deadtime() * 5 * cables.nextDouble());
+        long until = world.now() + (long) (deadtime() * 5 * interfaceRandom.nextDouble());
         for (Machine other : world.others(machine)) {
             for (int link = 0; link < world.linkCount(); link++) {
                 world.network().cut(machine.index(), other.index(), link, until);
@@ -122,43 +126,44 @@ final class HealthChaos {
     }
 
     /** The time that health checks add to the liveness bound. */
-    long longer() {
-        return present() ? world.checks().longest() : 0;
+    long extraLivenessNanos() {
+        return isEnabled() ? world.checks().reactionNanosMax() : 0;
     }
 
     /** Verifies placement when some checks fail, then when all fail, then when all recover. */
-    void groupsFollow(Runnable awaitLiveness, long bound) {
-        if (!present() || !moves()) {
+    void verifyPlacement(Runnable awaitLiveness, long bound) {
+        if (!isEnabled() || !canMoveGroups()) {
             return;
         }
-        Map<GroupName, NodeName> before = places();
+        Map<GroupName, NodeName> before = owners();
         for (Machine machine : world.machines()) {
             for (Check check : world.checks().checks()) {
                 world.checks().set(machine, check.name(), random.nextBoolean());
             }
         }
         long end = world.now() + bound;
-        while (!allOnTheBest()) {
-            Verifier.require(world.now() < end, "not where it is fittest: %s", words());
-            pass(world.timing().keepalive().toNanos());
+        while (!areAllOnHealthiestNode()) {
+            Verifier.require(world.now() < end, "not where it is fittest: %s", describePlacement());
+            runFor(world.timing().keepalive().toNanos());
         }
         awaitLiveness.run();
-        Verifier.require(allOnTheBest(), "left where it was fittest: %s", words());
+        Verifier.require(
+                areAllOnHealthiestNode(), "left where it was fittest: %s", describePlacement());
         setAll(false);
-        pass(world.checks().longest() + deadtime());
+        runFor(world.checks().reactionNanosMax() + deadtime());
         awaitLiveness.run();
-        rest();
+        verifyNoMoves();
         setAll(true);
-        awaitHome(before, bound);
+        awaitFailback(before, bound);
         awaitLiveness.run();
     }
 
     /** Verifies that no group moves, except to its preferred node. */
-    private void rest() {
-        Map<GroupName, NodeName> resting = places();
+    private void verifyNoMoves() {
+        Map<GroupName, NodeName> resting = owners();
         for (long rested = 0; rested < deadtime() * 3; rested += deadtime() / 8) {
-            pass(deadtime() / 8);
-            Map<GroupName, NodeName> now = places();
+            runFor(deadtime() / 8);
+            Map<GroupName, NodeName> now = owners();
             for (Group group : world.groups()) {
                 NodeName at = now.get(group.name());
                 Verifier.require(
@@ -172,94 +177,97 @@ final class HealthChaos {
     }
 
     /** Whether health can move groups; a mixed pair in legacy mode has no handover. */
-    private boolean moves() {
-        return !world.cast().mixed() || !world.cast().failbacks().contains(Failback.LEGACY);
+    private boolean canMoveGroups() {
+        return !world.clusterSetup().hasHeartbeat3()
+                || !world.clusterSetup().failbacks().contains(Failback.LEGACY);
     }
 
-    private void pass(long nanos) {
-        world.agenda().runUntil(world.now() + nanos);
+    private void runFor(long nanos) {
+        world.scheduler().runUntil(world.now() + nanos);
     }
 
     /** Waits until the groups that were on their preferred node have failed back. */
-    private void awaitHome(Map<GroupName, NodeName> before, long bound) {
+    private void awaitFailback(Map<GroupName, NodeName> before, long bound) {
         long end = world.now() + bound;
         while (failsBack() && !home(before)) {
-            Verifier.require(world.now() < end, "not at home again: %s, was %s", places(), before);
-            pass(world.timing().keepalive().toNanos());
+            Verifier.require(world.now() < end, "not at home again: %s, was %s", owners(), before);
+            runFor(world.timing().keepalive().toNanos());
         }
     }
 
     /** A group fails back from Heartbeat 3 only if the heartbeat4j node's ha.cf says so. */
     private boolean failsBack() {
         int ours = world.kind(0) == NodeProgram.Kind.C ? 1 : 0;
-        return world.cast().failbacks().get(ours) != Failback.OFF;
+        return world.clusterSetup().failbacks().get(ours) != Failback.OFF;
     }
 
     private boolean home(Map<GroupName, NodeName> before) {
-        Map<GroupName, NodeName> now = places();
+        Map<GroupName, NodeName> now = owners();
         return world.groups().stream()
                 .filter(group -> home(group).equals(before.get(group.name())))
                 .allMatch(group -> home(group).equals(now.get(group.name())));
     }
 
     private NodeName home(Group group) {
-        return world.order(group).getFirst().name();
+        return world.eligibleOwners(group).getFirst().name();
     }
 
-    private Map<GroupName, NodeName> places() {
-        Map<GroupName, NodeName> places = new TreeMap<>();
+    private Map<GroupName, NodeName> owners() {
+        Map<GroupName, NodeName> owners = new TreeMap<>();
         for (Group group : world.groups()) {
             world.machines().stream()
                     .filter(machine -> machine.scripts().runsAll(group.name()))
-                    .forEach(machine -> places.put(group.name(), machine.name()));
+                    .forEach(machine -> owners.put(group.name(), machine.name()));
         }
-        return places;
+        return owners;
     }
 
     // ---- which node is healthiest ----
 
-    private boolean allOnTheBest() {
-        Map<GroupName, NodeName> places = places();
+    private boolean areAllOnHealthiestNode() {
+        Map<GroupName, NodeName> owners = owners();
         return world.groups().stream()
                 .allMatch(
                         group ->
-                                places.containsKey(group.name())
-                                        && best(group, world.machine(places.get(group.name()))));
+                                owners.containsKey(group.name())
+                                        && isHealthiest(
+                                                group, world.machine(owners.get(group.name()))));
     }
 
-    private boolean best(Group group, Machine owner) {
-        int here = points(owner, group);
-        return world.order(group).stream().noneMatch(other -> points(other, group) < here);
+    private boolean isHealthiest(Group group, Machine owner) {
+        int here = penalty(owner, group);
+        return world.eligibleOwners(group).stream()
+                .noneMatch(other -> penalty(other, group) < here);
     }
 
     /** In a pair the groups of one node move together, so the worst of them counts. */
-    private int points(Machine machine, Group group) {
+    private int penalty(Machine machine, Group group) {
         return world.groups().stream()
-                .filter(each -> each.equals(group) || together(each, group))
-                .mapToInt(each -> world.checks().points(machine, each))
+                .filter(each -> each.equals(group) || moveTogether(each, group))
+                .mapToInt(each -> world.checks().penalty(machine, each))
                 .max()
                 .orElseThrow();
     }
 
-    private boolean together(Group one, Group other) {
-        return !world.cast().council()
-                && !world.groupwise()
+    private boolean moveTogether(Group one, Group other) {
+        return !world.clusterSetup().isMultiNode()
+                && !world.movesGroupsAlone()
                 && one.preferred().equals(other.preferred());
     }
 
-    private String words() {
-        StringBuilder words = new StringBuilder();
+    private String describePlacement() {
+        StringBuilder text = new StringBuilder();
         for (Group group : world.groups()) {
-            words.append(group.name()).append(':');
-            for (Machine machine : world.order(group)) {
+            text.append(group.name()).append(':');
+            for (Machine machine : world.eligibleOwners(group)) {
                 boolean runs = machine.scripts().runsAny(group.name());
-                words.append(' ')
+                text.append(' ')
                         .append(machine.name())
                         .append(runs ? " runs it with " : " has ")
-                        .append(points(machine, group));
+                        .append(penalty(machine, group));
             }
-            words.append("; ");
+            text.append("; ");
         }
-        return words.toString();
+        return text.toString();
     }
 }

@@ -17,8 +17,8 @@ import java.util.OptionalInt;
 final class HealthSettings {
     private final List<Check> checks = new ArrayList<>();
     private final List<Monitor> monitors = new ArrayList<>();
-    private Optional<String> carrier = Optional.empty();
-    private List<GroupName> there = List.of();
+    private Optional<String> interfaceName = Optional.empty();
+    private List<GroupName> interfaceGroups = List.of();
     private Duration preemptDelay = Duration.ZERO;
     private Optional<String> failbackHours = Optional.empty();
 
@@ -27,8 +27,8 @@ final class HealthSettings {
             case "check" -> checks.add(check(words));
             // interface NAME GROUP...: the virtual IPs of these groups use that interface
             case "interface" -> {
-                carrier = Optional.of(words[1]);
-                there = Arrays.stream(words).skip(2).map(GroupName::new).toList();
+                interfaceName = Optional.of(words[1]);
+                interfaceGroups = Arrays.stream(words).skip(2).map(GroupName::new).toList();
             }
             case "monitor" -> monitors.add(monitor(words));
             case "preempt_delay" -> preemptDelay = Duration.ofSeconds(Integer.parseInt(words[1]));
@@ -77,7 +77,7 @@ final class HealthSettings {
     }
 
     void watchCarrier(SimulatedChecks watched) {
-        carrier.ifPresent(name -> watched.watchInterface(name, there));
+        interfaceName.ifPresent(name -> watched.watchInterface(name, interfaceGroups));
     }
 
     HealthRules rules() {

@@ -25,12 +25,12 @@ import heartbeat4j.core.resource.GroupName;
 final class Heartbeat3Faults {
     private final World world;
     private final Acquisitions acquisitions;
-    private final Heartbeat3Safety told;
+    private final Heartbeat3Safety heartbeat3Safety;
 
-    Heartbeat3Faults(World world, Acquisitions acquisitions, Heartbeat3Safety told) {
+    Heartbeat3Faults(World world, Acquisitions acquisitions, Heartbeat3Safety heartbeat3Safety) {
         this.world = world;
         this.acquisitions = acquisitions;
-        this.told = told;
+        this.heartbeat3Safety = heartbeat3Safety;
     }
 
     /**
@@ -38,42 +38,42 @@ final class Heartbeat3Faults {
      * Liveness} checks that the overlap ends.
      */
     boolean neverYields() {
-        return world.cast().mixed();
+        return world.clusterSetup().hasHeartbeat3();
     }
 
     boolean explains(Machine taker, Machine owner, GroupName group) {
-        if (!world.cast().mixed()) {
+        if (!world.clusterSetup().hasHeartbeat3()) {
             return false;
         }
         Machine heartbeat = world.kind(taker.index()) == NodeProgram.Kind.C ? taker : owner;
-        Machine ours = world.other(heartbeat);
+        Machine heartbeat4jNode = world.other(heartbeat);
         String key = key(heartbeat, group);
-        long weBegan = acquisitions.began(key(ours, group));
-        long declaredDead = told.declaredDeadAt();
+        long acquisitionBegan = acquisitions.beganAt(key(heartbeat4jNode, group));
+        long declaredDead = heartbeat3Safety.declaredDeadAt();
 
         boolean finishesTakeover =
                 heartbeat == taker
-                        && acquisitions.silence(key, ours)
+                        && acquisitions.silence(key, heartbeat4jNode)
                                 >= world.timing().deadtime().toNanos() * 0.998;
         boolean ignoresOurRestart =
-                Math.max(heartbeat.startedAt(), acquisitions.startedAt(key(ours, group)))
+                Math.max(heartbeat.startedAt(), acquisitions.startedAt(key(heartbeat4jNode, group)))
                                 < declaredDead
-                        && declaredDead < ours.startedAt();
+                        && declaredDead < heartbeat4jNode.startedAt();
         if (finishesTakeover || ignoresOurRestart) {
             return true;
         }
-        if (world.faults().harmless()) {
-            return Heartbeat3Safety.brokeItsWord(heartbeat, group);
+        if (world.faults().isHarmless()) {
+            return Heartbeat3Safety.hasStartedAfterRelease(heartbeat, group);
         }
 
         boolean runsUnreported = !Heartbeat3Safety.holds(heartbeat, world.group(group));
         boolean takesUnasked =
                 heartbeat == taker
-                        || acquisitions.startedAt(key) > weBegan
-                        || Heartbeat3Safety.tookAt(heartbeat) > weBegan;
+                        || acquisitions.startedAt(key) > acquisitionBegan
+                        || Heartbeat3Safety.tookAt(heartbeat) > acquisitionBegan;
         boolean legacyTakeover =
-                world.cast().failbacks().contains(Failback.LEGACY)
-                        && acquisitions.began(key) >= declaredDead;
+                world.clusterSetup().failbacks().contains(Failback.LEGACY)
+                        && acquisitions.beganAt(key) >= declaredDead;
         return runsUnreported || takesUnasked || legacyTakeover;
     }
 }

@@ -19,25 +19,25 @@ interface Heartbeat3Host {
 
     void run(Action.RunScript job, Consumer<ScriptResult> whenDone);
 
-    void in(Duration delay, Runnable what);
+    void schedule(Duration delay, Runnable task);
 
-    void announce(Notice notice);
+    void log(Notice notice);
 
     /** Logs an error. */
     void error(Heartbeat3Error error, String line);
 
     /** Reports that the peer has just been declared dead. */
-    void peerDied();
+    void onPeerDied();
 
     void reply(RequestId request, boolean accepted, String text);
 
-    void exit(String why);
+    void exit(String reason);
 
     void exitAndStartIn(Duration pause);
 
-    void reboot(String why);
+    void reboot(String reason);
 
     default void log(Notice.Level level, String line) {
-        announce(new Notice(level, line, ""));
+        log(new Notice(level, line, ""));
     }
 }

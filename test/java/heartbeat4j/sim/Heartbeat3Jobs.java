@@ -29,7 +29,7 @@ final class Heartbeat3Jobs {
     private static final int STOPS_MAX = 11;
     private static final Duration STOP_PAUSE = Duration.ofSeconds(1);
     private static final Duration FAILED_START_PAUSE = Duration.ofSeconds(30);
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration SCRIPT_TIMEOUT = Duration.ofSeconds(20);
 
     private record Child(Consumer<Runnable> work, Runnable whenDone) {}
 
@@ -53,7 +53,7 @@ final class Heartbeat3Jobs {
         this.afterFailedStart = afterFailedStart;
     }
 
-    boolean idle() {
+    boolean isIdle() {
         return running == 0 && notifications.isEmpty();
     }
 
@@ -90,32 +90,32 @@ final class Heartbeat3Jobs {
 
     /** Takes these groups, one after the other. */
     Consumer<Runnable> takeAll(List<Group> groups) {
-        return then -> each(groups, 0, this::take, then);
+        return then -> forEachGroup(groups, 0, this::take, then);
     }
 
-    Consumer<Runnable> giveAll(List<Group> groups) {
-        return then -> each(groups, 0, this::give, then);
+    Consumer<Runnable> releaseAll(List<Group> groups) {
+        return then -> forEachGroup(groups, 0, this::release, then);
     }
 
     /** Reports for each group whether its first resource runs. */
-    Consumer<Runnable> askAll(List<Group> groups, BiConsumer<Group, Boolean> answer) {
-        return then -> each(groups, 0, (group, next) -> ask(group, answer, next), then);
+    Consumer<Runnable> probeAll(List<Group> groups, BiConsumer<Group, Boolean> answer) {
+        return then -> forEachGroup(groups, 0, (group, next) -> probe(group, answer, next), then);
     }
 
-    private static void each(
+    private static void forEachGroup(
             List<Group> groups, int at, BiConsumer<Group, Runnable> what, Runnable then) {
         if (at == groups.size()) {
             then.run();
         } else {
-            what.accept(groups.get(at), () -> each(groups, at + 1, what, then));
+            what.accept(groups.get(at), () -> forEachGroup(groups, at + 1, what, then));
         }
     }
 
-    private void ask(Group group, BiConsumer<Group, Boolean> answer, Runnable then) {
-        alone(
+    private void probe(Group group, BiConsumer<Group, Boolean> answer, Runnable then) {
+        runExclusively(
                 group,
                 done ->
-                        script(
+                        runScript(
                                 group,
                                 0,
                                 Verb.STATUS,
@@ -127,14 +127,15 @@ final class Heartbeat3Jobs {
     }
 
     void take(Group group, Runnable then) {
-        alone(group, done -> takeFrom(group, 0, done), then);
+        runExclusively(group, done -> takeFrom(group, 0, done), then);
     }
 
-    void give(Group group, Runnable then) {
-        alone(group, done -> giveFrom(group, group.resources().size() - 1, 1, done), then);
+    void release(Group group, Runnable then) {
+        runExclusively(
+                group, done -> releaseFrom(group, group.resources().size() - 1, 1, done), then);
     }
 
-    private void alone(Group group, Consumer<Runnable> work, Runnable then) {
+    private void runExclusively(Group group, Consumer<Runnable> work, Runnable then) {
         Deque<Runnable> queue = waiting.computeIfAbsent(group.name(), _ -> new ArrayDeque<>());
         Runnable begin =
                 () ->
@@ -158,7 +159,7 @@ final class Heartbeat3Jobs {
             then.run();
             return;
         }
-        script(
+        runScript(
                 group,
                 at,
                 Verb.STATUS,
@@ -172,7 +173,7 @@ final class Heartbeat3Jobs {
     }
 
     private void start(Group group, int at, Runnable then) {
-        script(
+        runScript(
                 group,
                 at,
                 Verb.START,
@@ -183,33 +184,33 @@ final class Heartbeat3Jobs {
                     }
                     log(Notice.Level.CRIT, "Giving up resources due to failure of " + group.name());
                     failed.add(group.name());
-                    host.in(FAILED_START_PAUSE, afterFailedStart);
-                    giveFrom(group, group.resources().size() - 1, 1, then);
+                    host.schedule(FAILED_START_PAUSE, afterFailedStart);
+                    releaseFrom(group, group.resources().size() - 1, 1, then);
                 });
     }
 
-    private void giveFrom(Group group, int at, int tries, Runnable then) {
+    private void releaseFrom(Group group, int at, int tries, Runnable then) {
         if (at < 0) {
             then.run();
             return;
         }
-        script(
+        runScript(
                 group,
                 at,
                 Verb.STOP,
                 result -> {
                     if (result.succeeded()) {
-                        giveFrom(group, at - 1, 1, then);
+                        releaseFrom(group, at - 1, 1, then);
                     } else if (tries < STOPS_MAX) {
-                        host.in(STOP_PAUSE, () -> giveFrom(group, at, tries + 1, then));
+                        host.schedule(STOP_PAUSE, () -> releaseFrom(group, at, tries + 1, then));
                     } else {
-                        lastLook(group, at, then);
+                        probeAfterFailedStops(group, at, then);
                     }
                 });
     }
 
-    private void lastLook(Group group, int at, Runnable then) {
-        script(
+    private void probeAfterFailedStops(Group group, int at, Runnable then) {
+        runScript(
                 group,
                 at,
                 Verb.STATUS,
@@ -217,7 +218,7 @@ final class Heartbeat3Jobs {
                     if (runs(result)) {
                         host.reboot("Resource STOP failure of " + group.name());
                     } else {
-                        giveFrom(group, at - 1, 1, then);
+                        releaseFrom(group, at - 1, 1, then);
                     }
                 });
     }
@@ -226,14 +227,15 @@ final class Heartbeat3Jobs {
         return result.output().contains("running");
     }
 
-    private void script(Group group, int at, Verb verb, Consumer<ScriptResult> whenDone) {
+    private void runScript(Group group, int at, Verb verb, Consumer<ScriptResult> whenDone) {
         Resource resource = group.resources().get(at);
         host.run(
-                new Action.RunScript(new JobId(++lastJob), group.name(), resource, verb, LONG),
+                new Action.RunScript(
+                        new JobId(++lastJob), group.name(), resource, verb, SCRIPT_TIMEOUT),
                 whenDone);
     }
 
     private void log(Notice.Level level, String line) {
-        host.announce(new Notice(level, line, ""));
+        host.log(new Notice(level, line, ""));
     }
 }

@@ -36,7 +36,7 @@ final class Heartbeat3Node implements NodeProgram {
     private final Heartbeat3Host host;
     private final Policy policy;
     private final Random random;
-    private final Heartbeat3Transport voice;
+    private final Heartbeat3Transport transport;
     private final Heartbeat3PeerState peer;
     private final Heartbeat3Resources resources;
     private final Deque<Runnable> inbox = new ArrayDeque<>();
@@ -48,10 +48,10 @@ final class Heartbeat3Node implements NodeProgram {
     private long pollAt;
     private long ownBeatAt;
     private long nodesAskedAt = -Time.SECOND;
-    private boolean asked;
+    private boolean nodesRequested;
     private boolean communicationUp;
     private boolean announced;
-    private boolean lastWords;
+    private boolean announcesRestart;
     private long restartAt = NEVER;
     private long endAt = NEVER;
     private boolean startsAgain;
@@ -61,7 +61,7 @@ final class Heartbeat3Node implements NodeProgram {
         this.host = host;
         this.policy = setup.policy();
         this.random = new Random(seed);
-        this.voice = new Heartbeat3Transport(host, setup, generation);
+        this.transport = new Heartbeat3Transport(host, setup, generation);
         this.other = policy.peers().getFirst();
         this.deadtime = policy.timing().deadtime().toNanos();
         this.began = now();
@@ -80,16 +80,16 @@ final class Heartbeat3Node implements NodeProgram {
 
     @Override
     public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
-        look(() -> voice.open(packet).ifPresent(this::arrived));
+        enqueue(() -> transport.open(packet).ifPresent(this::onMessage));
     }
 
     /** A child or a tool wrote into the FIFO. */
-    void fifo(Runnable words) {
-        look(words);
+    void writeToFifo(Runnable input) {
+        enqueue(input);
     }
 
-    private void look(Runnable what) {
-        inbox.add(what);
+    private void enqueue(Runnable task) {
+        inbox.add(task);
         if (readAt == NEVER) {
             readAt = now() + random.nextInt(LATENCY_MAX) * Time.MILLISECOND;
         }
@@ -99,21 +99,21 @@ final class Heartbeat3Node implements NodeProgram {
     public void scriptFinished(Moment now, JobId job, ScriptResult result) {}
 
     @Override
-    public void operatorAsked(Moment now, RequestId request, Event.OperatorCommand order) {
-        fifo(() -> resources.asked(order));
+    public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {
+        writeToFifo(() -> resources.onOperatorCommand(command));
         host.reply(request, true, "written to the FIFO");
     }
 
     @Override
-    public void shutdownAsked(Moment now, String why) {
-        resources.wantToStop();
+    public void requestShutdown(Moment now, String reason) {
+        resources.requestStop();
     }
 
     @Override
     public void timePassed(Moment moment) {
         boolean timersFirst = random.nextInt(4) == 0;
         if (timersFirst) {
-            timers();
+            runTimers();
         }
         if (now() >= readAt && !ended) {
             readAt = NEVER;
@@ -122,13 +122,13 @@ final class Heartbeat3Node implements NodeProgram {
             }
         }
         if (!timersFirst) {
-            timers();
+            runTimers();
         }
     }
 
-    private void timers() {
+    private void runTimers() {
         if (!ended && now() >= beatAt) {
-            beat();
+            sendHeartbeat();
         }
         if (!ended && now() >= pollAt) {
             pollAt = now() + POLL;
@@ -143,7 +143,7 @@ final class Heartbeat3Node implements NodeProgram {
 
     // ---- heartbeats ----
 
-    private void beat() {
+    private void sendHeartbeat() {
         if (!announced) {
             announced = true;
             status("init");
@@ -154,7 +154,7 @@ final class Heartbeat3Node implements NodeProgram {
 
     private void status(String state) {
         long own = deadtime / Time.MILLISECOND;
-        if (lastWords) {
+        if (announcesRestart) {
             own += 30_000;
         } else if (now() < began + 5 * Time.SECOND) {
             own += 2_000;
@@ -164,72 +164,72 @@ final class Heartbeat3Node implements NodeProgram {
     }
 
     private void poll() {
-        for (long number : peer.toAskFor(now())) {
+        for (long number : peer.takeDueRetransmissions(now())) {
             sendTo(other, new Body.Retransmit(number, number));
         }
         if (now() - ownBeatAt > deadtime && restartAt == NEVER && endAt == NEVER) {
             warn("No local heartbeat. Forcing restart.");
             restartAt = now();
         }
-        judge();
-        comeUp();
+        checkPeerTimeout();
+        tryToBecomeActive();
         resources.poll(communicationUp);
         if (now() >= restartAt) {
             restartAt = NEVER;
             startsAgain = true;
-            resources.wantToStop();
+            resources.requestStop();
         }
         if (now() >= endAt) {
             end();
         }
     }
 
-    private void judge() {
+    private void checkPeerTimeout() {
         long limit =
                 communicationUp
                         ? peer.deadtime
                         : Math.max(peer.deadtime, policy.timing().initdead().toNanos());
-        if (!peer.dead() && now() - peer.lastStatusAt > limit) {
+        if (!peer.isDead() && now() - peer.lastStatusAt > limit) {
             declareDead();
         }
     }
 
     private void declareDead() {
         warn("node %s: is dead".formatted(other));
-        host.peerDied();
+        host.onPeerDied();
         peer.state = "dead";
-        peer.forgetNumbers();
+        peer.resetSequence();
         if (communicationUp) {
-            resources.peerDied();
+            resources.onPeerDied();
         }
-        peer.heardThisLife = false;
+        peer.seenSinceDeath = false;
     }
 
     /** Becomes active once the peer was seen or is dead; a live peer is asked for its node list. */
-    private void comeUp() {
-        if (communicationUp || !(peer.heard || peer.dead())) {
+    private void tryToBecomeActive() {
+        if (communicationUp || !(peer.heard || peer.isDead())) {
             return;
         }
-        if (peer.dead()) {
-            up();
+        if (peer.isDead()) {
+            becomeActive();
         } else if (now() - nodesAskedAt >= Time.SECOND) {
             nodesAskedAt = now();
-            asked = true;
+            nodesRequested = true;
             sendTo(other, new Body.RequestNodes());
         }
     }
 
-    private void up() {
+    private void becomeActive() {
         communicationUp = true;
         info("Local status now set to: 'active'");
         status("active");
-        resources.communicationUp();
+        resources.onCommunicationUp();
     }
 
     /** Called when all resources have stopped and "shutdone" has been sent. */
-    void stopped() {
+    void onResourcesStopped() {
         if (startsAgain) {
-            lastWords = true;
+            announcesRestart = true;
             status("active");
             status("active");
             endAt = now() + Time.SECOND;
@@ -249,21 +249,23 @@ final class Heartbeat3Node implements NodeProgram {
 
     // ---- receiving ----
 
-    private void arrived(Message message) {
+    private void onMessage(Message message) {
         Message.Header header = message.header();
         if (!header.source().equals(other)) {
             return;
         }
         peer.heard = true;
-        peer.heardThisLife = true;
+        peer.seenSinceDeath = true;
         boolean toUs = header.destination().map(policy.self()::equals).orElse(true);
         if (header.sequence() == 0) {
             if (toUs) {
-                voice.channel(now(), message.body(), peer).ifPresent(b -> sendTo(other, b));
+                transport
+                        .handleUnsequenced(now(), message.body(), peer)
+                        .ifPresent(b -> sendTo(other, b));
             }
             return;
         }
-        voice.meets(header.uuid());
+        transport.setPeerUuid(header.uuid());
         boolean isStatus = message.body() instanceof Body.Status;
         if (header.generation().compareTo(peer.generation) < 0) {
             host.error(
@@ -272,14 +274,14 @@ final class Heartbeat3Node implements NodeProgram {
             return;
         }
         if (isStatus && header.generation().compareTo(peer.generation) > 0) {
-            beginsLife(header.generation());
-        } else if (isStatus && peer.dead() && !returns(header.sequence())) {
+            onNewPeerGeneration(header.generation());
+        } else if (isStatus && peer.isDead() && !acceptReturningPeer(header.sequence())) {
             return;
         }
-        if (!peer.counts(now(), header.sequence())) {
+        if (!peer.acceptSequence(now(), header.sequence())) {
             return;
         }
-        if (peer.acknowledges(header.sequence())) {
+        if (peer.shouldAcknowledge(header.sequence())) {
             sendTo(other, new Body.Ack(header.sequence()));
         }
         if (toUs) {
@@ -287,13 +289,13 @@ final class Heartbeat3Node implements NodeProgram {
         }
     }
 
-    private void beginsLife(Generation generation) {
+    private void onNewPeerGeneration(Generation generation) {
         if (!peer.generation.equals(Generation.UNKNOWN)) {
             info("Heartbeat restart on node " + other);
         }
         peer.generation = generation;
-        peer.forgetNumbers();
-        voice.peerBeganLife();
+        peer.resetSequence();
+        transport.onNewPeerGeneration();
         peer.lastStatusNumber = 0;
         peer.lastStatusAt = now();
     }
@@ -301,7 +303,7 @@ final class Heartbeat3Node implements NodeProgram {
     /**
      * Handles a dead peer that returns in the same generation: both sides of a partition restart.
      */
-    private boolean returns(long number) {
+    private boolean acceptReturningPeer(long number) {
         if (number <= peer.lastStatusNumber) {
             return false;
         }
@@ -317,7 +319,7 @@ final class Heartbeat3Node implements NodeProgram {
     private void dispatch(long number, Body body) {
         switch (body) {
             case Body.Status(String state, OptionalLong dt, _, _, _, _, _, _, _, _, _, _, _) ->
-                    heartbeat(number, state, dt);
+                    onHeartbeat(number, state, dt);
             case Body.RequestNodes _ ->
                     sendTo(
                             other,
@@ -325,15 +327,15 @@ final class Heartbeat3Node implements NodeProgram {
                                     policy.nodes().stream().map(NodeName::text).toList(),
                                     List.of()));
             case Body.ReplyNodes _ -> {
-                if (asked && !communicationUp) {
-                    up();
+                if (nodesRequested && !communicationUp) {
+                    becomeActive();
                 }
             }
-            default -> resources.heard(body, false);
+            default -> resources.onMessage(body, false);
         }
     }
 
-    private void heartbeat(long number, String state, OptionalLong dt) {
+    private void onHeartbeat(long number, String state, OptionalLong dt) {
         if (number <= peer.lastStatusNumber) {
             return;
         }
@@ -341,10 +343,10 @@ final class Heartbeat3Node implements NodeProgram {
         if (late) {
             warn("Late heartbeat: Node " + other);
             declareDead();
-            peer.counts(now(), number);
+            peer.acceptSequence(now(), number);
         }
         peer.state = state;
-        peer.heardThisLife = true;
+        peer.seenSinceDeath = true;
         dt.ifPresent(millis -> peer.deadtime = millis * Time.MILLISECOND);
         peer.lastStatusAt = now();
         peer.lastStatusNumber = number;
@@ -355,17 +357,17 @@ final class Heartbeat3Node implements NodeProgram {
 
     /** Processes the message locally first, so messages that it triggers are sent before it. */
     void send(Body body) {
-        Message message = voice.message(body, Optional.empty());
-        resources.heard(body, true);
-        voice.transmit(message);
+        Message message = transport.message(body, Optional.empty());
+        resources.onMessage(body, true);
+        transport.transmit(message);
     }
 
     void sendTo(NodeName to, Body body) {
-        Message message = voice.message(body, Optional.of(to));
+        Message message = transport.message(body, Optional.of(to));
         if (to.equals(policy.self())) {
-            resources.heard(body, true);
+            resources.onMessage(body, true);
         }
-        voice.transmit(message);
+        transport.transmit(message);
     }
 
     private void info(String line) {
@@ -377,7 +379,7 @@ final class Heartbeat3Node implements NodeProgram {
     }
 
     @Override
-    public boolean ended() {
+    public boolean hasEnded() {
         return ended;
     }
 
@@ -386,7 +388,7 @@ final class Heartbeat3Node implements NodeProgram {
         return resources.view(peer.state);
     }
 
-    boolean legacy() {
+    boolean isLegacy() {
         return policy.failback() == Failback.LEGACY;
     }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /** What the simulated Heartbeat 3 knows of its peer: state, generation and missing packets. */
 final class Heartbeat3PeerState {
     private static final long GAP_MAX = 250;
-    private static final long ASK_EVERY = 250 * Time.MILLISECOND;
+    private static final long RETRANSMIT_INTERVAL = 250 * Time.MILLISECOND;
     private static final long NEVER = Long.MIN_VALUE;
 
     private final Random random;
@@ -20,7 +20,7 @@ final class Heartbeat3PeerState {
     Generation generation = Generation.UNKNOWN;
     String state = "init";
     boolean heard;
-    boolean heardThisLife;
+    boolean seenSinceDeath;
     long lastStatusAt;
     long lastStatusNumber;
     long deadtime;
@@ -33,22 +33,22 @@ final class Heartbeat3PeerState {
         this.deadtime = deadtime;
     }
 
-    boolean dead() {
+    boolean isDead() {
         return state.equals("dead");
     }
 
-    boolean active() {
+    boolean isActive() {
         return state.equals("active");
     }
 
     /** Resets sequence tracking after the peer has restarted or was declared dead. */
-    void forgetNumbers() {
+    void resetSequence() {
         highest = NEVER;
         missing.clear();
     }
 
     /** Whether the packet is new; skipped sequence numbers are scheduled for retransmission. */
-    boolean counts(long now, long number) {
+    boolean acceptSequence(long now, long number) {
         if (highest == NEVER || number > highest + GAP_MAX) {
             missing.clear();
             highest = number;
@@ -65,11 +65,11 @@ final class Heartbeat3PeerState {
     }
 
     /** Whether packets of the peer are missing although later ones have arrived. */
-    boolean misses() {
+    boolean hasMissingPackets() {
         return !missing.isEmpty();
     }
 
-    boolean acknowledges(long number) {
+    boolean shouldAcknowledge(long number) {
         return missing.isEmpty() && number % 10 == ackTrigger;
     }
 
@@ -77,15 +77,15 @@ final class Heartbeat3PeerState {
         missing.remove(number);
     }
 
-    List<Long> toAskFor(long now) {
+    List<Long> takeDueRetransmissions(long now) {
         List<Long> due = new ArrayList<>();
         for (Map.Entry<Long, Long> each : missing.entrySet()) {
             if (each.getValue() <= now) {
                 due.add(each.getKey());
-                each.setValue(now + ASK_EVERY);
+                each.setValue(now + RETRANSMIT_INTERVAL);
             }
         }
-        if (!state.equals("up") && !active()) {
+        if (!state.equals("up") && !isActive()) {
             missing.keySet().removeAll(due);
             due.clear();
         }

@@ -24,22 +24,22 @@ final class Heartbeat3Repairs {
         if (!(machine.program().orElse(null) instanceof Heartbeat3Node node)) {
             return;
         }
-        if (node.resources().hangsInFormerLife()) {
+        if (node.resources().awaitsEarlierGeneration()) {
             world.trace(machine.name(), "OPERATOR ends the wait for a former life");
             machine.crashDaemon();
             start.accept(machine);
             return;
         }
         Machine other = world.other(machine);
-        if (node.legacy()) {
-            repairUntold(machine, other);
+        if (node.isLegacy()) {
+            repairLegacyMode(machine, other);
         }
         repairLeftOver(machine, node, other);
         for (Group group : node.resources().failedGroups()) {
-            boolean elsewhere = other.scripts().runsAny(group.name()) || tries(other, group);
+            boolean elsewhere = other.scripts().runsAny(group.name()) || claims(other, group);
             if (node.resources().holds(group) && !elsewhere) {
                 world.trace(machine.name(), "OPERATOR starts " + group.name());
-                machine.scripts().repair(group.name());
+                machine.scripts().startGroupByHand(group.name());
             }
         }
     }
@@ -57,40 +57,40 @@ final class Heartbeat3Repairs {
             boolean left =
                     machine.scripts().runsAny(name)
                             && (world.verifier().startedAt(machine, name) < machine.startedAt()
-                                    || Heartbeat3Safety.brokeItsWord(machine, name));
+                                    || Heartbeat3Safety.hasStartedAfterRelease(machine, name));
             boolean there = other.scripts().runsAny(name);
             if (left && there && !node.resources().holds(group)) {
                 world.trace(machine.name(), "OPERATOR stops " + name);
-                machine.scripts().tidy(name);
+                machine.scripts().stopGroupByHand(name);
             } else if (left
                     && !there
                     && node.resources().holds(group)
                     && !machine.scripts().runsAll(name)) {
                 world.trace(machine.name(), "OPERATOR starts " + name);
-                machine.scripts().repair(name);
+                machine.scripts().startGroupByHand(name);
             }
         }
     }
 
     /** In legacy mode no node tracks holdings, and a request for a group is never repeated. */
-    private void repairUntold(Machine machine, Machine other) {
+    private void repairLegacyMode(Machine machine, Machine other) {
         for (Group group : world.groups()) {
             boolean here = machine.scripts().runsAny(group.name());
             boolean complete = machine.scripts().runsAll(group.name());
             boolean there = other.scripts().runsAny(group.name());
-            boolean its = group.preferred().equals(machine.name());
+            boolean preferredHere = group.preferred().equals(machine.name());
             if (here && there && world.now() > healedAt + Duration.ofMinutes(3).toNanos()) {
                 world.trace(machine.name(), "OPERATOR stops " + group.name());
-                machine.scripts().tidy(group.name());
-            } else if (its && !complete && !there && other.view().get().settled()) {
+                machine.scripts().stopGroupByHand(group.name());
+            } else if (preferredHere && !complete && !there && other.view().get().settled()) {
                 world.trace(machine.name(), "OPERATOR starts " + group.name());
-                machine.scripts().repair(group.name());
+                machine.scripts().startGroupByHand(group.name());
             }
         }
     }
 
     /** Whether the node claims the group, and so is about to start it or to retry. */
-    private static boolean tries(Machine machine, Group group) {
+    private static boolean claims(Machine machine, Group group) {
         return machine.status().stream()
                 .flatMap(status -> status.groups().stream())
                 .anyMatch(view -> view.name().equals(group.name()) && view.claimed());

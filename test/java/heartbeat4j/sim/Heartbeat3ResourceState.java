@@ -73,12 +73,16 @@ abstract class Heartbeat3ResourceState {
         this.host = host;
         this.other = policy.peers().getFirst();
         this.legacy = policy.failback() == Failback.LEGACY;
-        this.jobs = new Heartbeat3Jobs(host, node::fifo, this::afterFailedStart);
+        this.jobs = new Heartbeat3Jobs(host, node::writeToFifo, this::afterFailedStart);
     }
 
     List<Group> groups(Holdings scope) {
         return policy.groups().stream()
-                .filter(g -> g.preferred().equals(policy.self()) ? scope.local() : scope.foreign())
+                .filter(
+                        g ->
+                                g.preferred().equals(policy.self())
+                                        ? scope.includesLocal()
+                                        : scope.includesForeign())
                 .toList();
     }
 
@@ -86,24 +90,24 @@ abstract class Heartbeat3ResourceState {
         return new Body.ResourceReport(mine, true, Optional.of(stable), info, Optional.empty());
     }
 
-    void tell(boolean stable, String info) {
+    void sendReport(boolean stable, String info) {
         node.send(report(stable, info));
     }
 
-    boolean settled() {
+    boolean isSettled() {
         boolean phaseSettled =
                 phase == Phase.INIT || phase == Phase.STABLE || phase == Phase.SHUTDOWN;
         return legacy
-                ? jobs.idle()
+                ? jobs.isIdle()
                 : peerStable
                         && !takeoverRunning
                         && standby == StandbyState.NOT
                         && deadline == UNSET
-                        && jobs.idle()
+                        && jobs.isIdle()
                         && phaseSettled;
     }
 
-    static Holdings updated(Holdings known, Body.ResourceReport report) {
+    static Holdings applyReport(Holdings known, Body.ResourceReport report) {
         if (report.full() || report.holdings() == Holdings.NONE) {
             return report.holdings();
         }
@@ -111,18 +115,18 @@ abstract class Heartbeat3ResourceState {
     }
 
     void audit() {
-        if (mine.local() && theirs.foreign()) {
+        if (mine.includesLocal() && theirs.includesForeign()) {
             host.error(Heartbeat3Error.BOTH_OWN_LOCAL, "Both machines own our resources!");
         }
-        if (mine.foreign() && theirs.local()) {
+        if (mine.includesForeign() && theirs.includesLocal()) {
             host.error(Heartbeat3Error.BOTH_OWN_FOREIGN, "Both machines own foreign resources!");
         }
         // Heartbeat 3 also logs this after a reordered report, and takes no action.
-        if (settled() && phase == Phase.STABLE && !peer.dead() && !peer.misses()) {
-            if (!mine.local() && !theirs.foreign()) {
+        if (isSettled() && phase == Phase.STABLE && !peer.isDead() && !peer.hasMissingPackets()) {
+            if (!mine.includesLocal() && !theirs.includesForeign()) {
                 host.error(Heartbeat3Error.NO_OWNER, "No one owns our local resources!");
             }
-            if (!mine.foreign() && !theirs.local()) {
+            if (!mine.includesForeign() && !theirs.includesLocal()) {
                 host.error(Heartbeat3Error.NO_OWNER, "No one owns foreign resources!");
             }
         }
@@ -132,26 +136,26 @@ abstract class Heartbeat3ResourceState {
         if (phase == Phase.SHUTDOWN) {
             return;
         }
-        boolean needless = theirs.foreign() || mine.local();
+        boolean needless = theirs.includesForeign() || mine.includesLocal();
         if (!legacy && !forced && needless && standby == StandbyState.NOT) {
             log(Notice.Level.INFO, "Local Resource acquisition completed. (none)");
             return;
         }
         mine = mine.plus(Holdings.LOCAL);
-        boolean askPeer = legacy && peer.active();
+        boolean askPeer = legacy && peer.isActive();
         jobs.run(
-                jobs.askAll(
+                jobs.probeAll(
                         groups(Holdings.LOCAL),
                         (group, runs) -> {
                             if (!runs) {
-                                node.fifo(() -> request(group, askPeer));
+                                node.writeToFifo(() -> request(group, askPeer));
                             }
                         }),
                 () -> {
                     if (!legacy) {
                         // The real child process reports the holdings at its fork, which may be
                         // stale.
-                        tell(true, "req_our_resources()");
+                        sendReport(true, "req_our_resources()");
                     }
                 });
     }
@@ -169,14 +173,14 @@ abstract class Heartbeat3ResourceState {
         return policy.groups().stream().filter(g -> g.name().text().equals(key)).toList();
     }
 
-    void giveOnRequest(String key) {
+    void releaseOnRequest(String key) {
         boolean[] owned = new boolean[1];
         jobs.notify(
                 then ->
-                        jobs.askAll(group(key), (_, runs) -> owned[0] = runs)
+                        jobs.probeAll(group(key), (_, runs) -> owned[0] = runs)
                                 .accept(
                                         () ->
-                                                jobs.giveAll(owned[0] ? group(key) : List.of())
+                                                jobs.releaseAll(owned[0] ? group(key) : List.of())
                                                         .accept(then)),
                 () ->
                         node.sendTo(
@@ -185,12 +189,12 @@ abstract class Heartbeat3ResourceState {
     }
 
     void log(Notice.Level level, String line) {
-        host.announce(new Notice(level, line, ""));
+        host.log(new Notice(level, line, ""));
     }
 
     void afterFailedStart() {
         if (phase != Phase.SHUTDOWN) {
-            node.fifo(() -> node.send(new Body.AskResources(Holdings.FOREIGN, Step.ME)));
+            node.writeToFifo(() -> node.send(new Body.AskResources(Holdings.FOREIGN, Step.ME)));
         }
     }
 }

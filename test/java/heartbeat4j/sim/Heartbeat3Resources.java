@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * and each step waits for its reply.
  */
 final class Heartbeat3Resources extends Heartbeat3ResourceState {
-    private final TreeSet<GroupName> overtaken = new TreeSet<>();
+    private final TreeSet<GroupName> startedAfterRelease = new TreeSet<>();
 
     Heartbeat3Resources(
             Heartbeat3Node node, Policy policy, Heartbeat3PeerState peer, Heartbeat3Host host) {
@@ -31,12 +31,12 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
 
     // ---- life cycle ----
 
-    void communicationUp() {
+    void onCommunicationUp() {
         listens = true;
         if (legacy) {
             phase = Phase.STABLE;
-            if (peer.dead()) {
-                peerDied();
+            if (peer.isDead()) {
+                onPeerDied();
             } else {
                 acquireLocal(false);
             }
@@ -44,8 +44,8 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         }
         phase = Phase.STARTING;
         node.send(new Body.Starting());
-        if (peer.dead()) {
-            peerDied();
+        if (peer.isDead()) {
+            onPeerDied();
         }
     }
 
@@ -54,14 +54,14 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         if (phase == Phase.RSCRCVD && node.now() >= localTakeoverAt) {
             phase = Phase.STABLE;
             acquireLocal(false);
-            tell(true, "");
+            sendReport(true, "");
             log(Notice.Level.INFO, "local resource transition completed.");
         }
         if (node.now() >= failbackAt) {
             failbackAt = UNSET;
             tryFailback();
         }
-        if (wantsToStop && communicationUp && settled()) {
+        if (wantsToStop && communicationUp && isSettled()) {
             stop();
         }
     }
@@ -78,7 +78,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         }
     }
 
-    void wantToStop() {
+    void requestStop() {
         wantsToStop = true;
     }
 
@@ -90,22 +90,22 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         mine = Holdings.NONE;
         phase = Phase.SHUTDOWN;
         if (!legacy) {
-            tell(false, "shutdown");
+            sendReport(false, "shutdown");
         }
         jobs.run(
-                jobs.giveAll(policy.groups()),
+                jobs.releaseAll(policy.groups()),
                 () -> {
                     node.send(new Body.ShutdownDone());
-                    node.stopped();
+                    node.onResourcesStopped();
                 });
     }
 
     // ---- messages from the peer and from itself ----
 
-    void heard(Body body, boolean byUs) {
+    void onMessage(Body body, boolean byUs) {
         tick();
         if (body instanceof Body.ShutdownDone && !byUs) {
-            peerLeaves();
+            onPeerShutdown();
         }
         if (!listens) {
             return;
@@ -113,12 +113,12 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         switch (body) {
             case Body.Starting _ -> {
                 if (!byUs && !legacy) {
-                    peerStarts();
+                    onPeerStarting();
                 }
             }
             case Body.ResourceReport report -> {
                 if (!legacy) {
-                    reported(report, byUs);
+                    onReport(report, byUs);
                     audit();
                 }
             }
@@ -134,7 +134,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
             }
             case Body.GroupRequest(String key) -> {
                 if (!byUs) {
-                    giveOnRequest(key);
+                    releaseOnRequest(key);
                 }
             }
             case Body.GroupRequestAnswer(String key, _, _) ->
@@ -147,13 +147,13 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
     private void takeQueued(List<Group> groups, Runnable then) {
         for (Group group : groups) {
             if (phase == Phase.SHUTDOWN || !(legacy || holds(group))) {
-                overtaken.add(group.name());
+                startedAfterRelease.add(group.name());
             }
         }
         jobs.takeAll(groups).accept(then);
     }
 
-    private void peerStarts() {
+    private void onPeerStarting() {
         boolean wasStable = phase == Phase.STABLE;
         if (phase == Phase.INIT || phase == Phase.BOTHSTARTING) {
             host.error(
@@ -164,26 +164,26 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
             phase = Phase.BOTHSTARTING;
         }
         peerStable = false;
-        tell(wasStable, "");
+        sendReport(wasStable, "");
     }
 
-    private void reported(Body.ResourceReport report, boolean byUs) {
+    private void onReport(Body.ResourceReport report, boolean byUs) {
         if (byUs) {
-            reportedByUs(report);
+            onOwnReport(report);
         } else {
-            reportedByPeer(report);
+            onPeerReport(report);
         }
         if (phase == Phase.RSCRCVD && localTakeoverAt == UNSET) {
             localTakeoverAt = node.now() + COMMON_START_WAIT;
         }
     }
 
-    private void reportedByUs(Body.ResourceReport report) {
+    private void onOwnReport(Body.ResourceReport report) {
         if (phase == Phase.STARTING || phase == Phase.BOTHSTARTING) {
             phase = Phase.RSCRCVD;
         }
-        miscounted |= report.info().equals("mach_down") && !mine.foreign();
-        mine = updated(mine, report);
+        miscounted |= report.info().equals("mach_down") && !mine.includesForeign();
+        mine = applyReport(mine, report);
         if (report.info().equals("mach_down")) {
             takeoverRunning = false;
             mine = mine.plus(Holdings.FOREIGN);
@@ -193,7 +193,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         }
     }
 
-    private void reportedByPeer(Body.ResourceReport report) {
+    private void onPeerReport(Body.ResourceReport report) {
         if (phase == Phase.INIT) {
             host.error(Heartbeat3Error.WRONG_PHASE, "process_resources: resource in phase INIT");
             return;
@@ -202,11 +202,11 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         if (phase == Phase.STARTING || phase == Phase.BOTHSTARTING) {
             phase = Phase.RSCRCVD;
         }
-        theirs = updated(theirs, report);
+        theirs = applyReport(theirs, report);
         if (report.stable().equals(Optional.of(true)) && !peerStable) {
             log(Notice.Level.INFO, "remote resource transition completed.");
             peerStable = true;
-            tell(before == Phase.STABLE, "");
+            sendReport(before == Phase.STABLE, "");
             tryFailback();
         } else if (report.stable().equals(Optional.of(false))) {
             peerStable = false;
@@ -214,14 +214,14 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         if (before != Phase.STABLE && before != Phase.SHUTDOWN && peerStable) {
             acquireLocal(false);
             phase = Phase.STABLE;
-            tell(true, "");
+            sendReport(true, "");
             tryFailback();
         }
     }
 
     // ---- the peer has died or left ----
 
-    void peerDied() {
+    void onPeerDied() {
         if (standby != StandbyState.NOT) {
             log(Notice.Level.INFO, "Cancelling pending standby operation");
             standby = StandbyState.NOT;
@@ -232,7 +232,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
             return;
         }
         needFailback = true;
-        boolean gaveUp = peer.heardThisLife && (legacy ? peerLeft : theirs == Holdings.NONE);
+        boolean gaveUp = peer.seenSinceDeath && (legacy ? peerLeft : theirs == Holdings.NONE);
         peerLeft = false;
         node.send(new Body.FenceReport(other.text(), gaveUp ? "unneeded" : "n_stnth"));
         if (gaveUp && mine == Holdings.ALL) {
@@ -264,7 +264,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
         acquireLocal(true);
     }
 
-    private void peerLeaves() {
+    private void onPeerShutdown() {
         peerLeft = true;
         theirs = Holdings.NONE;
         if (phase == Phase.SHUTDOWN || !listens) {
@@ -283,8 +283,8 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
 
     // ---- handover ----
 
-    void asked(Event.OperatorCommand order) {
-        switch (order) {
+    void onOperatorCommand(Event.OperatorCommand command) {
+        switch (command) {
             case Event.OperatorCommand.Standby(Holdings scope) ->
                     node.send(new Body.AskResources(scope, Step.ME));
             case Event.OperatorCommand.Takeover(String scope) ->
@@ -301,12 +301,12 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
     /** Models rc.d/hb_takeover, which hands over everything when it is asked for a failback. */
     private void handOver(String scope) {
         Holdings theirScope = Holdings.parse(scope).orElse(Holdings.ALL);
-        node.fifo(() -> node.send(new Body.AskResources(theirScope.swapped(), Step.ME)));
+        node.writeToFifo(() -> node.send(new Body.AskResources(theirScope.swapped(), Step.ME)));
     }
 
     private void tryFailback() {
         if (phase == Phase.SHUTDOWN
-                || !mine.foreign()
+                || !mine.includesForeign()
                 || !needFailback
                 || policy.failback() != Failback.ON) {
             needFailback = false;
@@ -379,8 +379,8 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
                 } else {
                     deadline = node.now() + STEP_LIMIT;
                     mine = mine.minus(scope);
-                    tell(false, "standby");
-                    work(jobs.giveAll(groups(scope)), scope);
+                    sendReport(false, "standby");
+                    work(jobs.releaseAll(groups(scope)), scope);
                 }
             }
             case OTHER -> {
@@ -398,7 +398,7 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
                     mine = mine.plus(scope.swapped());
                     tookAt = node.now();
                 }
-                tell(true, "");
+                sendReport(true, "");
             }
         }
     }
@@ -410,24 +410,24 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
     // ---- for the verifier ----
 
     NodeProgram.View view(String peerState) {
-        String words =
+        String description =
                 "C: %s mine %s theirs %s peerStable %s standby %s jobs %s, sees %s"
                         .formatted(
-                                phase, mine, theirs, peerStable, standby, jobs.idle(), peerState);
+                                phase, mine, theirs, peerStable, standby, jobs.isIdle(), peerState);
         return new NodeProgram.View(
-                settled(), legacy ? Optional.empty() : Optional.of(mine), words);
+                isSettled(), legacy ? Optional.empty() : Optional.of(mine), description);
     }
 
     /**
      * Whether it awaits a reply from an earlier peer generation, as two Heartbeat 3 nodes would.
      */
-    boolean hangsInFormerLife() {
+    boolean awaitsEarlierGeneration() {
         return standby != StandbyState.NOT && !standbyWith.equals(peer.generation);
     }
 
     /** Whether this daemon ran a queued start of the group after it had given the group up. */
-    boolean overtaken(GroupName group) {
-        return overtaken.contains(group);
+    boolean hasStartedAfterRelease(GroupName group) {
+        return startedAfterRelease.contains(group);
     }
 
     boolean holds(Group group) {

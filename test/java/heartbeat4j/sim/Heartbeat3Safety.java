@@ -15,7 +15,7 @@ import heartbeat4j.core.resource.GroupName;
  */
 final class Heartbeat3Safety {
     private final World world;
-    private Generation lastLife = Generation.UNKNOWN;
+    private Generation lastGeneration = Generation.UNKNOWN;
     private long lastNumber;
     private long declaredDeadAt = Long.MAX_VALUE;
 
@@ -24,16 +24,16 @@ final class Heartbeat3Safety {
     }
 
     /** Called when Heartbeat 3 logs an error, which fails a run without faults. */
-    void complains(Machine machine, Heartbeat3Error error) {
+    void onErrorLogged(Machine machine, Heartbeat3Error error) {
         require(
-                !world.faults().harmless() || excused(machine, error),
+                !world.faults().isHarmless() || isExcused(machine, error),
                 "%s logs the error %s at %s s",
                 machine.name(),
                 error,
                 Time.text(world.now()));
     }
 
-    private boolean excused(Machine machine, Heartbeat3Error error) {
+    private boolean isExcused(Machine machine, Heartbeat3Error error) {
         return switch (error) {
             // Two Heartbeat 3 nodes log this too after simultaneous commands on both.
             case STANDBY_IGNORED -> true;
@@ -49,7 +49,7 @@ final class Heartbeat3Safety {
     }
 
     /** Records that Heartbeat 3 has declared its peer dead. */
-    void declaresDead() {
+    void onPeerDeclaredDead() {
         declaredDeadAt = world.now();
     }
 
@@ -57,12 +57,12 @@ final class Heartbeat3Safety {
         return declaredDeadAt;
     }
 
-    void said(Machine machine, byte[] packet) {
-        if (!world.cast().mixed()) {
+    void onPacketSent(Machine machine, byte[] packet) {
+        if (!world.clusterSetup().hasHeartbeat3()) {
             return;
         }
         Message message =
-                Heartbeat3Transport.open(world.setup(machine.index()), packet).orElseThrow();
+                Heartbeat3Transport.open(world.engineConfig(machine.index()), packet).orElseThrow();
         if (message.header().sequence() > 0 && !(message.body() instanceof Body.Status)) {
             world.trace(
                     machine.name(), "says " + message.header().sequence() + " " + message.body());
@@ -71,12 +71,12 @@ final class Heartbeat3Safety {
             return;
         }
         long number = message.header().sequence();
-        Generation life = message.header().generation();
-        boolean again = life.equals(lastLife) && number <= lastNumber;
-        if (number == 0 || again) {
+        Generation generation = message.header().generation();
+        boolean retransmitted = generation.equals(lastGeneration) && number <= lastNumber;
+        if (number == 0 || retransmitted) {
             return;
         }
-        lastLife = life;
+        lastGeneration = generation;
         lastNumber = number;
         switch (message.body()) {
             case Body.ResourceReport(Holdings holdings, _, _, String info, _) -> {
@@ -89,18 +89,18 @@ final class Heartbeat3Safety {
         }
     }
 
-    private void requireStopped(Machine machine, Holdings scope, String why) {
+    private void requireStopped(Machine machine, Holdings scope, String reason) {
         for (Group group : world.groups()) {
             boolean local = group.preferred().equals(machine.name());
-            boolean within = local ? scope.local() : scope.foreign();
+            boolean within = local ? scope.includesLocal() : scope.includesForeign();
             require(
                     !within
-                            || world.lies(group.name())
+                            || world.hasUnreliableStatus(group.name())
                             || !machine.scripts().runsAny(group.name())
-                            || othersAlready(machine, group),
+                            || isFalseReportHarmless(machine, group),
                     "%s %s while %s runs on it at %s s",
                     machine.name(),
-                    why,
+                    reason,
                     group.name(),
                     Time.text(world.now()));
         }
@@ -110,7 +110,7 @@ final class Heartbeat3Safety {
      * Whether a false report is harmless: Heartbeat 3 already holds the group after a takeover from
      * an earlier generation, is shutting down, or is not running.
      */
-    private boolean othersAlready(Machine machine, Group group) {
+    private boolean isFalseReportHarmless(Machine machine, Group group) {
         Machine other = world.other(machine);
         boolean stops =
                 other.program().orElse(null) instanceof Heartbeat3Node heartbeat
@@ -123,10 +123,10 @@ final class Heartbeat3Safety {
                 && heartbeat.resources().holds(group);
     }
 
-    /** See {@link Heartbeat3Resources#overtaken}. */
-    static boolean brokeItsWord(Machine machine, GroupName group) {
+    /** See {@link Heartbeat3Resources#hasStartedAfterRelease}. */
+    static boolean hasStartedAfterRelease(Machine machine, GroupName group) {
         return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
-                && heartbeat.resources().overtaken(group);
+                && heartbeat.resources().hasStartedAfterRelease(group);
     }
 
     /** When Heartbeat 3 last began to count groups from a handover as its own; 0 if never. */

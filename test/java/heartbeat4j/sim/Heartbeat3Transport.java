@@ -62,7 +62,7 @@ final class Heartbeat3Transport {
 
     /** Builds the next message, which is processed locally before {@link #transmit} sends it. */
     Message message(Body body, Optional<NodeName> to) {
-        boolean numbered = !(body instanceof Body.Ack || unsequenced(body));
+        boolean numbered = !(body instanceof Body.Ack || isUnsequenced(body));
         long number = numbered ? ++last : 0;
         return new Message(
                 new Message.Header(
@@ -79,14 +79,16 @@ final class Heartbeat3Transport {
                 List.of());
     }
 
-    private static boolean unsequenced(Body body) {
+    private static boolean isUnsequenced(Body body) {
         return body instanceof Body.Retransmit || body instanceof Body.CannotRetransmit;
     }
 
     void transmit(Message message) {
         Encoded encoded =
                 PacketCodec.encode(
-                        MessageCodec.encode(message), setup.sending(), setup.keyring()::sign);
+                        MessageCodec.encode(message),
+                        setup.encodingOptions(),
+                        setup.keyring()::sign);
         if (encoded instanceof Encoded.Body(byte[] body)) {
             byte[] packet = Envelope.seal(body, setup.keyring().sign(body));
             if (message.header().sequence() > 0) {
@@ -99,7 +101,7 @@ final class Heartbeat3Transport {
         }
     }
 
-    void meets(NodeUuid uuid) {
+    void setPeerUuid(NodeUuid uuid) {
         peerUuid = uuid;
     }
 
@@ -107,16 +109,16 @@ final class Heartbeat3Transport {
         return last;
     }
 
-    void acknowledged(long number) {
+    void onAcknowledged(long number) {
         acknowledged = Math.max(acknowledged, number);
     }
 
-    void peerBeganLife() {
+    void onNewPeerGeneration() {
         acknowledged = 0;
     }
 
     /** Retransmits packets; returns the first sequence number that has left the history, if any. */
-    Optional<Long> repeat(long now, Body.Retransmit request) {
+    Optional<Long> retransmit(long now, Body.Retransmit request) {
         for (long number = request.first(); number <= request.last(); number++) {
             if (number <= acknowledged || number > last) {
                 continue;
@@ -134,7 +136,7 @@ final class Heartbeat3Transport {
     }
 
     /** Handles acknowledgements and retransmission messages; returns the reply, if any. */
-    Optional<Body> channel(long now, Body body, Heartbeat3PeerState peer) {
+    Optional<Body> handleUnsequenced(long now, Body body, Heartbeat3PeerState peer) {
         switch (body) {
             case Body.Ack(long number) -> {
                 if (number > last) {
@@ -142,11 +144,11 @@ final class Heartbeat3Transport {
                             Heartbeat3Error.ACK_TOO_HIGH,
                             "got ack %d above the highest".formatted(number));
                 } else {
-                    acknowledged(number);
+                    onAcknowledged(number);
                 }
             }
             case Body.Retransmit request -> {
-                return repeat(now, request)
+                return retransmit(now, request)
                         .map(lost -> new Body.CannotRetransmit(lost, "seqno too low"));
             }
             case Body.CannotRetransmit(long number, _) -> peer.giveUp(number);

@@ -21,7 +21,7 @@ final class HostChaos {
     private final Random random;
 
     /** Separate, so that the other faults of a kept seed stay what they were. */
-    private final Random hardware;
+    private final Random hardwareRandom;
 
     private final Haresources editor;
     private final ServiceChaos services;
@@ -32,21 +32,22 @@ final class HostChaos {
         this.services = services;
         this.world = world;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 21);
-        this.hardware = new Random(seed * 0x9E3779B97F4A7C15L + 32);
-        this.editor = new Haresources(random, world.cast());
+        this.hardwareRandom = new Random(seed * 0x9E3779B97F4A7C15L + 32);
+        this.editor = new Haresources(random, world.clusterSetup());
     }
 
     void begin() {
-        plan(3, 3, this::reloadOne);
-        plan(2, 3, this::slowScript);
-        plan(3, 6, this::failStopAndStatus);
-        plan(3, 8, this::freeze);
-        plan(6, 20, () -> OneWayFailure.cut(world, random));
-        if (hardware.nextInt(4) == 0) {
+        scheduleFault(3, 3, this::reloadOne);
+        scheduleFault(2, 3, this::slowScript);
+        scheduleFault(3, 6, this::failStopAndStatus);
+        scheduleFault(3, 8, this::freeze);
+        scheduleFault(6, 20, () -> OneWayFailure.cut(world, random));
+        if (hardwareRandom.nextInt(4) == 0) {
             world.network().dropFragments(MTU);
         }
-        if (hardware.nextInt(4) == 0 && Row.of(world) == Row.WATCHDOG) {
-            bootWithoutWatchdog(world.machines().get(hardware.nextInt(world.machines().size())));
+        if (hardwareRandom.nextInt(4) == 0 && Row.of(world) == Row.WATCHDOG) {
+            bootWithoutWatchdog(
+                    world.machines().get(hardwareRandom.nextInt(world.machines().size())));
         }
     }
 
@@ -54,16 +55,16 @@ final class HostChaos {
     private void bootWithoutWatchdog(Machine machine) {
         world.trace(machine.name(), "WATCHDOG IS MISSING");
         machine.watchdog().setBroken(true);
-        world.agenda()
-                .in(
-                        hardware.nextLong(20 * world.timing().deadtime().toNanos()),
+        world.scheduler()
+                .schedule(
+                        hardwareRandom.nextLong(20 * world.timing().deadtime().toNanos()),
                         () -> machine.watchdog().setBroken(false));
     }
 
-    private void plan(int oneIn, int deadtimes, Runnable fault) {
+    private void scheduleFault(int oneIn, int deadtimes, Runnable fault) {
         if (random.nextInt(oneIn) == 0) {
-            world.agenda()
-                    .nowAndThen(
+            world.scheduler()
+                    .repeatRandomly(
                             random,
                             deadtimes * world.timing().deadtime().toNanos(),
                             () -> !healed,
@@ -81,7 +82,7 @@ final class HostChaos {
     }
 
     private void reloadOne() {
-        reloadOne(editor::edited);
+        reloadOne(editor::edit);
     }
 
     /** The operator copies an edit to one node at a time, and then makes the next edit. */
@@ -110,9 +111,10 @@ final class HostChaos {
         world.trace(
                 machine.name(), "STOP AND STATUS of %s FAIL %d times".formatted(resource, times));
         machine.scripts()
-                .befall(resource, Verb.STOP, new SimulatedScripts.InjectedFailure(times, false));
+                .injectFailure(
+                        resource, Verb.STOP, new SimulatedScripts.InjectedFailure(times, false));
         machine.scripts()
-                .befall(
+                .injectFailure(
                         resource,
                         Verb.STATUS,
                         new SimulatedScripts.InjectedFailure(times, random.nextInt(4) == 0));
@@ -123,7 +125,7 @@ final class HostChaos {
         long length = upToFourVoteTimeouts();
         world.trace(machine.name(), "FREEZE until " + Time.text(world.now() + length));
         machine.freeze();
-        world.agenda().in(length, machine::thaw);
+        world.scheduler().schedule(length, machine::thaw);
     }
 
     private long upToFourVoteTimeouts() {

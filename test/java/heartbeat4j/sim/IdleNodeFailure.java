@@ -16,11 +16,11 @@ import java.util.function.Consumer;
  */
 final class IdleNodeFailure {
     private final World world;
-    private final boolean planned;
+    private final boolean enabled;
 
     IdleNodeFailure(World world, long seed) {
         this.world = world;
-        this.planned = ClusterSetup.isWatchedCouncil(seed);
+        this.enabled = ClusterSetup.isMultiNodeSeedWithPings(seed);
     }
 
     /**
@@ -28,30 +28,30 @@ final class IdleNodeFailure {
      *
      * @param start starts the daemon of a machine
      */
-    void dies(Consumer<Machine> start) {
-        if (planned) {
+    void verify(Consumer<Machine> start) {
+        if (enabled) {
             awaitFailedStartsForgotten();
         }
         Optional<Machine> idle =
                 world.machines().stream().filter(this::runsNothing).reduce((_, last) -> last);
-        if (!planned || idle.isEmpty()) {
+        if (!enabled || idle.isEmpty()) {
             return;
         }
         Map<String, Long> before = starts();
 
         idle.get().powerCut();
-        pass(3);
+        runForDeadtimes(3);
         requireSame(before, idle.get(), "died");
         start.accept(idle.get());
-        pass(2);
+        runForDeadtimes(2);
         requireSame(before, idle.get(), "came back");
     }
 
     /** Waits until failed starts expire, because that causes a failback whatever else happens. */
     void awaitFailedStartsForgotten() {
         if (world.machines().stream().anyMatch(it -> failedStarts(it) > 0)) {
-            world.agenda().runUntil(world.now() + HealthReport.FAILED_START_TIMEOUT.toNanos());
-            pass(3);
+            world.scheduler().runUntil(world.now() + HealthReport.FAILED_START_TIMEOUT.toNanos());
+            runForDeadtimes(3);
         }
     }
 
@@ -68,15 +68,15 @@ final class IdleNodeFailure {
         return world.groups().stream().noneMatch(it -> machine.scripts().runsAny(it.name()));
     }
 
-    private void pass(int deadtimes) {
-        world.agenda().runUntil(world.now() + deadtimes * world.timing().deadtime().toNanos());
+    private void runForDeadtimes(int deadtimes) {
+        world.scheduler().runUntil(world.now() + deadtimes * world.timing().deadtime().toNanos());
     }
 
     /** Where each group runs, and when one of its resources was last started there. */
     private Map<String, Long> starts() {
         Map<String, Long> starts = new TreeMap<>();
         for (Group group : world.groups()) {
-            for (Machine machine : runners(group)) {
+            for (Machine machine : hostsRunning(group)) {
                 starts.put(
                         group.name() + " on " + machine.name(),
                         world.verifier().startedAt(machine, group.name()));
@@ -85,7 +85,7 @@ final class IdleNodeFailure {
         return starts;
     }
 
-    private List<Machine> runners(Group group) {
+    private List<Machine> hostsRunning(Group group) {
         return world.machines().stream()
                 .filter(machine -> machine.scripts().runsAll(group.name()))
                 .toList();

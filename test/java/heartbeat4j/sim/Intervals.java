@@ -14,7 +14,7 @@ final class Intervals {
 
     /** Opens an interval, unless one is open. */
     void begin(long now) {
-        if (!open()) {
+        if (!isOpen()) {
             kept.addLast(new Interval(now, OPEN));
             if (kept.size() > KEPT_MAX) {
                 kept.removeFirst();
@@ -24,12 +24,12 @@ final class Intervals {
 
     /** Closes the open interval, if any. */
     void end(long now) {
-        if (open()) {
+        if (isOpen()) {
             kept.addLast(new Interval(kept.removeLast().from(), now));
         }
     }
 
-    boolean open() {
+    boolean isOpen() {
         return !kept.isEmpty() && kept.getLast().to() == OPEN;
     }
 
@@ -39,24 +39,24 @@ final class Intervals {
      *
      * @param except these times do not count
      */
-    boolean lasted(long length, long from, long now, Intervals except) {
+    boolean hasLasted(long length, long from, long now, Intervals except) {
         for (Interval it : kept) {
             long end = Math.min(it.to(), now);
-            if (it.to() >= from && end - it.from() - except.within(it.from(), end) > length) {
+            if (it.to() >= from && end - it.from() - except.nanosWithin(it.from(), end) > length) {
                 return true;
             }
         }
         return false;
     }
 
-    private long within(long from, long to) {
+    private long nanosWithin(long from, long to) {
         return kept.stream()
                 .mapToLong(it -> Math.max(0, Math.min(it.to(), to) - Math.max(it.from(), from)))
                 .sum();
     }
 
     /** Whether any interval overlaps the given period. */
-    boolean touches(long from, long to) {
+    boolean overlaps(long from, long to) {
         return kept.stream().anyMatch(interval -> interval.from() <= to && interval.to() >= from);
     }
 }

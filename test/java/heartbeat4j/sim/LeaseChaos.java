@@ -17,43 +17,43 @@ final class LeaseChaos {
     LeaseChaos(World world, long seed) {
         this.world = world;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 3);
-        world.setLease(drawn());
+        world.setLease(drawLease());
         this.removes = random.nextInt(3) == 0;
-        world.setAsks(new Random(seed * 0x9E3779B97F4A7C15L + 17).nextInt(4) != 0);
+        world.setProbesAddresses(new Random(seed * 0x9E3779B97F4A7C15L + 17).nextInt(4) != 0);
     }
 
     /**
      * Mixed pairs get no fixed lease: Heartbeat 3 would not wait for one that outlasts deadtime.
      */
-    private AddressLease drawn() {
+    private AddressLease drawLease() {
         int least = AddressLease.minSeconds(world.timing().keepalive());
         int kind = random.nextInt(6);
         if (kind == 0) {
             return new AddressLease.Off();
         }
-        return kind > 2 || world.cast().mixed()
+        return kind > 2 || world.clusterSetup().hasHeartbeat3()
                 ? new AddressLease.Auto()
                 : new AddressLease.Fixed(least + random.nextInt(6));
     }
 
     void begin() {
         if (removes) {
-            planRemoval();
+            scheduleRemoval();
         }
     }
 
-    private void planRemoval() {
+    private void scheduleRemoval() {
         long mean = world.timing().deadtime().toNanos() * 4;
-        world.agenda().in((long) (mean * 2 * random.nextDouble()), this::removeOne);
+        world.scheduler().schedule((long) (mean * 2 * random.nextDouble()), this::removeOne);
     }
 
     private void removeOne() {
         if (!healed) {
             Machine machine = world.machines().get(random.nextInt(world.machines().size()));
-            if (new ResourceSlot(world.groups().getFirst(), 0).address()) {
+            if (new ResourceSlot(world.groups().getFirst(), 0).isAddress()) {
                 machine.leases().remove(world.groups().getFirst().name());
             }
-            planRemoval();
+            scheduleRemoval();
         }
     }
 

@@ -30,19 +30,19 @@ final class LeaseSafety {
     }
 
     /** Called when {@code taker} has activated a resource that {@code owner} still has. */
-    void overlaps(Machine taker, Machine owner, ResourceSlot place) {
-        GroupName group = place.group();
+    void onOverlap(Machine taker, Machine owner, ResourceSlot slot) {
+        GroupName group = slot.group();
         boolean leased =
-                world.kind(owner.index()) == NodeProgram.Kind.OURS && owner.leases().inForce();
-        boolean address = place.address();
-        if (!address || !leased || owner.attentive() || world.lies(group)) {
+                world.kind(owner.index()) == NodeProgram.Kind.OURS && owner.leases().isInForce();
+        boolean address = slot.isAddress();
+        if (!address || !leased || owner.isResponsive() || world.hasUnreliableStatus(group)) {
             return;
         }
         // The kernel's clock stops in a suspend, and no daemon is left to remove the address.
-        if (!owner.daemonRuns() && owner.sleptAt() >= owner.leases().lastBeat()) {
+        if (!owner.daemonRuns() && owner.suspendedAt() >= owner.leases().lastBeat()) {
             return;
         }
-        if (owner.startedAt() > acquisitions.began(Acquisitions.key(taker, group))) {
+        if (owner.startedAt() > acquisitions.beganAt(Acquisitions.key(taker, group))) {
             return;
         }
         long deadtime = world.timing().deadtime().toNanos();
@@ -50,7 +50,7 @@ final class LeaseSafety {
         // A Heartbeat 3 that has stalled takes over before it reads its queued packets.
         boolean hasty =
                 world.kind(taker.index()) == NodeProgram.Kind.C && silent < deadtime * 0.998;
-        long spare = Math.max(0, deadtime - owner.leases().gone());
+        long spare = Math.max(0, deadtime - owner.leases().expiryNanosMax());
         long lost = owner.leases().lastBeat() - (world.now() - silent);
         // A VM pause prolongs the lease by its length, and neither node can know.
         require(

@@ -28,15 +28,15 @@ final class Liveness {
      *
      * @param present the machines that reach each other
      */
-    Optional<String> missing(List<Machine> present) {
+    Optional<String> unmetCondition(List<Machine> present) {
         for (Group group : world.groups()) {
-            Optional<String> missing = missing(group, present);
+            Optional<String> missing = unmetCondition(group, present);
             if (missing.isPresent()) {
                 return missing;
             }
         }
         Optional<String> different =
-                world.cast().council() || world.groupwise()
+                world.clusterSetup().isMultiNode() || world.movesGroupsAlone()
                         ? differentOwner(present)
                         : present.size() == 1
                                 ? unsettled(present.getFirst())
@@ -44,8 +44,8 @@ final class Liveness {
         return different.or(() -> openRequest(present));
     }
 
-    private Optional<String> missing(Group group, List<Machine> present) {
-        int due = nobodyMay(group, present) ? 0 : 1;
+    private Optional<String> unmetCondition(Group group, List<Machine> present) {
+        int due = hasNoEligibleNode(group, present) ? 0 : 1;
         long owners =
                 world.machines().stream().filter(m -> m.scripts().runsAny(group.name())).count();
         long complete =
@@ -58,8 +58,9 @@ final class Liveness {
     }
 
     /** Whether, with more than two nodes, every node that may own the group is absent. */
-    private boolean nobodyMay(Group group, List<Machine> present) {
-        return world.cast().council() && world.order(group).stream().noneMatch(present::contains);
+    private boolean hasNoEligibleNode(Group group, List<Machine> present) {
+        return world.clusterSetup().isMultiNode()
+                && world.eligibleOwners(group).stream().noneMatch(present::contains);
     }
 
     private static Optional<String> openRequest(List<Machine> present) {
@@ -89,15 +90,15 @@ final class Liveness {
         }
         Optional<Holdings> ours = alice.get().holdings();
         Optional<Holdings> theirs = bob.get().holdings();
-        if (ours.isPresent() && theirs.isPresent() && !complement(ours.get(), theirs.get())) {
+        if (ours.isPresent() && theirs.isPresent() && !areComplementary(ours.get(), theirs.get())) {
             return Optional.of("views differ: %s / %s".formatted(ours.get(), theirs.get()));
         }
         return Optional.empty();
     }
 
     /** Whether each resource set has exactly one holder. */
-    private static boolean complement(Holdings alice, Holdings bob) {
-        return alice.disjoint(bob.swapped()) && alice.plus(bob.swapped()) == Holdings.ALL;
+    private static boolean areComplementary(Holdings alice, Holdings bob) {
+        return alice.isDisjointFrom(bob.swapped()) && alice.plus(bob.swapped()) == Holdings.ALL;
     }
 
     // ---- more than two ----
@@ -105,7 +106,7 @@ final class Liveness {
     private Optional<String> differentOwner(List<Machine> present) {
         for (Group group : world.groups()) {
             Optional<Machine> owner = owner(group);
-            Optional<Machine> due = due(group, present);
+            Optional<Machine> due = expectedOwner(group, present);
             if (due.isPresent() && !due.equals(owner)) {
                 return Optional.of(
                         "%s runs on %s, but %s comes first"
@@ -119,7 +120,7 @@ final class Liveness {
         }
         // A witness that is left alone fences nobody, and cannot know that the owners are off.
         if (world.fences().isPresent()
-                && present.stream().allMatch(it -> world.cast().witness(it.index()))) {
+                && present.stream().allMatch(it -> world.clusterSetup().isWitness(it.index()))) {
             return Optional.empty();
         }
         for (Machine machine : present) {
@@ -132,7 +133,7 @@ final class Liveness {
     }
 
     private boolean mayRun(Machine machine, Group group, List<Machine> present) {
-        return present.contains(machine) && world.order(group).contains(machine);
+        return present.contains(machine) && world.eligibleOwners(group).contains(machine);
     }
 
     private Optional<Machine> owner(Group group) {
@@ -140,15 +141,15 @@ final class Liveness {
     }
 
     /** The expected owner; empty if any may own the group, for example after operator moves. */
-    private Optional<Machine> due(Group group, List<Machine> present) {
-        boolean spread = world.cast().council() && world.groupwise();
-        boolean counted = !world.cast().council() && !world.pings().allPlugged();
+    private Optional<Machine> expectedOwner(Group group, List<Machine> present) {
+        boolean spread = world.clusterSetup().isMultiNode() && world.movesGroupsAlone();
+        boolean counted = !world.clusterSetup().isMultiNode() && !world.pings().areAllReachable();
         return world.failback() == Failback.OFF || world.faults().operatorMean() > 0 || counted
                 ? Optional.empty()
-                : world.order(group).stream()
+                : world.eligibleOwners(group).stream()
                         .filter(present::contains)
-                        .filter(m -> !world.checks().unfit(m, group))
-                        .min(Comparator.comparingInt(m -> world.checks().points(m, group)))
+                        .filter(m -> !world.checks().isUnhealthy(m, group))
+                        .min(Comparator.comparingInt(m -> world.checks().penalty(m, group)))
                         .filter(m -> !spread || m.name().equals(group.preferred()));
     }
 
@@ -157,14 +158,15 @@ final class Liveness {
         if (status.isEmpty()) {
             return Optional.of("no daemon runs on " + machine.name());
         }
-        String words = machine.view().orElseThrow().words();
+        String description = machine.view().orElseThrow().words();
         if (!status.get().settled()) {
-            return Optional.of(machine.name() + " is not settled: " + words);
+            return Optional.of(machine.name() + " is not settled: " + description);
         }
         for (Machine other : world.others(machine)) {
             if (seesActive(status.get(), other.name()) != present.contains(other)) {
                 return Optional.of(
-                        "%s is wrong about %s: %s".formatted(machine.name(), other.name(), words));
+                        "%s is wrong about %s: %s"
+                                .formatted(machine.name(), other.name(), description));
             }
         }
         for (Group group : world.groups()) {
@@ -174,7 +176,7 @@ final class Liveness {
                     || !owners(status.get(), group.name()).equals(owners)) {
                 return Optional.of(
                         "%s is wrong about who owns %s: %s"
-                                .formatted(machine.name(), group.name(), words));
+                                .formatted(machine.name(), group.name(), description));
             }
         }
         return Optional.empty();
@@ -189,7 +191,7 @@ final class Liveness {
         return status.groups().stream()
                 .filter(group -> group.name().equals(name))
                 .flatMap(group -> group.ownership().stream())
-                .flatMap(standing -> standing.owners().stream())
+                .flatMap(ownership -> ownership.owners().stream())
                 .toList();
     }
 

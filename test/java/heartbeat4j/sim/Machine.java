@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * most one daemon, which can be paused, crash and start again.
  */
 final class Machine {
-    private static final long HERE = Long.MAX_VALUE;
+    private static final long NOT_STALLED = Long.MAX_VALUE;
 
     private final World world;
     private final int index;
@@ -45,17 +45,17 @@ final class Machine {
     private final StateDirectories directories = new StateDirectories();
     private final long clockOffset;
     private final double clockRate;
-    private long clockStoodStill;
+    private long clockStoppedNanos;
     private boolean suspended;
     private long suspendedSince = Long.MIN_VALUE;
-    private long awaySince = HERE;
+    private long stalledSince = NOT_STALLED;
     private Optional<SimulatedProcess> daemon = Optional.empty();
     private final SortedMap<NodeName, Generation> peerGenerations = new TreeMap<>();
     private long storedGeneration;
     private long requests;
     private long startedAt;
-    private long bornAt;
-    private Consumer<Moment> whenLeft = _ -> {};
+    private long generationStartedAt;
+    private Consumer<Moment> whenExitedForRestart = _ -> {};
     private boolean frozen;
     private long frozenSince = Long.MIN_VALUE;
     private long frozenNanos;
@@ -114,12 +114,12 @@ final class Machine {
     }
 
     Moment moment() {
-        return new Moment(clockOffset + (long) ((runningTime() - clockStoodStill) * clockRate));
+        return new Moment(clockOffset + (long) ((runningTime() - clockStoppedNanos) * clockRate));
     }
 
     long worldTime(Moment moment) {
         double since = (moment.nanos() - clockOffset) / clockRate;
-        return (long) Math.ceil(since) + 1 + clockStoodStill + frozenNanos;
+        return (long) Math.ceil(since) + 1 + clockStoppedNanos + frozenNanos;
     }
 
     /** Simulated time minus the time for which this machine was frozen. */
@@ -128,16 +128,16 @@ final class Machine {
     }
 
     /** Schedules a task on this machine: the delay does not elapse while it is frozen. */
-    void in(long delay, Runnable task) {
+    void schedule(long delay, Runnable task) {
         long due = runningTime() + delay;
-        world.agenda().in(delay, () -> runWhenDue(due, task));
+        world.scheduler().schedule(delay, () -> runWhenDue(due, task));
     }
 
     private void runWhenDue(long due, Runnable task) {
         if (frozen) {
-            afterThaw.add(() -> in(due - runningTime(), task));
+            afterThaw.add(() -> schedule(due - runningTime(), task));
         } else if (runningTime() < due) {
-            in(due - runningTime(), task);
+            schedule(due - runningTime(), task);
         } else {
             task.run();
         }
@@ -166,16 +166,16 @@ final class Machine {
     }
 
     /** When the machine's current or most recent suspend began. */
-    long sleptAt() {
+    long suspendedAt() {
         return suspendedSince;
     }
 
-    boolean attentive() {
-        return daemon.isPresent() && !suspended() && !daemon.get().paused();
+    boolean isResponsive() {
+        return daemon.isPresent() && !isSuspended() && !daemon.get().isPaused();
     }
 
-    long life() {
-        return daemon.map(d -> d.life()).orElse(0L);
+    long processId() {
+        return daemon.map(d -> d.processId()).orElse(0L);
     }
 
     Optional<Status> status() {
@@ -193,20 +193,20 @@ final class Machine {
     // ---- faults ----
 
     void start() {
-        if (daemon.isEmpty() && !directories.writable()) {
+        if (daemon.isEmpty() && !directories.isWritable()) {
             world.trace(name, "does not start: it cannot store its generation");
-        } else if (daemon.isEmpty() && !suspended()) {
-            awaySince = HERE;
+        } else if (daemon.isEmpty() && !isSuspended()) {
+            stalledSince = NOT_STALLED;
             startedAt = world.now();
             world.install(this);
             loadedFile = file;
             scripts.killLeftovers();
             if (world.kind(index) == NodeProgram.Kind.C) {
-                tidy();
+                stopLeftoverGroups();
             }
-            daemon = Optional.of(new SimulatedProcess(world, this, beginLife()));
-            world.verifier().daemonStarted(this);
-            world.verifier().roles().daemonStarted(this);
+            daemon = Optional.of(new SimulatedProcess(world, this, beginGeneration()));
+            world.verifier().onDaemonStarted(this);
+            world.verifier().roles().onDaemonStarted(this);
             if (world.sabotage() == Sabotage.RESTART_KEEPS_WITHOUT_ASKING) {
                 marks.keySet().forEach(scripts::keep);
             }
@@ -226,25 +226,25 @@ final class Machine {
     }
 
     /** Heartbeat 3 ignores what its previous daemon left running, so an operator cleans up. */
-    private void tidy() {
+    private void stopLeftoverGroups() {
         Machine other = world.other(this);
         for (Group group : world.groups()) {
             boolean foreign = !group.preferred().equals(name);
             boolean taken = other.status().filter(s -> holds(s.holdings(), foreign)).isPresent();
             if (foreign || taken || other.scripts().runsAny(group.name())) {
-                scripts.tidy(group.name());
+                scripts.stopGroupByHand(group.name());
             }
         }
     }
 
     private static boolean holds(Holdings holdings, boolean itsLocal) {
-        return itsLocal ? holdings.local() : holdings.foreign();
+        return itsLocal ? holdings.includesLocal() : holdings.includesForeign();
     }
 
     void crashDaemon() {
         daemon.ifPresent(SimulatedProcess::kill);
-        gone();
-        world.fences().ifPresent(fences -> fences.askerGone(this));
+        onDaemonGone();
+        world.fences().ifPresent(fences -> fences.onRequesterGone(this));
     }
 
     void powerCut() {
@@ -256,7 +256,7 @@ final class Machine {
         marks.clear();
         directories.takeRestartState();
         scripts.powerCut();
-        world.verifier().roles().powerCut(this);
+        world.verifier().roles().onPowerCut(this);
     }
 
     /**
@@ -279,28 +279,28 @@ final class Machine {
     }
 
     void pause() {
-        goAway();
+        beginStall();
         daemon.ifPresent(SimulatedProcess::pause);
-        look();
+        recordDaemonState();
     }
 
-    private void goAway() {
-        if (attentive()) {
-            awaySince = world.now();
+    private void beginStall() {
+        if (isResponsive()) {
+            stalledSince = world.now();
         }
     }
 
     void resume() {
         daemon.ifPresent(SimulatedProcess::resume);
-        look();
+        recordDaemonState();
     }
 
     void suspend() {
         watchdog.suspend();
-        goAway();
+        beginStall();
         suspendedSince = suspended ? suspendedSince : world.now();
         suspended = true;
-        look();
+        recordDaemonState();
     }
 
     void wakeUp() {
@@ -308,10 +308,10 @@ final class Machine {
             suspended = false;
             watchdog.wakeUp();
             if (world.sabotage() == Sabotage.CLOCK_STANDS_STILL_IN_SUSPEND) {
-                clockStoodStill += world.now() - suspendedSince;
+                clockStoppedNanos += world.now() - suspendedSince;
             }
             daemon.ifPresent(SimulatedProcess::resume);
-            look();
+            recordDaemonState();
         }
     }
 
@@ -319,11 +319,11 @@ final class Machine {
      * Pauses the virtual machine: its clocks, scripts and leases stop, and packets to it are lost.
      */
     void freeze() {
-        if (!suspended()) {
-            goAway();
+        if (!isSuspended()) {
+            beginStall();
             frozen = true;
             frozenSince = world.now();
-            look();
+            recordDaemonState();
         }
     }
 
@@ -334,31 +334,32 @@ final class Machine {
         long length = world.now() - frozenSince;
         frozen = false;
         frozenNanos += length;
-        awaySince = awaySince == HERE ? HERE : awaySince + length;
+        stalledSince = stalledSince == NOT_STALLED ? NOT_STALLED : stalledSince + length;
         afterThaw.forEach(Runnable::run);
         afterThaw.clear();
         daemon.ifPresent(SimulatedProcess::resume);
-        look();
+        recordDaemonState();
     }
 
-    boolean frozen() {
+    boolean isFrozen() {
         return frozen;
     }
 
-    private void look() {
-        world.verifier().attention().look(this);
+    private void recordDaemonState() {
+        world.verifier().history().recordDaemonState(this);
     }
 
     // ---- input ----
 
-    void packet(int from, int link, byte[] packet, long heartbeat) {
-        daemon.filter(_ -> !suspended())
+    void receivePacket(int from, int link, byte[] packet, long heartbeat) {
+        daemon.filter(_ -> !isSuspended())
                 .ifPresent(
                         d ->
-                                d.packet(
+                                d.receivePacket(
                                         () -> {
                                             if (heartbeat > 0 && d.segments().completes(packet)) {
-                                                world.verifier().heard(this, from, heartbeat);
+                                                world.verifier()
+                                                        .onHeartbeatReceived(this, from, heartbeat);
                                             }
                                             LinkName name = world.linkName(link);
                                             d.program()
@@ -370,7 +371,7 @@ final class Machine {
                                         }));
     }
 
-    void order(Event.OperatorCommand order) {
+    void submitCommand(Event.OperatorCommand command) {
         daemon.ifPresent(
                 d -> {
                     long number = ++requests;
@@ -378,12 +379,13 @@ final class Machine {
                     d.input(
                             () ->
                                     d.program()
-                                            .operatorAsked(moment(), new RequestId(number), order));
+                                            .onOperatorCommand(
+                                                    moment(), new RequestId(number), command));
                 });
     }
 
     void restart(int seconds) {
-        if (!directories.writable()) {
+        if (!directories.isWritable()) {
             world.trace(name, "reply false the state directory is not writable");
             return;
         }
@@ -404,7 +406,7 @@ final class Machine {
     void reload(List<Group> changed) {
         groups = List.copyOf(changed);
         world.setGroups(groups);
-        input(engine -> engine.reload(moment(), world.setup(index)));
+        input(engine -> engine.reload(moment(), world.engineConfig(index)));
     }
 
     /** This machine's own ha.cf, if it does not use that of the whole simulated cluster. */
@@ -434,17 +436,17 @@ final class Machine {
     }
 
     private void reloadFiles(Engine engine) {
-        EngineConfig setup = world.setup(index);
+        EngineConfig setup = world.engineConfig(index);
         CommandResult prepared = engine.prepareReload(moment(), setup.policy());
         world.trace(
                 name,
-                prepared instanceof CommandResult.Refused(String why)
-                        ? "reload refused: " + why
+                prepared instanceof CommandResult.Refused(String reason)
+                        ? "reload refused: " + reason
                         : "reloads");
         if (prepared.isAccepted()) {
             if (!file.map(ClusterFile::nodes).equals(loadedFile.map(ClusterFile::nodes))) {
                 // The new generation adopts the running groups as a new daemon would.
-                world.verifier().attention().daemonStarted(this);
+                world.verifier().history().onDaemonStarted(this);
             }
             loadedFile = file;
             engine.reload(moment(), setup);
@@ -475,8 +477,8 @@ final class Machine {
                 d ->
                         d.input(
                                 () -> {
-                                    d.leaves();
-                                    d.program().shutdownAsked(moment(), "operator");
+                                    d.markShuttingDown();
+                                    d.program().requestShutdown(moment(), "operator");
                                 }));
     }
 
@@ -487,7 +489,7 @@ final class Machine {
     // ---- for its process ----
 
     /** Whether the machine executes nothing, because it is suspended or frozen. */
-    boolean suspended() {
+    boolean isSuspended() {
         return suspended || frozen;
     }
 
@@ -496,21 +498,21 @@ final class Machine {
     }
 
     /** Called when the daemon runs again; returns the length of the stall by its own clock. */
-    long endAbsence() {
-        long away = (long) ((world.now() - awaySince) * clockRate);
-        awaySince = HERE;
-        return away;
+    long endStall() {
+        long stallNanos = (long) ((world.now() - stalledSince) * clockRate);
+        stalledSince = NOT_STALLED;
+        return stallNanos;
     }
 
     /** When the daemon's current generation began. */
-    long bornAt() {
-        return bornAt;
+    long generationStartedAt() {
+        return generationStartedAt;
     }
 
     /** Begins the daemon's next generation, which needs no new process. */
-    Generation beginLife() {
+    Generation beginGeneration() {
         storedGeneration = nextGeneration();
-        bornAt = world.now();
+        generationStartedAt = world.now();
         return new Generation(storedGeneration);
     }
 
@@ -519,27 +521,27 @@ final class Machine {
         return peerGenerations;
     }
 
-    void exited() {
+    void onDaemonExited() {
         watchdog.disarm();
-        gone();
-        world.exited(this);
+        onDaemonGone();
+        world.onDaemonExited(this);
     }
 
-    void whenLeft(Consumer<Moment> what) {
-        whenLeft = what;
+    void whenExitedForRestart(Consumer<Moment> listener) {
+        whenExitedForRestart = listener;
     }
 
     /** The daemon has exited for a planned restart that is due by {@code until}. */
-    void left(Moment until) {
+    void onExitedForRestart(Moment until) {
         watchdog.disarm();
-        gone();
-        whenLeft.accept(until);
+        onDaemonGone();
+        whenExitedForRestart.accept(until);
     }
 
-    void gone() {
+    void onDaemonGone() {
         watchdog.close();
         daemon = Optional.empty();
         openRequests.clear();
-        look();
+        recordDaemonState();
     }
 }

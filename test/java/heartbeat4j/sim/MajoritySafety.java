@@ -23,30 +23,30 @@ final class MajoritySafety {
     private static final int BEATS_MIN = 8;
 
     /** Allows for clock drift. */
-    private static final double EXACT = 0.998;
+    private static final double DRIFT_FACTOR = 0.998;
 
     private final World world;
 
-    private final ActivityHistory attention;
+    private final ActivityHistory history;
     private final ToLongBiFunction<Machine, Machine> silence;
 
     MajoritySafety(
-            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
+            World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
 
         this.world = world;
 
-        this.attention = attention;
+        this.history = history;
         this.silence = silence;
     }
 
-    void launched(Machine machine, GroupName group, Verb verb) {
-        if (verb != Verb.START || !world.cast().council()) {
+    void onScriptLaunched(Machine machine, GroupName group, Verb verb) {
+        if (verb != Verb.START || !world.clusterSetup().isMultiNode()) {
             return;
         }
         require(
                 machine.loadedFile()
                         .map(it -> it.owners().contains(machine.name()))
-                        .orElse(!world.cast().witness(machine.index())),
+                        .orElse(!world.clusterSetup().isWitness(machine.index())),
                 "%s is a witness and starts %s",
                 machine.name(),
                 group);
@@ -60,10 +60,10 @@ final class MajoritySafety {
         boolean allowed =
                 Row.of(world) != Row.FENCING
                         && (Row.of(world) == Row.PLAIN
-                                || attention.wasFrozen(taker, since)
-                                || attention.wasFrozen(other, since));
+                                || history.wasFrozen(taker, since)
+                                || history.wasFrozen(other, since));
         require(
-                allowed || !other.attentive() || !claims(other, group),
+                allowed || !other.isResponsive() || !claims(other, group),
                 "%s starts %s at %s s while %s claims it",
                 taker.name(),
                 group,
@@ -78,11 +78,11 @@ final class MajoritySafety {
     }
 
     private void requireMajority(Machine machine, GroupName group) {
-        long limit = (long) (voteTimeout() / EXACT) + keepalive();
-        long reached = reached(machine, limit);
+        long limit = (long) (voteTimeout() / DRIFT_FACTOR) + keepalive();
+        long reached = countReachable(machine, limit);
         // A frozen machine cannot know how old its votes are.
         require(
-                suffices(machine, reached) || attention.wasFrozen(machine, world.now() - limit),
+                hasQuorum(machine, reached) || history.wasFrozen(machine, world.now() - limit),
                 "%s starts %s at %s s, and has heard only %d of %d within deadtime",
                 machine.name(),
                 group,
@@ -93,18 +93,18 @@ final class MajoritySafety {
 
     /** Fails if the machine has long been without a majority and is not stopping its groups. */
     void audit(Machine machine) {
-        if (!machine.attentive() || !world.cast().council()) {
+        if (!machine.isResponsive() || !world.clusterSetup().isMultiNode()) {
             return;
         }
-        long limit = (long) (voteTimeout() * STOPS_EARLIER / EXACT) + 2 * keepalive();
+        long limit = (long) (voteTimeout() * STOPS_EARLIER / DRIFT_FACTOR) + 2 * keepalive();
         long from = world.now() - limit;
-        boolean majority = suffices(machine, reached(machine, limit));
-        if (majority || attention.wasAway(machine, from, world.now())) {
+        boolean majority = hasQuorum(machine, countReachable(machine, limit));
+        if (majority || history.wasUnresponsive(machine, from, world.now())) {
             return;
         }
         for (Group group : world.groups()) {
             GroupName name = group.name();
-            boolean stops = attention.releases(machine, group, world.now());
+            boolean stops = history.isReleasing(machine, group, world.now());
             require(
                     !machine.scripts().runsAny(name) || stops,
                     "%s keeps %s at %s s, without a majority for %s s",
@@ -115,13 +115,13 @@ final class MajoritySafety {
         }
     }
 
-    private boolean suffices(Machine machine, long reached) {
+    private boolean hasQuorum(Machine machine, long reached) {
         return machine.loadedFile()
                 .map(it -> !it.members().quorum() || reached * 2 > it.nodes().size())
-                .orElse(!world.cast().quorum() || reached * 2 > world.machines().size());
+                .orElse(!world.clusterSetup().quorum() || reached * 2 > world.machines().size());
     }
 
-    private long reached(Machine machine, long limit) {
+    private long countReachable(Machine machine, long limit) {
         return world.machines().stream()
                 .filter(
                         m ->

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class ManualMoves {
     /** A resource that the operator has started, until its host has probed it. */
-    private record Copy(Machine host, ResourceSlot place) {}
+    private record Copy(Machine host, ResourceSlot slot) {}
 
     private final World world;
     private final Random random;
@@ -43,12 +43,12 @@ final class ManualMoves {
         this.world = world;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 144);
         this.reloads = reloads;
-        this.editor = new Haresources(random, world.cast());
+        this.editor = new Haresources(random, world.clusterSetup());
     }
 
     void begin() {
         long mean = world.timing().deadtime().toNanos() / (1 + random.nextInt(4));
-        world.agenda().nowAndThen(random, mean, () -> !healed, this::act);
+        world.scheduler().repeatRandomly(random, mean, () -> !healed, this::act);
         world.verifier().admin().beforeLaunch(this::stopUnprotectedCopies);
     }
 
@@ -60,7 +60,7 @@ final class ManualMoves {
 
     private void act() {
         stopUnprotectedCopies();
-        if (world.machines().stream().allMatch(ManualMoves::probed)) {
+        if (world.machines().stream().allMatch(ManualMoves::hasProbed)) {
             ending = false;
             String group = any(world.groups()).name().text();
             command(any(world.machines()), random.nextInt(4) == 0 ? "" : group, true);
@@ -81,9 +81,9 @@ final class ManualMoves {
         Resource resource =
                 copies.isEmpty() || random.nextInt(4) == 0
                         ? any(any(world.groups()).resources())
-                        : any(copies).place().resource();
+                        : any(copies).slot().resource();
         for (int i = random.nextInt(world.machines().size()); i >= 0; i--) {
-            reloads.reloadOne(file -> editor.regrouped(file, resource));
+            reloads.reloadOne(file -> editor.regroup(file, resource));
         }
     }
 
@@ -103,7 +103,7 @@ final class ManualMoves {
 
     private void command(Machine machine, String target, boolean on) {
         world.trace(machine.name(), "OPERATOR MAINTENANCE %s %s".formatted(target, on));
-        machine.order(
+        machine.submitCommand(
                 new Event.OperatorCommand.Administer(
                         Kind.MAINTENANCE,
                         target,
@@ -116,34 +116,35 @@ final class ManualMoves {
     /** Stops a resource wherever it runs, and starts it on any host that may run its line. */
     private void move() {
         List<Predicate<ResourceSlot>> rules =
-                world.machines().stream().map(this::leftAlone).toList();
+                world.machines().stream().map(this::inMaintenanceOn).toList();
         List<ResourceSlot> movable =
                 world.groups().stream()
-                        .flatMap(ManualMoves::places)
+                        .flatMap(ManualMoves::slots)
                         .filter(
                                 it ->
-                                        !it.address()
+                                        !it.isAddress()
                                                 && rules.stream().allMatch(rule -> rule.test(it)))
                         .toList();
         if (movable.isEmpty()) {
             return;
         }
-        ResourceSlot place = any(movable);
-        Machine host = any(world.order(place.line()));
-        if (!host.attentive()) {
+        ResourceSlot slot = any(movable);
+        Machine host = any(world.eligibleOwners(slot.line()));
+        if (!host.isResponsive()) {
             return;
         }
-        world.trace(host.name(), "OPERATOR moves %s here".formatted(place.resource()));
-        world.machines().forEach(it -> stop(it, place));
-        host.scripts().startByHand(place);
-        world.verifier().admin().startedByHand(host, place);
-        copies.add(new Copy(host, place));
+        world.trace(host.name(), "OPERATOR moves %s here".formatted(slot.resource()));
+        world.machines().forEach(it -> stop(it, slot));
+        host.scripts().startByHand(slot);
+        world.verifier().admin().onStartedByHand(host, slot);
+        copies.add(new Copy(host, slot));
     }
 
     /** The resources that the node shows in maintenance; a stopped daemon must have stored it. */
-    private Predicate<ResourceSlot> leftAlone(Machine machine) {
-        if (machine.suspended()
-                || machine.admin().on().stream().noneMatch(it -> it.kind() == Kind.MAINTENANCE)) {
+    private Predicate<ResourceSlot> inMaintenanceOn(Machine machine) {
+        if (machine.isSuspended()
+                || machine.admin().activeSettings().stream()
+                        .noneMatch(it -> it.kind() == Kind.MAINTENANCE)) {
             return _ -> false;
         }
         if (!machine.daemonRuns()) {
@@ -154,35 +155,35 @@ final class ManualMoves {
                         .filter(it -> !it.probing())
                         .map(AdminStatus::unmanaged)
                         .orElse(List.of());
-        return place -> {
+        return slot -> {
             List<GroupName> names =
-                    lines(machine, place.resource()).stream().map(Group::name).toList();
+                    lines(machine, slot.resource()).stream().map(Group::name).toList();
             boolean starting =
-                    machine.scripts().active().contains(place) && !machine.scripts().runs(place);
+                    machine.scripts().active().contains(slot) && !machine.scripts().runs(slot);
             return !starting && !names.isEmpty() && unmanaged.containsAll(names);
         };
     }
 
-    private static Stream<ResourceSlot> places(Group line) {
+    private static Stream<ResourceSlot> slots(Group line) {
         return IntStream.range(0, line.resources().size()).mapToObj(i -> new ResourceSlot(line, i));
     }
 
     private void stopUnprotectedCopies() {
         for (Copy copy : List.copyOf(copies)) {
             Machine host = copy.host();
-            if (probed(host)) {
+            if (hasProbed(host)) {
                 copies.remove(copy);
-            } else if (lines(host, copy.place().resource()).isEmpty()
-                    || (ending && escapes(host))) {
+            } else if (lines(host, copy.slot().resource()).isEmpty()
+                    || (ending && mayEscapeProbe(host))) {
                 copies.remove(copy);
-                world.trace(host.name(), "OPERATOR stops " + copy.place().resource());
-                stop(host, copy.place());
+                world.trace(host.name(), "OPERATOR stops " + copy.slot().resource());
+                stop(host, copy.slot());
             }
         }
     }
 
     /** Whether maintenance may end although this host is neither probed nor fenced. */
-    private boolean escapes(Machine host) {
+    private boolean mayEscapeProbe(Machine host) {
         boolean fences = Row.of(world) == Row.FENCING;
         return world.others(host).stream()
                 .flatMap(it -> it.program().stream())
@@ -192,25 +193,25 @@ final class ManualMoves {
                                         ? ours.engine().peers().stream()
                                         : Stream.empty())
                 .filter(it -> it.name().equals(host.name()))
-                .anyMatch(it -> it.departed() || (!fences && !it.alive()));
+                .anyMatch(it -> it.hasDeparted() || (!fences && !it.isAlive()));
     }
 
     /** To the daemon, this is the same as a crash of the service. */
-    private void stop(Machine machine, ResourceSlot place) {
+    private void stop(Machine machine, ResourceSlot slot) {
         world.allLines().stream()
-                .flatMap(line -> places(world.group(line.name())))
-                .filter(it -> it.id().equals(place.id()))
-                .forEach(it -> machine.scripts().die(it.group(), it.index(), false));
-        machine.scripts().takeAway(place);
+                .flatMap(line -> slots(world.group(line.name())))
+                .filter(it -> it.id().equals(slot.id()))
+                .forEach(it -> machine.scripts().crash(it.group(), it.index(), false));
+        machine.scripts().removeWithoutScript(slot);
     }
 
-    private static boolean probed(Machine machine) {
+    private static boolean hasProbed(Machine machine) {
         return machine.admin().read().unprobed().isEmpty();
     }
 
     private static List<Group> lines(Machine machine, Resource resource) {
         return machine.groups().stream()
-                .filter(line -> line.resources().stream().anyMatch(resource::same))
+                .filter(line -> line.resources().stream().anyMatch(resource::isSameAs))
                 .toList();
     }
 

@@ -18,53 +18,53 @@ import java.util.stream.IntStream;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class ManyNodesTest {
-    private static final List<String> NODES = ClusterSetup.all(16);
+    private static final List<String> NODES = ClusterSetup.nodeNames(16);
 
     private static final String TAKING = ": info: Taking resource group ";
 
     @Test
     void sixteenNodesStartAndTakeOverTheGroupsOfADeadNode() {
-        List<String> story = new ArrayList<>(List.of("nodes " + String.join(" ", NODES)));
+        List<String> scenario = new ArrayList<>(List.of("nodes " + String.join(" ", NODES)));
         for (int i = 0; i < NODES.size(); i++) {
             String next = NODES.get((i + 1) % NODES.size());
-            story.add("group %s,%s service%d".formatted(NODES.get(i), next, i));
+            scenario.add("group %s,%s service%d".formatted(NODES.get(i), next, i));
         }
-        story.add("group erin,alice another");
-        NODES.forEach(node -> story.add("> start " + node));
-        story.add("> run 2s");
-        story.add("> kill erin");
-        story.add("> run 13s");
+        scenario.add("group erin,alice another");
+        NODES.forEach(node -> scenario.add("> start " + node));
+        scenario.add("> run 2s");
+        scenario.add("> kill erin");
+        scenario.add("> run 13s");
 
-        List<String> played = Scenario.play(story);
+        List<String> played = Scenario.play(scenario);
 
         List<String> atTheStart = played.subList(0, played.indexOf("> kill erin"));
         List<String> later = played.subList(atTheStart.size(), played.size());
-        assertEquals(NODES.size() + 1, taken(atTheStart).size());
-        assertEquals(Map.of("service4", "frank", "another", "alice"), taken(later));
+        assertEquals(NODES.size() + 1, lastOwners(atTheStart).size());
+        assertEquals(Map.of("service4", "frank", "another", "alice"), lastOwners(later));
     }
 
     @Test
     void groupsWithoutANodeListAreSpreadEvenlyAndMoveOnce() {
-        List<String> story =
+        List<String> scenario =
                 new ArrayList<>(
                         List.of(
-                                "nodes " + String.join(" ", ClusterSetup.all(5)),
+                                "nodes " + String.join(" ", ClusterSetup.nodeNames(5)),
                                 "groups_move alone"));
-        IntStream.range(0, 12).forEach(i -> story.add("group alice service" + i));
-        ClusterSetup.all(5).forEach(node -> story.add("> start " + node));
-        story.addAll(List.of("> run 2s", "> kill alice", "> run 60s"));
+        IntStream.range(0, 12).forEach(i -> scenario.add("group alice service" + i));
+        ClusterSetup.nodeNames(5).forEach(node -> scenario.add("> start " + node));
+        scenario.addAll(List.of("> run 2s", "> kill alice", "> run 60s"));
 
-        List<String> played = Scenario.play(story);
+        List<String> played = Scenario.play(scenario);
 
         assertEquals(
                 Map.of("bob", 3L, "carol", 3L, "dave", 3L, "erin", 3L),
-                taken(played).values().stream()
+                lastOwners(played).values().stream()
                         .collect(Collectors.groupingBy(it -> it, Collectors.counting())));
         assertEquals(24, played.stream().filter(line -> line.contains(TAKING)).count());
     }
 
     /** The last owner of each group that was taken. */
-    private static Map<String, String> taken(List<String> lines) {
+    private static Map<String, String> lastOwners(List<String> lines) {
         Map<String, String> owners = new TreeMap<>();
         for (String line : lines) {
             int at = line.indexOf(TAKING);

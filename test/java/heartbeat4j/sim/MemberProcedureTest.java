@@ -63,10 +63,12 @@ class MemberProcedureTest {
                         file,
                         List.of(lines),
                         Sabotage.NONE,
-                        Boolean.getBoolean("sim.transcript") ? System.out::println : World.UNREAD);
+                        Boolean.getBoolean("sim.transcript")
+                                ? System.out::println
+                                : World.NO_TRANSCRIPT);
         cluster.machines(file).forEach(Machine::start);
         cluster.run(30);
-        assertEquals(Optional.empty(), cluster.missing(file));
+        assertEquals(Optional.empty(), cluster.unmetCondition(file));
         operations.clear();
         cluster.world().verifier().observe(operations::add);
     }
@@ -112,7 +114,7 @@ class MemberProcedureTest {
 
         load(after, order.split(" "));
 
-        assertEquals(Optional.empty(), cluster.missing(parse(after)));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse(after)));
         assertEquals(List.of(), operations);
         cluster.machine("alice").powerCut();
         cluster.run(60);
@@ -136,7 +138,7 @@ class MemberProcedureTest {
 
         load(after, order.split(" "));
 
-        assertEquals(Optional.empty(), cluster.missing(parse(after)));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse(after)));
         assertEquals(List.of(), operations);
     }
 
@@ -158,7 +160,7 @@ class MemberProcedureTest {
 
         load(between, "dave");
         load(between, members(before));
-        assertEquals(Optional.empty(), cluster.missing(parse(between)));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse(between)));
         assertEquals(List.of(), operations);
         cluster.machine("bob").shutdown();
         cluster.run(20);
@@ -211,7 +213,7 @@ class MemberProcedureTest {
         operations.clear();
 
         load(between, members(between));
-        assertEquals(Optional.empty(), cluster.missing(parse(between)));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse(between)));
         for (String node : order.split(" ")) {
             reload(after, node);
             // Less than deadtime, after which a new node that has not started is fenced.
@@ -233,7 +235,7 @@ class MemberProcedureTest {
 
     /** Nothing has happened to the groups, and they survive the loss of their owner. */
     private void assertReplacedByDave(String file) {
-        assertEquals(Optional.empty(), cluster.missing(parse(file)));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse(file)));
         assertEquals(List.of(), operations);
         assertEquals(List.of("alice"), hosts(DISK));
 
@@ -250,7 +252,7 @@ class MemberProcedureTest {
 
         load("alice bob fence", "bob", "alice");
 
-        assertEquals(Optional.empty(), cluster.missing(parse("alice bob fence")));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse("alice bob fence")));
         assertEquals(List.of(), operations);
     }
 
@@ -270,7 +272,7 @@ class MemberProcedureTest {
         assertEquals(List.of("carol"), hosts(MAIL));
         cluster.machine("carol").shutdown();
         cluster.run(20);
-        assertEquals(Optional.empty(), cluster.missing(parse("alice bob dave fence")));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse("alice bob dave fence")));
     }
 
     @Test
@@ -298,7 +300,8 @@ class MemberProcedureTest {
         assertEquals(List.of(Kind.NODE_UNACCOUNTED), obstacles("bob"));
 
         cluster.machine("alice").powerCut();
-        cluster.machine("bob").order(new OperatorCommand.ConfirmFence(NodeName.of("alice")));
+        cluster.machine("bob")
+                .submitCommand(new OperatorCommand.ConfirmFence(NodeName.of("alice")));
         cluster.run(20);
 
         assertEquals(List.of("bob"), hosts(DISK));
@@ -308,7 +311,7 @@ class MemberProcedureTest {
     void manualMoveSurvivesAChangeOfTheNodes() {
         start("alice bob carol fence", DISK);
         cluster.machine("alice")
-                .order(
+                .submitCommand(
                         new OperatorCommand.Move(
                                 DISK.name(), NodeName.of("bob"), Duration.ofSeconds(300), "test"));
         cluster.run(20);
@@ -355,10 +358,10 @@ class MemberProcedureTest {
         start("alice bob carol fence", World.group("bob", "disk"));
         Machine alice = cluster.machine("alice");
         Machine carol = cluster.machine("carol");
-        Cuts.apart(cluster.world(), List.of(alice), List.of(cluster.machine("bob"), carol));
+        Cuts.partition(cluster.world(), List.of(alice), List.of(cluster.machine("bob"), carol));
         cluster.run(30);
         cluster.world().network().heal();
-        Cuts.apart(cluster.world(), List.of(alice), List.of(carol));
+        Cuts.partition(cluster.world(), List.of(alice), List.of(carol));
         for (Machine machine : List.of(alice, carol)) {
             machine.crashDaemon();
             machine.start();
@@ -395,8 +398,8 @@ class MemberProcedureTest {
         cluster.machine("bob").powerCut();
         load("alice bob witness:carol fence quorum_off", "alice", "carol");
 
-        cluster.machine("carol").order(new OperatorCommand.AcceptMembers());
-        cluster.machine("alice").order(new OperatorCommand.AcceptMembers());
+        cluster.machine("carol").submitCommand(new OperatorCommand.AcceptMembers());
+        cluster.machine("alice").submitCommand(new OperatorCommand.AcceptMembers());
         cluster.run(30);
 
         assertEquals(List.of("alice"), hosts(World.group("carol", "disk")));
@@ -425,7 +428,7 @@ class MemberProcedureTest {
         assertEquals(List.of(), hosts(DISK));
         assertEquals(List.of(Kind.OMITTED_BY_PEER), obstacles("bob"));
         load("alice bob fence", "alice");
-        assertEquals(Optional.empty(), cluster.missing(parse("alice bob fence")));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse("alice bob fence")));
     }
 
     @Test
@@ -435,7 +438,7 @@ class MemberProcedureTest {
         cluster.run(40);
         assertEquals(List.of(), hosts(DISK));
 
-        cluster.machine("bob").order(new OperatorCommand.AcceptMembers());
+        cluster.machine("bob").submitCommand(new OperatorCommand.AcceptMembers());
         cluster.run(20);
 
         assertEquals(List.of("bob"), hosts(DISK));
@@ -464,7 +467,7 @@ class MemberProcedureTest {
     void oneOfTwoOwnersWithDifferentListsYields(String listOfBob) {
         start("alice bob", DISK);
         Machine bob = cluster.machine("bob");
-        Cuts.apart(cluster.world(), List.of(bob), cluster.world().others(bob));
+        Cuts.partition(cluster.world(), List.of(bob), cluster.world().others(bob));
         load("alice bob carol", "alice", "carol");
         load(listOfBob, "bob");
         assertEquals(List.of("alice", "bob"), hosts(DISK));
@@ -490,7 +493,7 @@ class MemberProcedureTest {
 
         assertTrue(obstacles("bob").contains(Kind.NODE_UNACCOUNTED));
         assertEquals(List.of("bob"), hosts(DISK));
-        cluster.machine("bob").order(new OperatorCommand.ConfirmFence(name("alice")));
+        cluster.machine("bob").submitCommand(new OperatorCommand.ConfirmFence(name("alice")));
         cluster.run(20);
         assertEquals(List.of(), obstacles("bob"));
         assertEquals(List.of(), obstacles("carol"));
@@ -507,7 +510,7 @@ class MemberProcedureTest {
         cluster.machine("bob").start();
         cluster.run(40);
         assertEquals(List.of("bob"), hosts(DISK));
-        Cuts.oneWay(cluster.world(), cluster.machine("bob"), cluster.machine("alice"));
+        Cuts.cutOneWay(cluster.world(), cluster.machine("bob"), cluster.machine("alice"));
 
         cluster.machine("alice").start();
 
@@ -520,7 +523,7 @@ class MemberProcedureTest {
         start("alice bob carol dave", DISK);
         Machine alice = cluster.machine("alice");
         alice.crashDaemon();
-        Cuts.apart(cluster.world(), List.of(alice), cluster.world().others(alice));
+        Cuts.partition(cluster.world(), List.of(alice), cluster.world().others(alice));
         load("bob carol dave", "bob", "carol", "dave");
         alice.start();
         cluster.machine("carol").crashDaemon();
@@ -539,7 +542,7 @@ class MemberProcedureTest {
         start("alice bob witness:carol self_fence", DISK);
         Machine carol = cluster.machine("carol");
         load("alice bob witness:carol dave self_fence", "alice", "bob");
-        Cuts.apart(cluster.world(), List.of(carol), cluster.world().others(carol));
+        Cuts.partition(cluster.world(), List.of(carol), cluster.world().others(carol));
         reload("alice bob witness:carol dave self_fence", "carol");
         cluster.run(17);
         carol.pause();
@@ -574,7 +577,7 @@ class MemberProcedureTest {
         assertEquals(List.of("carol"), hosts(MAIL));
         cluster.machine("alice").resume();
         cluster.run(40);
-        assertEquals(Optional.empty(), cluster.missing(parse("alice carol fence")));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse("alice carol fence")));
     }
 
     @Test
@@ -584,7 +587,7 @@ class MemberProcedureTest {
 
         load("alice bob carol fence", "alice");
 
-        assertEquals(Optional.empty(), cluster.missing(parse("alice bob carol fence")));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse("alice bob carol fence")));
         assertEquals(List.of(), operations);
     }
 
@@ -597,9 +600,9 @@ class MemberProcedureTest {
         load("alice fence", "alice");
         assertTrue(hosts(DISK).isEmpty() && !obstacles("alice").isEmpty());
 
-        cluster.machine("alice").order(new OperatorCommand.AcceptMembers());
+        cluster.machine("alice").submitCommand(new OperatorCommand.AcceptMembers());
         cluster.run(20);
 
-        assertEquals(Optional.empty(), cluster.missing(parse("alice fence")));
+        assertEquals(Optional.empty(), cluster.unmetCondition(parse("alice fence")));
     }
 }

@@ -22,7 +22,7 @@ final class MemberSimulation {
     static final String NOT_ALIVE = "not alive after healing: ";
 
     private static final List<NodeName> NAMES =
-            ClusterSetup.all(5).stream().map(NodeName::of).toList();
+            ClusterSetup.nodeNames(5).stream().map(NodeName::of).toList();
     private static final List<Group> LINES =
             List.of(World.group("alice", "disk", "web"), World.group("bob", "mail"));
 
@@ -62,11 +62,11 @@ final class MemberSimulation {
         row = ROWS.get(Math.floorMod(seed, ROWS.size()));
         files.add(Stream.generate(this::drawFile).filter(this::keepsRow).findFirst().orElseThrow());
         Faults faults =
-                withoutSuspends(Faults.drawn(random, EditedCluster.TIMING.deadtime().toNanos()));
+                withoutSuspends(Faults.draw(random, EditedCluster.TIMING.deadtime().toNanos()));
         transcript.accept("seed %d: %s %s%n  %s".formatted(seed, row, target(), faults));
         cluster = new EditedCluster(random, faults, target(), LINES, sabotage, transcript);
         world = cluster.world();
-        world.tellTheTruth();
+        world.repairStatusScripts();
         chaos = new Chaos(world, new Random(random.nextLong()));
         restarts = new RestartChaos(world, seed, chaos::start);
         stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
@@ -86,7 +86,10 @@ final class MemberSimulation {
         }
     }
 
-    /** A suspended host keeps no promise of its watchdog; the other runs cover suspends. */
+    /**
+     * Removes suspends, during which a watchdog cannot reset its host. Other simulations cover
+     * them.
+     */
     private static Faults withoutSuspends(Faults f) {
         return new Faults(
                 f.links(),
@@ -122,19 +125,19 @@ final class MemberSimulation {
         stateDirectories.begin();
         fenceCommands.begin();
         for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
-            Machine owner = anyOwner().orElseGet(chaos::any);
+            Machine owner = anyOwner().orElseGet(chaos::anyMachine);
             beginChange(owner.name());
             rollOut(owner);
         }
         heal();
-        for (int round = 0; round < 40 && cluster.missing(target()).isPresent(); round++) {
+        for (int round = 0; round < 40 && cluster.unmetCondition(target()).isPresent(); round++) {
             followStatus(round);
-            cluster.await(20, () -> cluster.missing(target()).isEmpty());
+            cluster.await(20, () -> cluster.unmetCondition(target()).isEmpty());
         }
-        cluster.missing(target())
+        cluster.unmetCondition(target())
                 .ifPresent(
-                        why -> {
-                            throw new Violation(NOT_ALIVE + why);
+                        reason -> {
+                            throw new Violation(NOT_ALIVE + reason);
                         });
     }
 
@@ -186,7 +189,7 @@ final class MemberSimulation {
     }
 
     private void beginChange(NodeName owner) {
-        if (cluster.missing(target()).isEmpty()) {
+        if (cluster.unmetCondition(target()).isEmpty()) {
             established.addAll(target().nodes());
         }
         ClusterFile next =
@@ -259,7 +262,7 @@ final class MemberSimulation {
     /** Whether another daemon has loaded the newest file before this machine's. */
     private boolean isOutdated(Machine machine) {
         Optional<ClusterFile> newest = Optional.of(target());
-        return machine.attentive()
+        return machine.isResponsive()
                 && !machine.loadedFile().equals(newest)
                 && world.others(machine).stream().anyMatch(it -> it.loadedFile().equals(newest));
     }
@@ -271,12 +274,12 @@ final class MemberSimulation {
             case 0 -> {
                 world.trace(owner.name(), "DAEMON CRASH");
                 owner.crashDaemon();
-                world.agenda().in(length, () -> chaos.start(owner));
+                world.scheduler().schedule(length, () -> chaos.start(owner));
             }
             case 1 -> {
                 world.trace(owner.name(), "PAUSE for %s s".formatted(Time.text(length)));
                 owner.pause();
-                world.agenda().in(length, owner::resume);
+                world.scheduler().schedule(length, owner::resume);
             }
             default -> new Cuts(world, random).isolate(owner, world.now() + length);
         }
@@ -291,7 +294,7 @@ final class MemberSimulation {
         boolean forgetsOwner = random.nextInt(3) == 0;
         for (int seconds = 5 + random.nextInt(60); seconds > 0; seconds--) {
             cluster.run(1);
-            (forgetsOwner ? world.others(owner) : List.of(chaos.any())).forEach(this::act);
+            (forgetsOwner ? world.others(owner) : List.of(chaos.anyMachine())).forEach(this::act);
             if (random.nextInt(SECONDS_PER_OWNER_FAULT) == 0 && isOutdated(owner)) {
                 silence(owner);
             }
@@ -354,14 +357,14 @@ final class MemberSimulation {
             case NODE_UNACCOUNTED -> {
                 if (!target().nodes().contains(node.name()) || !node.daemonRuns()) {
                     retire(node);
-                    by.order(new OperatorCommand.ConfirmFence(node.name()));
+                    by.submitCommand(new OperatorCommand.ConfirmFence(node.name()));
                 }
             }
             case MEMBER_CHANGE_PENDING -> {
                 world.machines().stream()
                         .filter(it -> !target().nodes().contains(it.name()))
                         .forEach(this::retire);
-                by.order(new OperatorCommand.AcceptMembers());
+                by.submitCommand(new OperatorCommand.AcceptMembers());
             }
             case MEMBERS_DIFFER, OMITTED_BY_PEER, PEER_HOLDS_STARTS -> {}
         }

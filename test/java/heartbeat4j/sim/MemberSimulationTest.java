@@ -62,7 +62,7 @@ class MemberSimulationTest {
     }
 
     private static boolean violatesSafety(long seed, Sabotage sabotage) {
-        return MemberSimulation.run(seed, sabotage, World.UNREAD)
+        return MemberSimulation.run(seed, sabotage, World.NO_TRANSCRIPT)
                 .filter(failure -> !failure.contains(MemberSimulation.NOT_ALIVE))
                 .isPresent();
     }
@@ -70,7 +70,7 @@ class MemberSimulationTest {
     private static List<String> failures(long first, long count) {
         return Campaign.runAll(
                         LongStream.range(first, first + count),
-                        seed -> MemberSimulation.run(seed, Sabotage.NONE, World.UNREAD))
+                        seed -> MemberSimulation.run(seed, Sabotage.NONE, World.NO_TRANSCRIPT))
                 .stream()
                 .flatMap(Optional::stream)
                 .toList();

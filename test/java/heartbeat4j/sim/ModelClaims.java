@@ -63,23 +63,23 @@ final class ModelClaims {
         this.storedLists = host.storedLists();
     }
 
-    void stored(List<MemberList> lists) {
+    void onListsStored(List<MemberList> lists) {
         storedLists = lists;
     }
 
-    void heartbeatSent(long sequence) {
+    void onHeartbeatSent(long sequence) {
         while (sentAt.size() < sequence) {
             sentAt.add(Moment.LONG_AGO);
         }
         sentAt.add(view.now());
     }
 
-    void linesChanged() {
+    void onLinesChanged() {
         reloaded = true;
     }
 
     /** M1: a request does not survive a change of the settings. */
-    void settingsChanged() {
+    void onSettingsChanged() {
         requestedFrom.keySet().removeIf(group -> stance(group) == Stance.ASKING);
     }
 
@@ -96,21 +96,21 @@ final class ModelClaims {
      *
      * @param found the daemon says that they already run here
      */
-    void acquires(List<GroupName> lines, boolean found) {
+    void checkAcquisition(List<GroupName> lines, boolean found) {
         List<GroupName> names =
                 lines.stream().flatMap(it -> names(host.line(it)).stream()).distinct().toList();
         acquired.addAll(names);
-        checked.accept(found ? adoption(names, lines) : election(names, lines));
+        checked.accept(found ? checkAdoption(names, lines) : checkElection(names, lines));
     }
 
-    private ModelStep election(List<GroupName> names, List<GroupName> lines) {
+    private ModelStep checkElection(List<GroupName> names, List<GroupName> lines) {
         Optional<NodeName> foreign = view.foreignPeer();
         if (foreign.isPresent()) {
             throw view.violation("M1", "wins %s while %s has other settings", lines, foreign.get());
         }
-        Optional<NodeName> rival = rival(names);
-        if (rival.isPresent()) {
-            throw view.violation("2", "wins %s while %s may run it", lines, rival.get());
+        Optional<NodeName> conflictingPeer = conflictingPeer(names);
+        if (conflictingPeer.isPresent()) {
+            throw view.violation("2", "wins %s while %s may run it", lines, conflictingPeer.get());
         }
         return requiredVotes(names)
                 .orElseThrow(
@@ -125,9 +125,9 @@ final class ModelClaims {
                                                 .toList()));
     }
 
-    private ModelStep adoption(List<GroupName> names, List<GroupName> lines) {
+    private ModelStep checkAdoption(List<GroupName> names, List<GroupName> lines) {
         Policy policy = view.policy();
-        boolean unopposed = rival(names).isEmpty();
+        boolean unopposed = conflictingPeer(names).isEmpty();
         if (unopposed && requiredVotes(names).isPresent()) {
             return ModelStep.ADOPTED;
         }
@@ -140,7 +140,7 @@ final class ModelClaims {
         if (!taken && isBacked(names)) {
             return ModelStep.ADOPTED_BACKED;
         }
-        if (unopposed && reportedFound && !policy.majorityDecides()) {
+        if (unopposed && reportedFound && !policy.requiresMajority()) {
             return ModelStep.ADOPTED_UNOPPOSED;
         }
         if (reloaded
@@ -152,14 +152,14 @@ final class ModelClaims {
                 "2", "adopts %s without the required votes, and no exception applies", lines);
     }
 
-    private Optional<NodeName> rival(List<GroupName> names) {
-        return names.stream().flatMap(it -> view.rival(it).stream()).findFirst();
+    private Optional<NodeName> conflictingPeer(List<GroupName> names) {
+        return names.stream().flatMap(it -> view.conflictingPeer(it).stream()).findFirst();
     }
 
     /** The model's {@code ELECTED}; empty if the votes do not suffice. */
     private Optional<ModelStep> requiredVotes(List<GroupName> names) {
         boolean ownVote = names.stream().anyMatch(votes::isFree);
-        if (view.policy().majorityDecides()) {
+        if (view.policy().requiresMajority()) {
             return Optional.of(ModelStep.ELECTED_BY_MAJORITY)
                     .filter(
                             _ ->
@@ -189,7 +189,7 @@ final class ModelClaims {
 
     /** The model's {@code HAS_VOTE}; the parts of a merged bundle are voted on together. */
     private boolean hasVoted(ModelPeer peer, List<GroupName> names) {
-        long beat = peer.acknowledged(view.self(), view.generation());
+        long beat = peer.acknowledgedSequence(view.self(), view.generation());
         return isFresh(beat)
                 && names.stream()
                         .filter(it -> beat >= requestedFrom.getOrDefault(it, Long.MAX_VALUE))
@@ -221,18 +221,18 @@ final class ModelClaims {
     }
 
     private boolean backs(ModelPeer peer) {
-        return isFresh(peer.backed(view.self(), view.generation()));
+        return isFresh(peer.backedSequence(view.self(), view.generation()));
     }
 
     /** A node relies on an answer for half of its vote timeout. */
     private boolean isFresh(long beat) {
         Duration half = Duration.ofNanos(MajoritySafety.voteTimeout(view.policy().timing()) / 2);
-        return beat < sentAt.size() && !view.now().reached(sentAt.get((int) beat).plus(half));
+        return beat < sentAt.size() && !view.now().hasReached(sentAt.get((int) beat).plus(half));
     }
 
     /** A peer that receives nothing from this node cannot vote. */
     private boolean abstains(ModelPeer peer) {
-        return peer.acknowledged(view.self(), view.generation()) == 0
+        return peer.acknowledgedSequence(view.self(), view.generation()) == 0
                 && !peer.hasTimedOut(view.now(), view.policy())
                 && peer.isBlockedBy(view.self());
     }
@@ -244,20 +244,20 @@ final class ModelClaims {
      *
      * @param settled the heartbeat reports no change of the settings
      */
-    void sent(long sequence, List<Entry> reported, boolean settled, Body.Status status) {
+    void checkHeartbeat(long sequence, List<Entry> reported, boolean settled, Body.Status status) {
         lastSettled = settled;
         Map<GroupName, Entry> before = entries;
         entries = new LinkedHashMap<>();
         reported.forEach(it -> entries.put(it.group(), it));
         for (Entry was : before.values()) {
-            if (was.stance().occupies() && !stance(was.group()).occupies()) {
+            if (was.stance().mayRun() && !stance(was.group()).mayRun()) {
                 requireStopped(was.group(), status);
             }
         }
         requestedFrom.keySet().removeIf(group -> !stance(group).holdsVotes());
         for (Entry entry : reported) {
             GroupName group = entry.group();
-            follows(before.getOrDefault(group, Entry.nothing(group)), entry, sequence);
+            checkTransition(before.getOrDefault(group, Entry.idle(group)), entry, sequence);
             if (entry.stance() == Stance.ASKING && (!settled || view.foreignPeer().isPresent())) {
                 throw view.violation("M1", "requests %s while the settings differ", group);
             }
@@ -265,7 +265,7 @@ final class ModelClaims {
         acquired.clear();
     }
 
-    private void follows(Entry was, Entry entry, long sequence) {
+    private void checkTransition(Entry was, Entry entry, long sequence) {
         GroupName group = entry.group();
         Optional<NodeName> self = Optional.of(view.self());
         boolean lostOwnVote = was.vote().equals(self) && !entry.vote().equals(self);
@@ -281,31 +281,31 @@ final class ModelClaims {
         if (entry.stance() == Stance.OWNING
                 && was.stance() != Stance.OWNING
                 && !acquired.contains(group)) {
-            ownsWithoutAcquisition(group, was.stance());
+            checkOwnershipWithoutAcquisition(group, was.stance());
         }
     }
 
-    private void ownsWithoutAcquisition(GroupName group, Stance before) {
+    private void checkOwnershipWithoutAcquisition(GroupName group, Stance before) {
         Policy policy = view.policy();
         if (policy.groups().stream().noneMatch(it -> names(it).contains(group))) {
             // Each node of a pair has a bundle, even if it has no line and nothing to run.
             return;
         }
         if (before == Stance.RELEASING
-                && (!policy.majorityDecides()
+                && (!policy.requiresMajority()
                         || isMajority(it -> hasVoted(it, List.of(group)), true)
                         || isBacked(List.of(group)))) {
             checked.accept(ModelStep.KEPT_BLOCKED);
         } else if (before == Stance.UNFIT
-                && !policy.majorityDecides()
-                && policy.fence().isEmpty()) {
+                && !policy.requiresMajority()
+                && policy.fenceDevice().isEmpty()) {
             checked.accept(ModelStep.START_RETRIED);
         } else if (reloaded && joinsOwnedLine(group)) {
             checked.accept(ModelStep.LINE_JOINED);
         } else if (reloaded && before == Stance.ASKING && policy.nodes().size() == 2) {
             // A reassigned line stays in its former bundle until both nodes have reloaded. The
             // daemon records no acquisition of the empty bundle, but must have won it all the same.
-            checked.accept(election(List.of(group), List.of(group)));
+            checked.accept(checkElection(List.of(group), List.of(group)));
         } else {
             throw view.violation(
                     "2", "reports that it owns %s, and was %s without an election", group, before);
@@ -323,7 +323,7 @@ final class ModelClaims {
                 .filter(it -> !names(it).contains(group))
                 .filter(it -> names(it).stream().anyMatch(name -> stance(name) == Stance.OWNING))
                 .flatMap(it -> it.resources().stream())
-                .anyMatch(it -> resources.stream().anyMatch(it::same));
+                .anyMatch(it -> resources.stream().anyMatch(it::isSameAs));
     }
 
     /**
@@ -331,7 +331,7 @@ final class ModelClaims {
      * the models: after a reload, the heartbeat may name the resource itself instead.
      */
     private void requireStopped(GroupName group, Body.Status status) {
-        if (status.admin().filter(AdminReport::unprobed).isPresent()) {
+        if (status.admin().filter(AdminReport::hasUnprobedTargets).isPresent()) {
             checked.accept(ModelStep.STOP_REPORTED_UNPROBED);
             return;
         }
@@ -339,10 +339,10 @@ final class ModelClaims {
         for (ResourceSlot slot : host.active()) {
             List<GroupName> names = new ArrayList<>(names(slot.line()));
             view.policy().groups().stream()
-                    .filter(line -> line.resources().stream().anyMatch(slot.resource()::same))
+                    .filter(line -> line.resources().stream().anyMatch(slot.resource()::isSameAs))
                     .forEach(line -> names.addAll(names(line)));
             if (names.contains(group)
-                    && names.stream().noneMatch(it -> stance(it).occupies())
+                    && names.stream().noneMatch(it -> stance(it).mayRun())
                     && !isAdvertised(slot, status)) {
                 throw view.violation(
                         "3", "reports %s as stopped while %s is active", group, slot.resource());
@@ -354,7 +354,10 @@ final class ModelClaims {
     private static boolean isAdvertised(ResourceSlot slot, Body.Status status) {
         return status.files()
                 .held()
-                .filter(it -> ConfigDigest.Held.names(it.runs(), ConfigChecksums.sum(slot.id())))
+                .filter(
+                        it ->
+                                ConfigDigest.Held.mayContain(
+                                        it.runs(), ConfigChecksums.checksum(slot.id())))
                 .isPresent();
     }
 

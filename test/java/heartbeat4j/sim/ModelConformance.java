@@ -39,23 +39,25 @@ final class ModelConformance {
     }
 
     /** A new daemon begins its first generation. */
-    void daemonStarted(Machine machine, Generation generation) {
+    void onDaemonStarted(Machine machine, Generation generation) {
         Daemon daemon = daemons.computeIfAbsent(machine.name(), _ -> new Daemon(machine));
         daemon.begin(
-                world.setup(machine.index()).policy(),
+                world.engineConfig(machine.index()).policy(),
                 generation,
-                !machine.moment().reached(daemon.restartDue));
+                !machine.moment().hasReached(daemon.restartDue));
     }
 
     /** A running daemon rejoins, or reloads an ha.cf with other nodes. */
-    void generationChanged(Machine machine, Generation generation) {
+    void onGenerationChanged(Machine machine, Generation generation) {
         Daemon daemon = daemons.get(machine.name());
         Policy policy =
-                daemon.rejoins ? daemon.node.policy() : world.setup(machine.index()).policy();
+                daemon.rejoins
+                        ? daemon.node.policy()
+                        : world.engineConfig(machine.index()).policy();
         daemon.begin(policy, generation, !daemon.rejoins);
     }
 
-    void stepped(
+    void checkStep(
             Machine machine,
             Moment now,
             Event input,
@@ -67,7 +69,7 @@ final class ModelConformance {
         }
         Daemon daemon = daemons.get(machine.name());
         try {
-            daemon.node.stepped(now, input, changes, actions);
+            daemon.node.checkStep(now, input, changes, actions);
         } catch (Violation violation) {
             daemon.node
                     .peers()
@@ -82,7 +84,7 @@ final class ModelConformance {
                                 daemon.node
                                         .policy()
                                         .timing()
-                                        .keepalives(RestartRules.UNACKED_BEATS));
+                                        .keepalives(RestartRules.UNACKNOWLEDGED_HEARTBEATS));
             }
             daemon.rejoins |= action instanceof Action.Rejoin;
         }
@@ -124,7 +126,7 @@ final class ModelConformance {
         @Override
         public Collection<ResourceSlot> active() {
             return machine.scripts().active().stream()
-                    .filter(it -> !world.lies(it.group()))
+                    .filter(it -> !world.hasUnreliableStatus(it.group()))
                     .toList();
         }
 
@@ -147,7 +149,7 @@ final class ModelConformance {
         }
 
         @Override
-        public boolean votes() {
+        public boolean usesVoting() {
             return node.policy().nodes().size() != 2
                     || (machine.program().orElseThrow() instanceof EngineProgram it
                             && it.engine().snapshot(machine.moment()).isPresent());

@@ -85,7 +85,7 @@ class ModelConformanceTest {
                         pair,
                         List.of(World.group("alice", "web")),
                         Sabotage.NONE,
-                        World.UNREAD);
+                        World.NO_TRANSCRIPT);
         cluster.machines(pair).forEach(Machine::start);
         cluster.run(30);
         cluster.edit(cluster.machine("alice"), pair.withNodes(nodes));

@@ -49,7 +49,7 @@ final class ModelNode {
         List<MemberList> storedLists();
 
         /** False while the daemon uses the Heartbeat 3 protocol, which has no votes. */
-        boolean votes();
+        boolean usesVoting();
     }
 
     /** A fence attempt, which can confirm only the generations that had begun before it. */
@@ -97,21 +97,21 @@ final class ModelNode {
     }
 
     /** Throws a {@link Violation} if the model does not allow the step. */
-    void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+    void checkStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
         view.setNow(now);
         apply(input, actions);
         for (Action action : actions) {
             if (action instanceof Action.StoreMembers it) {
-                claims.stored(it.state().lists());
+                claims.onListsStored(it.state().lists());
             }
         }
         if (!changes.isEmpty()) {
-            acquires(changes);
+            checkAcquisitions(changes);
         }
         for (Action action : actions) {
             if (action instanceof Action.Send(Message message)
                     && message.body() instanceof Body.Status) {
-                sent(compactor.decode(message));
+                checkHeartbeat(compactor.decode(message));
             } else if (action instanceof Action.Fence it) {
                 attempts.put(
                         it.attempt(), new Attempt(it.node(), host.newestGeneration(it.node())));
@@ -123,7 +123,7 @@ final class ModelNode {
 
     private void apply(Event input, List<Action> actions) {
         if (input instanceof Event.MessageArrived(Message message, _, _)) {
-            received(view.sender(message.header().source()), message);
+            onMessage(view.sender(message.header().source()), message);
         } else if (input instanceof Event.FenceFinished(FenceId id, FenceResult result)) {
             Attempt attempt = attempts.remove(id);
             if (attempt != null && result.verdict() == FenceResult.Verdict.OK) {
@@ -136,21 +136,21 @@ final class ModelNode {
                         .anyMatch(it -> it instanceof Action.Reply reply && reply.accepted())) {
             confirmOff(node, host.newestGeneration(node));
         } else if (input instanceof Event.PolicyChanged(Policy policy)) {
-            reloaded(policy);
+            onReload(policy);
         }
     }
 
-    private void received(ModelPeer peer, Message message) {
+    private void onMessage(ModelPeer peer, Message message) {
         Message.Header header = message.header();
         if (message.body() instanceof Body.ShutdownDone) {
             peer.confirmOff(header.generation());
         } else if (message.body() instanceof Body.Status && peer.isNew(header)) {
             Body.Status status = (Body.Status) compactor.decode(message).body();
-            if (peer.isNews(header, status) || view.isGone(peer)) {
+            if (peer.mayChangeState(header, status) || view.isGone(peer)) {
                 votes.noteReleases(peer);
                 changed = true;
             }
-            peer.received(view.now(), header, status);
+            peer.onHeartbeat(view.now(), header, status);
             for (FencingState.Silent silent : status.fence().silent()) {
                 if (silent.off()) {
                     confirmOff(silent.node(), silent.generation());
@@ -158,15 +158,15 @@ final class ModelNode {
             }
             status.ownership()
                     .flatMap(OwnershipReport::connectivity)
-                    .ifPresent(it -> it.relayed().forEach(this::relayed));
+                    .ifPresent(it -> it.relayed().forEach(this::onRelayedReport));
         }
     }
 
-    private void relayed(Connectivity.Report report) {
+    private void onRelayedReport(Connectivity.Report report) {
         Optional<ModelPeer> peer = view.peer(report.node()).filter(it -> it.isNew(report));
         if (peer.isPresent()) {
             votes.noteReleases(peer.get());
-            peer.get().relayed(report);
+            peer.get().onRelayedReport(report);
             changed = true;
         }
     }
@@ -175,13 +175,13 @@ final class ModelNode {
         view.peer(node).ifPresent(it -> it.confirmOff(upTo));
     }
 
-    private void reloaded(Policy policy) {
+    private void onReload(Policy policy) {
         view.peers().forEach(votes::noteReleases);
         if (!MemberList.of(policy).equals(MemberList.of(view.policy()))) {
-            claims.settingsChanged();
+            claims.onSettingsChanged();
         }
         if (!policy.groups().equals(view.policy().groups())) {
-            claims.linesChanged();
+            claims.onLinesChanged();
         }
         view.setPolicy(policy);
         compactor.setPolicy(policy);
@@ -191,7 +191,7 @@ final class ModelNode {
     // ---- output ----
 
     /** The daemon's record only says when it acquires; a bundle without lines runs nothing. */
-    private void acquires(List<StateChange> changes) {
+    private void checkAcquisitions(List<StateChange> changes) {
         List<StateChange.OwnerChanged> acquisitions = new ArrayList<>();
         for (StateChange change : changes) {
             if (change instanceof StateChange.OwnerChanged it
@@ -200,19 +200,19 @@ final class ModelNode {
                 acquisitions.add(it);
             }
         }
-        if (!acquisitions.isEmpty() && host.votes()) {
+        if (!acquisitions.isEmpty() && host.usesVoting()) {
             acquisitions.forEach(
                     it ->
-                            claims.acquires(
+                            claims.checkAcquisition(
                                     it.groups(), it.reason() == OwnershipReason.ALREADY_RUNNING));
             changed = true;
         }
     }
 
-    private void sent(Message message) {
+    private void checkHeartbeat(Message message) {
         Body.Status status = (Body.Status) message.body();
         long sequence = message.header().sequence();
-        claims.heartbeatSent(sequence);
+        claims.onHeartbeatSent(sequence);
         if (status.ownership().isEmpty()) {
             // Before its first report, or with the Heartbeat 3 protocol.
             votes.forget();
@@ -224,8 +224,8 @@ final class ModelNode {
         boolean settled =
                 status.members().map(it -> it.stage() == MemberReport.Stage.SETTLED).orElse(true);
         if (changed || settled != lastSettled || !entries.equals(lastEntries)) {
-            votes.sent(entries, settled);
-            claims.sent(sequence, entries, settled, status);
+            votes.checkHeartbeat(entries, settled);
+            claims.checkHeartbeat(sequence, entries, settled, status);
             changed = false;
             lastSettled = settled;
             lastEntries = entries;

@@ -79,7 +79,7 @@ class ModelNodeTest {
         votesForOwnerBob();
         receives(CAROL, ASKING);
 
-        rejects("rule 1: alice moves", () -> votesFor(CAROL));
+        assertRejected("rule 1: alice moves", () -> votesFor(CAROL));
 
         receives(BOB, IDLE);
         votesFor(CAROL);
@@ -91,7 +91,7 @@ class ModelNodeTest {
     void voteForAnOwnerIsNotDropped() {
         votesForOwnerBob();
 
-        rejects("rule 1: alice drops", () -> sends(IDLE));
+        assertRejected("rule 1: alice drops", () -> sends(IDLE));
     }
 
     @Test
@@ -101,7 +101,7 @@ class ModelNodeTest {
         receives(CAROL, ASKING);
         sends(IDLE);
 
-        rejects("rule 1: alice moves", () -> votesFor(CAROL));
+        assertRejected("rule 1: alice moves", () -> votesFor(CAROL));
     }
 
     @Test
@@ -110,7 +110,7 @@ class ModelNodeTest {
         votesForOwnerBob();
         now = now.plus(WAIT.minusMillis(1));
 
-        rejects("rule 1", () -> sends(IDLE));
+        assertRejected("rule 1", () -> sends(IDLE));
 
         now = now.plus(Duration.ofMillis(1));
         sends(IDLE);
@@ -122,7 +122,7 @@ class ModelNodeTest {
         votesForOwnerBob();
         now = now.plus(WAIT.multipliedBy(10));
 
-        rejects("rule 1", () -> sends(IDLE));
+        assertRejected("rule 1", () -> sends(IDLE));
     }
 
     @Test
@@ -130,7 +130,7 @@ class ModelNodeTest {
         owns();
         receives(BOB, OWNING);
 
-        rejects("rule 1: alice takes", () -> sends(heartbeat(OWNING, Optional.of(BOB), 0)));
+        assertRejected("rule 1: alice takes", () -> sends(heartbeat(OWNING, Optional.of(BOB), 0)));
     }
 
     // ---- rule 2 ----
@@ -139,7 +139,7 @@ class ModelNodeTest {
     void electionNeedsAMajority() {
         requests();
 
-        rejects("rule 2: alice wins", this::wins);
+        assertRejected("rule 2: alice wins", this::wins);
 
         grants(BOB, sent);
         wins();
@@ -154,7 +154,7 @@ class ModelNodeTest {
         sends(ASKING);
         grants(BOB, earlier);
 
-        rejects("rule 2", this::wins);
+        assertRejected("rule 2", this::wins);
     }
 
     @Test
@@ -163,7 +163,7 @@ class ModelNodeTest {
         grants(BOB, sent);
         now = now.plus(WAIT.dividedBy(2));
 
-        rejects("rule 2", this::wins);
+        assertRejected("rule 2", this::wins);
     }
 
     @Test
@@ -172,7 +172,7 @@ class ModelNodeTest {
         grants(BOB, sent);
         restarts(BOB);
 
-        rejects("rule 2", this::wins);
+        assertRejected("rule 2", this::wins);
     }
 
     @Test
@@ -182,7 +182,7 @@ class ModelNodeTest {
         sends(ASKING);
         grants(CAROL, sent);
 
-        rejects("rule 2", this::wins);
+        assertRejected("rule 2", this::wins);
     }
 
     @Test
@@ -191,7 +191,7 @@ class ModelNodeTest {
         grants(BOB, sent);
         receives(CAROL, RELEASING);
 
-        rejects("rule 2: alice wins [web] while carol may run it", this::wins);
+        assertRejected("rule 2: alice wins [web] while carol may run it", this::wins);
     }
 
     @Test
@@ -201,7 +201,7 @@ class ModelNodeTest {
         requests();
         now = now.plus(WAIT.multipliedBy(10));
 
-        rejects("rule 2", this::wins);
+        assertRejected("rule 2", this::wins);
 
         beginsFencingBob();
         fencingEnds(FenceResult.Verdict.OK);
@@ -213,7 +213,7 @@ class ModelNodeTest {
     void foundGroupIsNotAdoptedWithoutAMajority() {
         sends(FOUND);
 
-        rejects("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+        assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
     }
 
     @Test
@@ -223,7 +223,7 @@ class ModelNodeTest {
         sends(FOUND);
         receives(BOB, OWNING);
 
-        rejects("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+        assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
     }
 
     @Test
@@ -231,7 +231,7 @@ class ModelNodeTest {
         for (Stance before : List.of(ASKING, RELEASING, UNFIT)) {
             sends(before);
 
-            rejects("rule 2: alice reports that it owns", () -> sends(OWNING));
+            assertRejected("rule 2: alice reports that it owns", () -> sends(OWNING));
         }
     }
 
@@ -243,7 +243,7 @@ class ModelNodeTest {
         active.add(new ResourceSlot(WEB, 0));
         sends(RELEASING);
 
-        rejects("rule 3", () -> sends(IDLE));
+        assertRejected("rule 3", () -> sends(IDLE));
     }
 
     // ---- rule 5 ----
@@ -257,8 +257,8 @@ class ModelNodeTest {
         fencingEnds(FenceResult.Verdict.OK);
         reportsBobOff(FIRST);
 
-        rejects("rule 5", () -> reportsBobOff(new Generation(2)));
-        rejects("rule 1", () -> sends(IDLE));
+        assertRejected("rule 5", () -> reportsBobOff(new Generation(2)));
+        assertRejected("rule 1", () -> sends(IDLE));
     }
 
     @Test
@@ -267,7 +267,7 @@ class ModelNodeTest {
         beginsFencingBob();
         fencingEnds(FenceResult.Verdict.BAD);
 
-        rejects("rule 5", () -> reportsBobOff(FIRST));
+        assertRejected("rule 5", () -> reportsBobOff(FIRST));
     }
 
     // ---- rules 6, 7 and M1 ----
@@ -276,7 +276,7 @@ class ModelNodeTest {
     void newGenerationElectsNoNodeBeforeEveryPeerHasReported() {
         receives(CAROL, ASKING);
 
-        rejects("rule 6", () -> votesFor(CAROL));
+        assertRejected("rule 6", () -> votesFor(CAROL));
     }
 
     @Test
@@ -284,7 +284,7 @@ class ModelNodeTest {
         receives(BOB, FOUND);
         receives(CAROL, ASKING);
 
-        rejects("rule 7", () -> votesFor(CAROL));
+        assertRejected("rule 7", () -> votesFor(CAROL));
     }
 
     @Test
@@ -295,7 +295,7 @@ class ModelNodeTest {
         restarts(BOB);
         receives(CAROL, ASKING);
 
-        rejects("rule 7", () -> votesFor(CAROL));
+        assertRejected("rule 7", () -> votesFor(CAROL));
 
         now = now.plus(WAIT.dividedBy(2));
         votesFor(CAROL);
@@ -309,7 +309,7 @@ class ModelNodeTest {
         now = now.plus(WAIT.multipliedBy(10));
         receives(CAROL, ASKING);
 
-        rejects("rule 7", () -> votesFor(CAROL));
+        assertRejected("rule 7", () -> votesFor(CAROL));
     }
 
     @Test
@@ -323,10 +323,10 @@ class ModelNodeTest {
                         .withMembers(MemberReport.settled(PAIR.members())));
         name = WEB.name();
 
-        rejects("rule M1: alice wins", this::wins);
-        rejects("rule M1: alice requests", () -> sends(ASKING));
+        assertRejected("rule M1: alice wins", this::wins);
+        assertRejected("rule M1: alice requests", () -> sends(ASKING));
         receives(CAROL, ASKING);
-        rejects("rule M1: alice votes", () -> votesFor(CAROL));
+        assertRejected("rule M1: alice votes", () -> votesFor(CAROL));
     }
 
     @Test
@@ -336,7 +336,7 @@ class ModelNodeTest {
         step(new Event.PolicyChanged(policy(FENCED.withWitnessToggled(CAROL))));
         step(new Event.PolicyChanged(policy(FENCED)));
 
-        rejects("rule 2", this::wins);
+        assertRejected("rule 2", this::wins);
     }
 
     // ---- traces ----
@@ -373,7 +373,7 @@ class ModelNodeTest {
         var change =
                 new StateChange.OwnerChanged(
                         List.of(WEB.name()), true, Optional.empty(), reason, "");
-        alice.stepped(now, new Event.TimePassed(), List.of(change), List.of());
+        alice.checkStep(now, new Event.TimePassed(), List.of(change), List.of());
     }
 
     private void beginsFencingBob() {
@@ -416,7 +416,7 @@ class ModelNodeTest {
     }
 
     private void step(Event input, Action... actions) {
-        alice.stepped(now, input, List.of(), List.of(actions));
+        alice.checkStep(now, input, List.of(), List.of(actions));
     }
 
     private Body.Status heartbeat(Stance stance, Optional<NodeName> vote, long acknowledged) {
@@ -446,7 +446,7 @@ class ModelNodeTest {
         return new Message(header, body, List.of());
     }
 
-    private static void rejects(String expected, Executable step) {
+    private static void assertRejected(String expected, Executable step) {
         String message = assertThrows(Violation.class, step).getMessage();
         assertTrue(message.contains(expected), message);
     }
@@ -463,8 +463,8 @@ class ModelNodeTest {
                         file,
                         List.of(WEB),
                         Sabotage.NONE,
-                        World.UNREAD);
-        return cluster.world().setup(0).policy();
+                        World.NO_TRANSCRIPT);
+        return cluster.world().engineConfig(0).policy();
     }
 
     /** The hosts as each test has set them up. */
@@ -490,7 +490,7 @@ class ModelNodeTest {
         }
 
         @Override
-        public boolean votes() {
+        public boolean usesVoting() {
             return true;
         }
     }

@@ -74,7 +74,7 @@ final class ModelPeer {
     }
 
     /** Whether the heartbeat may change a stance or end a silence. */
-    boolean isNews(Message.Header header, Body.Status status) {
+    boolean mayChangeState(Message.Header header, Body.Status status) {
         return !header.generation().equals(generation)
                 || relayed.isPresent()
                 || !status.ownership()
@@ -87,7 +87,7 @@ final class ModelPeer {
      * heartbeats carry no report meanwhile; they count as lost, and end neither a silence nor a
      * release.
      */
-    void received(Moment now, Message.Header header, Body.Status status) {
+    void onHeartbeat(Moment now, Message.Header header, Body.Status status) {
         // A report that is encoded for another list of groups cannot be read.
         boolean reports =
                 status.ownership().isPresent() && status.ownership().get().runs().isEmpty();
@@ -111,11 +111,11 @@ final class ModelPeer {
     }
 
     boolean isNew(Connectivity.Report other) {
-        return other.follows(generation, sequence)
-                && relayed.map(it -> other.follows(it.generation(), it.beat())).orElse(true);
+        return other.isNewerThan(generation, sequence)
+                && relayed.map(it -> other.isNewerThan(it.generation(), it.beat())).orElse(true);
     }
 
-    void relayed(Connectivity.Report other) {
+    void onRelayedReport(Connectivity.Report other) {
         relayed = Optional.of(other);
     }
 
@@ -158,11 +158,11 @@ final class ModelPeer {
 
     /** Whether the wait that the peer has advertised, or else the configured one, has passed. */
     boolean hasTimedOut(Moment now, Policy policy) {
-        return now.reached(silentSince.plus(waitFor(policy)));
+        return now.hasReached(silentSince.plus(waitFor(policy)));
     }
 
     private Duration waitFor(Policy policy) {
-        if (!VoteLease.counts(policy)) {
+        if (!VoteLease.isEnforced(policy)) {
             return heartbeat
                     .filter(it -> it.deadtimeMillis().isPresent())
                     .map(it -> Duration.ofMillis(it.deadtimeMillis().getAsLong()))
@@ -187,7 +187,7 @@ final class ModelPeer {
     }
 
     boolean occupies(GroupName group) {
-        return stance(group).occupies() && relayedStance(group).occupies();
+        return stance(group).mayRun() && relayedStance(group).mayRun();
     }
 
     /** A daemon reads a relayed report only after deadtime, so it may rely on either one. */
@@ -223,16 +223,16 @@ final class ModelPeer {
     }
 
     /** The heartbeat of that generation of a node that its votes answer, or 0. */
-    long acknowledged(NodeName node, Generation of) {
-        return report.map(it -> acknowledged(it.echoes(), node, of)).orElse(0L);
+    long acknowledgedSequence(NodeName node, Generation of) {
+        return report.map(it -> acknowledgedSequence(it.echoes(), node, of)).orElse(0L);
     }
 
     /** M4: the same for its backing, which is stored and so outlasts later heartbeats. */
-    long backed(NodeName node, Generation of) {
-        return acknowledged(List.copyOf(backing.values()), node, of);
+    long backedSequence(NodeName node, Generation of) {
+        return acknowledgedSequence(List.copyOf(backing.values()), node, of);
     }
 
-    static long acknowledged(List<Echo> echoes, NodeName node, Generation of) {
+    static long acknowledgedSequence(List<Echo> echoes, NodeName node, Generation of) {
         for (Echo echo : echoes) {
             if (echo.node().equals(node) && echo.generation().equals(of)) {
                 return echo.beat();

@@ -97,9 +97,9 @@ final class ModelView {
      * the votes of the nodes that still reach a peer protect its groups.
      */
     private boolean needsFencing(ModelPeer peer) {
-        return policy.fence().isPresent()
+        return policy.fenceDevice().isPresent()
                 && !isWitness(peer)
-                && (policy.majorityDecides()
+                && (policy.requiresMajority()
                         || peers().stream().noneMatch(other -> other.reaches(peer)));
     }
 
@@ -119,7 +119,7 @@ final class ModelView {
         return unreportedPeers()
                 .filter(
                         it ->
-                                policy.majorityDecides()
+                                policy.requiresMajority()
                                         || !it.isProbing()
                                         || !it.hasTimedOut(now, policy))
                 .map(ModelPeer::name)
@@ -131,7 +131,7 @@ final class ModelView {
     }
 
     /** Rule 2: a peer that may run the group. */
-    Optional<NodeName> rival(GroupName group) {
+    Optional<NodeName> conflictingPeer(GroupName group) {
         return occupants(group).map(ModelPeer::name).findFirst();
     }
 
@@ -141,10 +141,10 @@ final class ModelView {
      * votes have expired, unless it relies on fencing and a majority. Rule 1 still protects that
      * peer's groups.
      */
-    Optional<NodeName> rivalOfVoter(GroupName group, NodeName candidate) {
+    Optional<NodeName> conflictingPeerForVote(GroupName group, NodeName candidate) {
         boolean disregardsRestarted =
-                now.reached(startedAt.plus(VoteLease.waitOf(policy)))
-                        && !(policy.fence().isPresent() && policy.majorityDecides());
+                now.hasReached(startedAt.plus(VoteLease.timeoutOf(policy)))
+                        && !(policy.fenceDevice().isPresent() && policy.requiresMajority());
         return occupants(group)
                 .filter(it -> it.isReportCurrent() || !disregardsRestarted)
                 .map(ModelPeer::name)
@@ -159,7 +159,7 @@ final class ModelView {
     /** Rules M1 and M5: silence clears a foreign peer only where nothing would stop it. */
     Optional<NodeName> foreignPeer() {
         MemberList own = MemberList.of(policy);
-        boolean guarded = policy.fence().isPresent() || policy.quorum().selfFence();
+        boolean guarded = policy.fenceDevice().isPresent() || policy.quorum().selfFence();
         return peers().stream()
                 .filter(it -> it.isForeign(own) && !it.isOff())
                 .filter(it -> guarded || !it.hasTimedOut(now, policy))

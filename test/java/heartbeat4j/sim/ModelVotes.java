@@ -79,16 +79,19 @@ final class ModelVotes {
      *
      * @param settled the heartbeat reports no change of the settings
      */
-    void sent(List<Entry> entries, boolean settled) {
+    void checkHeartbeat(List<Entry> entries, boolean settled) {
         Map<GroupName, NodeName> reported = new LinkedHashMap<>();
         entries.forEach(it -> it.vote().ifPresent(node -> reported.put(it.group(), node)));
         votes.entrySet()
-                .removeIf(it -> ends(it.getKey(), it.getValue(), reported.get(it.getKey())));
+                .removeIf(
+                        it ->
+                                checkVoteEnded(
+                                        it.getKey(), it.getValue(), reported.get(it.getKey())));
         reported.forEach(
                 (group, node) -> view.peer(node).ifPresent(peer -> cast(group, peer, settled)));
     }
 
-    private boolean ends(GroupName group, Vote vote, NodeName next) {
+    private boolean checkVoteEnded(GroupName group, Vote vote, NodeName next) {
         NodeName holder = vote.holder.name();
         if (holder.equals(next)) {
             return false;
@@ -133,7 +136,7 @@ final class ModelVotes {
             throw view.violation(
                     "6", "%s before %s has reported or is gone", vote, unreported.get());
         }
-        Optional<NodeName> rival = view.rivalOfVoter(group, peer.name());
+        Optional<NodeName> rival = view.conflictingPeerForVote(group, peer.name());
         if (rival.isPresent()) {
             throw view.violation("7", "%s while %s may run the group", vote, rival.get());
         }

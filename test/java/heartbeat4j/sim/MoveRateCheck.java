@@ -20,8 +20,8 @@ final class MoveRateCheck {
     private final Map<ResourceSlot, Deque<Move>> recent = new HashMap<>();
 
     /** A start script is launched. */
-    void starts(Machine taker, ResourceSlot place, long now) {
-        Deque<Move> moves = recent.computeIfAbsent(place, _ -> new ArrayDeque<>());
+    void onStartLaunched(Machine taker, ResourceSlot slot, long now) {
+        Deque<Move> moves = recent.computeIfAbsent(slot, _ -> new ArrayDeque<>());
         moves.removeIf(move -> move.at() < now - WINDOW);
         if (moves.isEmpty() || moves.getLast().host() != taker.index()) {
             moves.add(new Move(taker.index(), now));
@@ -30,7 +30,7 @@ final class MoveRateCheck {
             throw new Violation(
                     "%s has moved %d times in the %s s before %s s"
                             .formatted(
-                                    place.resource(),
+                                    slot.resource(),
                                     moves.size(),
                                     Time.text(WINDOW),
                                     Time.text(now)));

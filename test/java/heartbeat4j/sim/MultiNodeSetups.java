@@ -17,19 +17,19 @@ final class MultiNodeSetups {
 
     private MultiNodeSetups() {}
 
-    static ClusterSetup cast(Random random, long seed) {
+    static ClusterSetup drawSetup(Random random, long seed) {
         Failback failback = random.nextBoolean() ? Failback.ON : Failback.OFF;
-        ClusterSetup cast =
-                ClusterSetup.ours(
+        ClusterSetup clusterSetup =
+                ClusterSetup.heartbeat4jOnly(
                         failback, ClusterSetup.machines(seed), ClusterSetup.witnesses(seed));
-        return ClusterSetup.needsQuorum(seed) ? cast : cast.withoutQuorum();
+        return ClusterSetup.needsQuorum(seed) ? clusterSetup : clusterSetup.withoutQuorum();
     }
 
     /** Preferred nodes differ, so that a death spreads the groups. */
-    static List<Group> groups(Random random, ClusterSetup cast) {
+    static List<Group> groups(Random random, ClusterSetup clusterSetup) {
         List<Group> groups = new ArrayList<>();
-        int owners = cast.size() - cast.witnesses();
-        List<NodeName> names = cast.names().subList(0, owners);
+        int owners = clusterSetup.size() - clusterSetup.witnesses();
+        List<NodeName> names = clusterSetup.names().subList(0, owners);
         int count = 1 + random.nextInt(GROUPS.length);
         for (int i = 0; i < count; i++) {
             groups.add(World.group(order(random, names), GROUPS[i]));

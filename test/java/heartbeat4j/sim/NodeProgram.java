@@ -33,13 +33,13 @@ interface NodeProgram {
 
     void scriptFinished(Moment now, JobId job, ScriptResult result);
 
-    void operatorAsked(Moment now, RequestId request, Event.OperatorCommand order);
+    void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command);
 
-    void shutdownAsked(Moment now, String why);
+    void requestShutdown(Moment now, String reason);
 
     Moment wakeAt();
 
-    boolean ended();
+    boolean hasEnded();
 
     View view(Moment now);
 

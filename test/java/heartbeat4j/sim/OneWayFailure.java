@@ -21,7 +21,7 @@ final class OneWayFailure {
             Machine from = inbound ? peer : victim;
             Machine to = inbound ? victim : peer;
             world.trace("network", "CUT %s to %s permanently".formatted(from.name(), to.name()));
-            Cuts.oneWay(world, from, to);
+            Cuts.cutOneWay(world, from, to);
         }
     }
 
@@ -33,7 +33,7 @@ final class OneWayFailure {
         long step = world.timing().keepalive().toNanos();
         long[] down = new long[world.groups().size()];
         for (long passed = 0; passed < 2 * bound; passed += step) {
-            world.agenda().runUntil(world.now() + step);
+            world.scheduler().runUntil(world.now() + step);
             for (int i = 0; i < down.length; i++) {
                 Group group = world.groups().get(i);
                 if (world.machines().stream().noneMatch(it -> it.scripts().runsAll(group.name()))) {
@@ -52,6 +52,6 @@ final class OneWayFailure {
 
     private static long bound(World world) {
         return RecoveryCheck.boundWithoutFencing(world)
-                + world.fences().map(SimulatedFences::longest).orElse(0L);
+                + world.fences().map(SimulatedFences::durationNanosMax).orElse(0L);
     }
 }

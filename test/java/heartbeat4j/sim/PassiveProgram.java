@@ -22,10 +22,10 @@ record PassiveProgram() implements NodeProgram {
     public void scriptFinished(Moment now, JobId job, ScriptResult result) {}
 
     @Override
-    public void operatorAsked(Moment now, RequestId request, Event.OperatorCommand order) {}
+    public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {}
 
     @Override
-    public void shutdownAsked(Moment now, String why) {}
+    public void requestShutdown(Moment now, String reason) {}
 
     @Override
     public Moment wakeAt() {
@@ -33,7 +33,7 @@ record PassiveProgram() implements NodeProgram {
     }
 
     @Override
-    public boolean ended() {
+    public boolean hasEnded() {
         return false;
     }
 

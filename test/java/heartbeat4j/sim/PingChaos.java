@@ -20,21 +20,21 @@ final class PingChaos {
         this.world = world;
         this.random = new Random(seed * 31 + 5);
         if (ClusterSetup.hasPingNodes(seed)) {
-            world.watch(random.nextBoolean() ? new String[] {"router"} : two());
+            world.setPingNodes(random.nextBoolean() ? new String[] {"router"} : twoPingNodes());
         }
     }
 
-    private static String[] two() {
+    private static String[] twoPingNodes() {
         return new String[] {"router", "isp"};
     }
 
-    private boolean present() {
+    private boolean isEnabled() {
         return !world.pings().names().isEmpty();
     }
 
     /** The mean time between two faults; 0 means never. */
     long mean() {
-        return present() ? deadtime() * (1 + random.nextInt(8)) : 0;
+        return isEnabled() ? deadtime() * (1 + random.nextInt(8)) : 0;
     }
 
     private long deadtime() {
@@ -45,8 +45,8 @@ final class PingChaos {
         NodeName node = world.pings().names().get(random.nextInt(world.pings().names().size()));
         Machine machine = world.machines().get(random.nextInt(world.machines().size()));
         world.pings().unplug(machine, node);
-        world.agenda()
-                .in(
+        world.scheduler()
+                .schedule(
                         (long) (deadtime() * random.nextDouble() * 4),
                         () -> {
                             if (!healed) {
@@ -61,67 +61,69 @@ final class PingChaos {
     }
 
     /** Waits until ping nodes have replied, counts are compared, and resulting moves have begun. */
-    void settleCounts() {
-        if (present()) {
-            world.agenda().runUntil(world.now() + deadtime() * 2 + 20 * Time.SECOND);
+    void awaitPingComparison() {
+        if (isEnabled()) {
+            world.scheduler().runUntil(world.now() + deadtime() * 2 + 20 * Time.SECOND);
         }
     }
 
     /** One machine loses its ping nodes, then the other too, then both have them again. */
-    void groupsFollow(Runnable awaitLiveness, long bound) {
-        if (!present() || world.failback() == Failback.LEGACY) {
+    void verifyPlacement(Runnable awaitLiveness, long bound) {
+        if (!isEnabled() || world.failback() == Failback.LEGACY) {
             return;
         }
-        Machine unfit = world.machines().get(random.nextInt(world.machines().size()));
-        if (world.cast().council()) {
-            groupsStay(unfit);
+        Machine disconnected = world.machines().get(random.nextInt(world.machines().size()));
+        if (world.clusterSetup().isMultiNode()) {
+            verifyGroupsStay(disconnected);
             return;
         }
-        Machine fit = world.other(unfit);
-        world.pings().unplugAll(unfit);
+        Machine connected = world.other(disconnected);
+        world.pings().unplugAll(disconnected);
         long end = world.now() + bound;
-        while (!runsAll(fit)) {
+        while (!runsAll(connected)) {
             Verifier.require(
                     world.now() < end,
                     "the groups have not moved to %s, which alone reaches its ping nodes: %s / %s",
-                    fit.name(),
-                    unfit.status(),
-                    fit.status());
-            world.agenda().runUntil(world.now() + world.timing().keepalive().toNanos());
+                    connected.name(),
+                    disconnected.status(),
+                    connected.status());
+            world.scheduler().runUntil(world.now() + world.timing().keepalive().toNanos());
         }
         // If all groups already ran there, an empty resource set may still have to move.
-        settleCounts();
+        awaitPingComparison();
         awaitLiveness.run();
-        world.pings().unplugAll(fit);
-        settleCounts();
-        Verifier.require(runsAll(fit), "groups left %s although both lost", fit.name());
+        world.pings().unplugAll(connected);
+        awaitPingComparison();
+        Verifier.require(runsAll(connected), "groups left %s although both lost", connected.name());
         world.pings().heal();
-        settleCounts();
+        awaitPingComparison();
         awaitLiveness.run();
         Verifier.require(
-                world.failback() == Failback.ON || runsAll(fit),
+                world.failback() == Failback.ON || runsAll(connected),
                 "groups left %s with auto_failback off when both had them again",
-                fit.name());
+                connected.name());
     }
 
-    private void groupsStay(Machine unfit) {
+    private void verifyGroupsStay(Machine disconnected) {
         List<Group> before =
-                world.groups().stream().filter(g -> unfit.scripts().runsAll(g.name())).toList();
-        world.pings().unplugAll(unfit);
-        settleCounts();
+                world.groups().stream()
+                        .filter(g -> disconnected.scripts().runsAll(g.name()))
+                        .toList();
+        world.pings().unplugAll(disconnected);
+        awaitPingComparison();
         for (Group group : before) {
             // A delayed failback may legitimately happen now.
-            Machine home = world.order(group).getFirst();
+            Machine preferred = world.eligibleOwners(group).getFirst();
             Verifier.require(
-                    world.others(unfit).stream()
-                            .filter(other -> other != home)
+                    world.others(disconnected).stream()
+                            .filter(other -> other != preferred)
                             .noneMatch(other -> other.scripts().runsAll(group.name())),
                     "%s has left %s, which has lost its ping nodes",
                     group.name(),
-                    unfit.name());
+                    disconnected.name());
         }
         world.pings().heal();
-        settleCounts();
+        awaitPingComparison();
     }
 
     private boolean runsAll(Machine machine) {

@@ -56,7 +56,7 @@ class PlanTest {
 
         List<NoPlanException> refusals =
                 results.stream().flatMap(it -> it.noPlan().stream()).toList();
-        long notReproduced = refusals.stream().filter(NoPlanException::modelFailed).count();
+        long notReproduced = refusals.stream().filter(NoPlanException::hasModelFailed).count();
         Map<String, Integer> features = new TreeMap<>();
         results.forEach(
                 result -> result.features().forEach(it -> features.merge(it, 1, Integer::sum)));

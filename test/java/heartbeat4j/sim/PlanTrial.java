@@ -91,8 +91,8 @@ final class PlanTrial {
         this.seed = seed;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
         Topology topology = Topology.of(Topology.SEEDS_FROM + seed / 3).orElseThrow();
-        ClusterSetup cast =
-                ClusterSetup.ours(
+        ClusterSetup clusterSetup =
+                ClusterSetup.heartbeat4jOnly(
                                 pick(List.of(Failback.ON, Failback.OFF)),
                                 topology.machines(),
                                 topology.witnesses())
@@ -102,18 +102,18 @@ final class PlanTrial {
                                                 GroupMoves.TOGETHER,
                                                 GroupMoves.LINKED,
                                                 GroupMoves.ALONE)));
-        cast = topology.quorum() ? cast : cast.withoutQuorum();
-        this.files = new Haresources(random, cast);
+        clusterSetup = topology.quorum() ? clusterSetup : clusterSetup.withoutQuorum();
+        this.files = new Haresources(random, clusterSetup);
         List<Group> groups =
                 random.nextBoolean()
-                        ? files.drawn(random.nextInt(8) == 0)
-                        : MultiNodeSetups.groups(random, cast);
+                        ? files.draw(random.nextInt(8) == 0)
+                        : MultiNodeSetups.groups(random, clusterSetup);
         this.world =
                 new World(
                         random,
                         Faults.NONE,
                         TIMING,
-                        cast,
+                        clusterSetup,
                         groups,
                         Sabotage.NONE,
                         Method.CRC,
@@ -125,11 +125,11 @@ final class PlanTrial {
                     new SimulatedFences.Quality(Time.SECOND, 0, 0, delay, StopFailure.BLOCK),
                     random);
         }
-        if (topology.tiebreaker()) {
+        if (topology.hasTiebreaker()) {
             world.setTiebreaker(new Tiebreaker(List.of(NodeName.of("192.0.2.251"))));
         }
         if (random.nextInt(4) == 0) {
-            world.watch("192.0.2.252");
+            world.setPingNodes("192.0.2.252");
         }
         List<Check> checks =
                 List.of(
@@ -141,10 +141,10 @@ final class PlanTrial {
                                 1,
                                 OptionalInt.of(100),
                                 List.of(groups.getFirst().name())));
-        world.watch(
+        world.setHealthChecks(
                 new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()),
                 CHECK_INTERVAL);
-        transcript.add("%s %s %s".formatted(topology, cast, groups));
+        transcript.add("%s %s %s".formatted(topology, clusterSetup, groups));
     }
 
     List<String> transcript() {
@@ -160,7 +160,7 @@ final class PlanTrial {
         world.machines().forEach(Machine::start);
         runFor(REST / 2);
         for (int faults = random.nextInt(5); faults > 0; faults--) {
-            fault();
+            injectFault();
             // Some plans are requested while the cluster still reacts.
             runFor(
                     random.nextInt(8) == 0
@@ -168,7 +168,7 @@ final class PlanTrial {
                             : REST);
         }
         world.machines().forEach(it -> it.scripts().heal());
-        Machine local = pick(live());
+        Machine local = pick(liveMachines());
         List<ClusterSnapshot> captured = new ArrayList<>();
         local.input(engine -> captured.add(engine.snapshot(local.moment()).orElseThrow()));
         ClusterSnapshot snapshot = captured.getFirst();
@@ -192,14 +192,14 @@ final class PlanTrial {
         return new Result(seed, Optional.empty(), difference(snapshot, plan, actual), features);
     }
 
-    private void fault() {
-        Machine machine = pick(live());
+    private void injectFault() {
+        Machine machine = pick(liveMachines());
         Group group = pick(world.groups());
         NodeName node = pick(world.machines()).name();
         // With most nodes down there would be no quorum, and so never a plan.
         boolean spare =
-                2 * (live().size() - 1) > world.machines().size()
-                        || (world.machines().size() == 2 && live().size() == 2);
+                2 * (liveMachines().size() - 1) > world.machines().size()
+                        || (world.machines().size() == 2 && liveMachines().size() == 2);
         int fault = random.nextInt(spare ? 0 : 2, 13);
         world.trace(machine.name(), "FAULT %d %s %s".formatted(fault, group.name(), node));
         switch (fault) {
@@ -212,12 +212,14 @@ final class PlanTrial {
             }
             case 3, 4 -> world.checks().set(machine, pick(world.checks().checks()).name(), false);
             case 5 ->
-                    machine.order(new OperatorCommand.Move(group.name(), node, Duration.ZERO, ""));
-            case 6 -> machine.order(new OperatorCommand.Standby(Holdings.ALL));
-            case 7 -> machine.order(setting(AdminSetting.Kind.STANDBY, node.text()));
-            case 8 -> machine.order(setting(AdminSetting.Kind.DISABLED, group.name().text()));
+                    machine.submitCommand(
+                            new OperatorCommand.Move(group.name(), node, Duration.ZERO, ""));
+            case 6 -> machine.submitCommand(new OperatorCommand.Standby(Holdings.ALL));
+            case 7 -> machine.submitCommand(setting(AdminSetting.Kind.STANDBY, node.text()));
+            case 8 ->
+                    machine.submitCommand(setting(AdminSetting.Kind.DISABLED, group.name().text()));
             case 9 ->
-                    machine.order(
+                    machine.submitCommand(
                             setting(
                                     AdminSetting.Kind.MAINTENANCE,
                                     random.nextBoolean() ? "" : group.name().text()));
@@ -232,12 +234,13 @@ final class PlanTrial {
     /** The owner hands the group to a node on which it does not start. */
     private void failStart(Group group) {
         String last = group.resources().getLast().text();
-        for (Machine machine : live()) {
+        for (Machine machine : liveMachines()) {
             if (machine.scripts().runsAll(group.name())) {
                 pick(world.others(machine))
                         .scripts()
-                        .befall(last, Verb.START, new SimulatedScripts.InjectedFailure(1, false));
-                machine.order(new OperatorCommand.Standby(Holdings.ALL));
+                        .injectFailure(
+                                last, Verb.START, new SimulatedScripts.InjectedFailure(1, false));
+                machine.submitCommand(new OperatorCommand.Standby(Holdings.ALL));
             }
         }
     }
@@ -248,7 +251,7 @@ final class PlanTrial {
     }
 
     private Change perform(Kind kind, Machine local) {
-        Machine target = pick(live());
+        Machine target = pick(liveMachines());
         world.trace(target.name(), "CHANGE " + kind);
         return switch (kind) {
             case KILL -> {
@@ -256,23 +259,25 @@ final class PlanTrial {
                 yield new Change.Kill(target.name());
             }
             case STANDBY -> {
-                local.order(setting(AdminSetting.Kind.STANDBY, target.name().text()));
+                local.submitCommand(setting(AdminSetting.Kind.STANDBY, target.name().text()));
                 yield new Change.Standby(target.name());
             }
             case RELOAD -> {
                 List<Group> edited =
-                        random.nextBoolean() ? reassigned() : files.edited(world.groups());
+                        random.nextBoolean() ? reassignLines() : files.edit(world.groups());
                 world.machines().forEach(it -> it.reload(edited));
-                yield new Change.Reload(world.setup(local.index()).policy());
+                yield new Change.Reload(world.engineConfig(local.index()).policy());
             }
         };
     }
 
     /** Gives all lines of one node to another. */
-    private List<Group> reassigned() {
+    private List<Group> reassignLines() {
         NodeName from = pick(world.groups()).preferred();
         List<NodeName> owners =
-                world.cast().names().subList(0, world.cast().size() - world.cast().witnesses());
+                world.clusterSetup()
+                        .names()
+                        .subList(0, world.clusterSetup().size() - world.clusterSetup().witnesses());
         NodeName to = pick(owners.stream().filter(it -> !it.equals(from)).toList());
         return world.groups().stream()
                 .map(
@@ -345,7 +350,7 @@ final class PlanTrial {
         List<Resource> line = world.group(group).resources();
         long enabled =
                 line.stream()
-                        .map(it -> ConfigChecksums.sum(ResourceIdentity.of(it).name()))
+                        .map(it -> ConfigChecksums.checksum(ResourceIdentity.of(it).name()))
                         .takeWhile(it -> !disabled.contains(it))
                         .count();
         return world.machines().stream()
@@ -364,18 +369,21 @@ final class PlanTrial {
 
     /** Groups run in parallel, so the order is compared for each line together with the fencing. */
     private boolean sameOperations(List<Operation> planned, List<Operation> actual) {
-        if (!effective(planned).equals(effective(actual))) {
+        if (!effectiveOperations(planned).equals(effectiveOperations(actual))) {
             return false;
         }
         return world.groups().stream()
-                .allMatch(line -> ordered(planned, line).equals(ordered(actual, line)));
+                .allMatch(
+                        line ->
+                                orderedOperations(planned, line)
+                                        .equals(orderedOperations(actual, line)));
     }
 
     /**
      * The sorted operations. Of two lines with one address, the second adds it again only if its
      * status call was the faster one; such a repetition has no effect and is omitted.
      */
-    private static List<String> effective(List<Operation> operations) {
+    private static List<String> effectiveOperations(List<Operation> operations) {
         List<String> effective = new ArrayList<>();
         Map<String, Verb> last = new TreeMap<>();
         for (Operation operation : operations) {
@@ -394,16 +402,16 @@ final class PlanTrial {
     }
 
     /** Omits addresses, which the daemon adds in parallel, and the resources of several lines. */
-    private List<Operation> ordered(List<Operation> operations, Group line) {
+    private List<Operation> orderedOperations(List<Operation> operations, Group line) {
         return operations.stream()
                 .filter(
                         it ->
                                 !(it instanceof Operation.Script script)
-                                        || onlyIn(line, script.resource()))
+                                        || isOnlyIn(line, script.resource()))
                 .toList();
     }
 
-    private boolean onlyIn(Group line, Resource resource) {
+    private boolean isOnlyIn(Group line, Resource resource) {
         return !resource.script().equals("IPaddr")
                 && world.groups().stream()
                         .filter(it -> it.resources().contains(resource))
@@ -423,7 +431,7 @@ final class PlanTrial {
         snapshot.settings().forEach(it -> features.add(it.key().kind().word()));
         snapshot.members().forEach(it -> features.add("node " + it.presence()));
         snapshot.members().stream()
-                .filter(it -> !it.penalty().none())
+                .filter(it -> !it.penalty().isNone())
                 .forEach(_ -> features.add("penalty"));
         snapshot.claims().stream()
                 .filter(it -> !it.failedOn().isEmpty())
@@ -437,7 +445,7 @@ final class PlanTrial {
         return world.machines().stream().flatMap(it -> it.status().stream());
     }
 
-    private List<Machine> live() {
+    private List<Machine> liveMachines() {
         return world.machines().stream().filter(Machine::daemonRuns).toList();
     }
 
@@ -446,6 +454,6 @@ final class PlanTrial {
     }
 
     private void runFor(long nanos) {
-        world.agenda().runUntil(world.now() + nanos);
+        world.scheduler().runUntil(world.now() + nanos);
     }
 }

@@ -17,12 +17,12 @@ final class PlannedMove {
 
     private final World world;
     private final Random random;
-    private final boolean planned;
+    private final boolean enabled;
 
     PlannedMove(World world, long seed) {
         this.world = world;
         this.random = new Random(seed * 31 + 11);
-        this.planned = ClusterSetup.isWatchedCouncil(seed);
+        this.enabled = ClusterSetup.isMultiNodeSeedWithPings(seed);
     }
 
     /**
@@ -30,20 +30,22 @@ final class PlannedMove {
      *
      * @param bound the time allowed for each move, in nanoseconds
      */
-    void groupFollows(long bound) {
-        if (!planned) {
+    void verify(long bound) {
+        if (!enabled) {
             return;
         }
         Group group = any(world.groups());
-        List<Machine> order = world.order(group);
+        List<Machine> order = world.eligibleOwners(group);
         Machine to = any(order.stream().filter(machine -> !runsOnlyOn(machine, group)).toList());
-        Duration stay = random.nextBoolean() ? Duration.ZERO : Duration.ofSeconds(stayOfSeconds());
+        Duration stay =
+                random.nextBoolean() ? Duration.ZERO : Duration.ofSeconds(drawStaySeconds());
         long end = world.now() + bound;
         while (!runsOnlyOn(to, group)) {
             requireInTime(end, group, "was ordered to " + to.name());
             // The command is repeated: it is refused while the target has a recent failed start.
             any(world.machines())
-                    .order(new Event.OperatorCommand.Move(group.name(), to.name(), stay, ""));
+                    .submitCommand(
+                            new Event.OperatorCommand.Move(group.name(), to.name(), stay, ""));
             run(world.timing().keepalive().toNanos());
         }
         if (stay.isZero()) {
@@ -52,13 +54,14 @@ final class PlannedMove {
             return;
         }
         long over = world.now() + stay.toNanos() + bound;
-        while (order.stream().noneMatch(it -> runsOnlyOn(it, group) && home(it, to, order))) {
+        while (order.stream()
+                .noneMatch(it -> runsOnlyOn(it, group) && hasFailedBack(it, to, order))) {
             requireInTime(over, group, "may stay on %s no longer".formatted(to.name()));
             run(world.timing().keepalive().toNanos());
         }
     }
 
-    private int stayOfSeconds() {
+    private int drawStaySeconds() {
         return STAY_SECONDS_MIN + random.nextInt(STAY_SECONDS_MIN);
     }
 
@@ -66,21 +69,21 @@ final class PlannedMove {
      * Whether the group has failed back. It skips a node with a recent failed start, and with
      * auto_failback off it then stays on the next best one.
      */
-    private boolean home(Machine owner, Machine before, List<Machine> order) {
+    private boolean hasFailedBack(Machine owner, Machine before, List<Machine> order) {
         boolean better = order.indexOf(owner) < order.indexOf(before);
         return owner == order.getFirst() || (better && world.failback() == Failback.OFF);
     }
 
     private void run(long nanos) {
-        world.agenda().runUntil(world.now() + nanos);
+        world.scheduler().runUntil(world.now() + nanos);
     }
 
-    private void requireInTime(long end, Group group, String why) {
+    private void requireInTime(long end, Group group, String reason) {
         Verifier.require(
                 world.now() < end,
                 "%s %s: %s",
                 group.name(),
-                why,
+                reason,
                 world.machines().stream().map(Machine::view).toList());
     }
 

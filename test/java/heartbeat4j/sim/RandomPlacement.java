@@ -69,9 +69,9 @@ final class RandomPlacement extends BundlePlacement {
     }
 
     @Override
-    public void observe(Moment now, boolean occupied) {
-        super.observe(now, occupied);
-        if (now.reached(draw.until())) {
+    public void beginEvaluation(Moment now, boolean occupied) {
+        super.beginEvaluation(now, occupied);
+        if (now.hasReached(draw.until())) {
             draw = newDraw(now);
             pending =
                     switch (random.nextInt(6)) {

@@ -46,7 +46,7 @@ class RandomPlacementTest {
                     seed,
                     (claim, context) ->
                             new RandomPlacement(claim, context, random, releases::incrementAndGet),
-                    COUNT == 1 ? System.out::println : World.UNREAD);
+                    COUNT == 1 ? System.out::println : World.NO_TRANSCRIPT);
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(

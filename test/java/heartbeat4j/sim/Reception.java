@@ -11,14 +11,14 @@ final class Reception {
     private static final long LATE = Time.SECOND;
 
     /** Allows for clock drift. */
-    private static final double EXACT = 0.998;
+    private static final double DRIFT_FACTOR = 0.998;
 
     /** One direction between two machines. */
     private static final class Path {
         long newest;
-        long heardAt = NEVER;
+        long receivedAt = NEVER;
         long aliveAt = NEVER;
-        long missedAt = NEVER;
+        long timedOutAt = NEVER;
     }
 
     private final World world;
@@ -30,13 +30,13 @@ final class Reception {
         this.world = world;
     }
 
-    void sent(Machine from, long heartbeat) {
+    void onHeartbeatSent(Machine from, long heartbeat) {
         sentAt.put(heartbeat, world.now());
         lastSent.put(from.index(), world.now());
     }
 
     /** Whether the machine has sent a heartbeat within deadtime. */
-    boolean sends(Machine machine) {
+    boolean isSending(Machine machine) {
         return world.now() - lastSent.getOrDefault(machine.index(), NEVER) < deadtime();
     }
 
@@ -44,35 +44,36 @@ final class Reception {
      * Records an arrival. A heartbeat that is not the newest is ignored; one that is older than
      * deadtime is a replay, and no evidence that its sender is alive.
      */
-    void heard(Machine by, Machine from, long heartbeat) {
+    void onHeartbeatReceived(Machine by, Machine from, long heartbeat) {
         Path path = path(by, from);
         if (heartbeat <= path.newest) {
             return;
         }
         path.newest = heartbeat;
-        if (missed(by, from, world.now())) {
-            path.missedAt = world.now();
+        if (hasTimedOutSince(by, from, world.now())) {
+            path.timedOutAt = world.now();
         }
         long age = world.now() - sentAt.getOrDefault(heartbeat, world.now());
         if (age <= deadtime()) {
-            path.heardAt = world.now();
+            path.receivedAt = world.now();
         }
         // One from the sender's previous generation is rejected once the new one is known.
-        boolean fresh = age <= Math.min(LATE, deadtime()) && world.now() - age > from.bornAt();
+        boolean fresh =
+                age <= Math.min(LATE, deadtime()) && world.now() - age > from.generationStartedAt();
         path.aliveAt = Math.max(path.aliveAt, fresh ? world.now() : world.now() - age);
     }
 
-    void daemonStarted(Machine machine) {
+    void onDaemonStarted(Machine machine) {
         for (Machine other : world.machines()) {
             Path path = path(machine, other);
-            path.heardAt = world.cast().council() ? NEVER : world.now();
-            path.aliveAt = path.heardAt;
+            path.receivedAt = world.clusterSetup().isMultiNode() ? NEVER : world.now();
+            path.aliveAt = path.receivedAt;
         }
     }
 
     /** The time since the last heartbeat arrived. */
     long silence(Machine by, Machine of) {
-        return world.now() - path(by, of).heardAt;
+        return world.now() - path(by, of).receivedAt;
     }
 
     /** The same, except that a retransmitted heartbeat counts from when it was first sent. */
@@ -81,14 +82,14 @@ final class Reception {
     }
 
     /** At that time or later, a daemon had been without heartbeats from the other for deadtime. */
-    boolean missed(Machine by, Machine of, long since) {
+    boolean hasTimedOutSince(Machine by, Machine of, long since) {
         long silent = Math.min(sinceAlive(by, of), world.now() - by.startedAt());
-        return silent >= deadtime() * EXACT || path(by, of).missedAt >= since;
+        return silent >= deadtime() * DRIFT_FACTOR || path(by, of).timedOutAt >= since;
     }
 
     private Path path(Machine by, Machine from) {
         return paths.computeIfAbsent(
-                by.index() * world.cast().size() + from.index(), _ -> new Path());
+                by.index() * world.clusterSetup().size() + from.index(), _ -> new Path());
     }
 
     private long deadtime() {

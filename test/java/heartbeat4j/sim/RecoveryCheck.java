@@ -21,7 +21,7 @@ final class RecoveryCheck {
     private final Map<GroupName, Long> outages = new TreeMap<>();
 
     /** The daemon process of each present machine at the last sample. */
-    private final Map<Integer, Long> lives = new TreeMap<>();
+    private final Map<Integer, Long> processIds = new TreeMap<>();
 
     private List<Machine> present = List.of();
     private boolean sampling;
@@ -38,7 +38,7 @@ final class RecoveryCheck {
     static long boundWithoutFencing(World world) {
         long takeoverWait = WatchdogTiming.of(world.timing()).takeoverWait().toNanos();
         return 3 * MajoritySafety.voteTimeout(world.timing())
-                + world.longLease().orElse(0) * Time.SECOND
+                + world.fixedLeaseSeconds().orElse(0) * Time.SECOND
                 + (Row.of(world) == Row.WATCHDOG ? takeoverWait : 0);
     }
 
@@ -47,7 +47,7 @@ final class RecoveryCheck {
         present = machines;
         outages.clear();
         // The manual promises nothing for a cluster with an earlier release or Heartbeat 3.
-        if (!sampling && !world.bySides()) {
+        if (!sampling && !world.mayUseHeartbeat3Protocol()) {
             sampling = true;
             sample(0);
         }
@@ -75,23 +75,23 @@ final class RecoveryCheck {
             }
         }
         long step = world.timing().keepalive().toNanos() / (outages.isEmpty() ? 1 : 4);
-        world.agenda().in(step, () -> sample(step));
+        world.scheduler().schedule(step, () -> sample(step));
     }
 
     /** A fence attempt, reset or shutdown that began earlier may still end a daemon. */
     private boolean daemonHasEnded() {
         boolean ended = false;
         for (Machine machine : present) {
-            Long before = lives.put(machine.index(), machine.life());
-            ended |= before != null && before != 0 && before != machine.life();
+            Long before = processIds.put(machine.index(), machine.processId());
+            ended |= before != null && before != 0 && before != machine.processId();
         }
         return ended;
     }
 
     private boolean canRun(Group group, List<Machine> up) {
-        boolean needsMajority = world.cast().council() && world.cast().quorum();
+        boolean needsMajority = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
         return (!needsMajority || 2 * up.size() > world.machines().size())
-                && world.order(group).stream().anyMatch(up::contains);
+                && world.eligibleOwners(group).stream().anyMatch(up::contains);
     }
 
     private void count(Group group, long nanos) {
@@ -110,7 +110,7 @@ final class RecoveryCheck {
 
     /** Only a pair delays fencing: three times if the node does not know what its peer holds. */
     private long fenceDelays() {
-        return world.cast().council()
+        return world.clusterSetup().isMultiNode()
                 ? 0
                 : 3 * world.fences().map(SimulatedFences::delay).orElse(0L);
     }

@@ -40,7 +40,7 @@ class ReplayedShutdownTest {
         Machine bob = cluster.machine("bob");
         List<Runnable> recording = recordShutdown(cluster, alice);
         bob.powerCut();
-        Cuts.apart(cluster.world(), List.of(alice), List.of(bob));
+        Cuts.partition(cluster.world(), List.of(alice), List.of(bob));
         alice.start();
         cluster.run(30);
         assertEquals(List.of(alice), cluster.hosts(DISK));
@@ -76,7 +76,7 @@ class ReplayedShutdownTest {
 
     private static ClusterFile file(int nodes, Row row) {
         return new ClusterFile(
-                ClusterSetup.all(nodes).stream().map(NodeName::of).toList(),
+                ClusterSetup.nodeNames(nodes).stream().map(NodeName::of).toList(),
                 List.of(),
                 /* quorum= */ true,
                 row == Row.FENCING,
@@ -92,7 +92,7 @@ class ReplayedShutdownTest {
                         file,
                         List.of(DISK),
                         Sabotage.NONE,
-                        World.UNREAD);
+                        World.NO_TRANSCRIPT);
         cluster.machines(file).forEach(Machine::start);
         cluster.run(2);
         return cluster;
@@ -109,7 +109,7 @@ class ReplayedShutdownTest {
         cluster.run(1);
         for (Runnable packet : recording) {
             packet.run();
-            world.agenda().runUntil(world.now() + interval);
+            world.scheduler().runUntil(world.now() + interval);
         }
         cluster.run(30);
     }

@@ -25,7 +25,7 @@ record ResourceSlot(Group line, int index) implements Comparable<ResourceSlot> {
     }
 
     /** An address that the kernel removes when its lease expires. */
-    boolean address() {
+    boolean isAddress() {
         return SimulatedLeases.isAddress(line, index);
     }
 

@@ -28,7 +28,7 @@ final class RestartChaos {
     private final World world;
     private final Random random;
     private final Consumer<Machine> starter;
-    private final boolean restarts;
+    private final boolean enabled;
     private boolean healed;
 
     /**
@@ -40,8 +40,9 @@ final class RestartChaos {
         this.world = world;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 4);
         this.starter = starter;
-        this.restarts = random.nextInt(ONE_IN) == 0 || breaksRestarts(world.sabotage());
-        world.machines().forEach(m -> m.whenLeft(until -> left(m, until)));
+        this.enabled = random.nextInt(ONE_IN) == 0 || breaksRestarts(world.sabotage());
+        world.machines()
+                .forEach(m -> m.whenExitedForRestart(until -> onExitedForRestart(m, until)));
     }
 
     private static boolean breaksRestarts(Sabotage sabotage) {
@@ -50,12 +51,12 @@ final class RestartChaos {
     }
 
     /** Whether this run has planned restarts. */
-    boolean restarts() {
-        return restarts;
+    boolean isEnabled() {
+        return enabled;
     }
 
     /** The longest silence that the machine may have announced in a heartbeat sent at that time. */
-    long announced(Machine machine, long time) {
+    long announcedSilence(Machine machine, long time) {
         return requests.getOrDefault(machine.index(), List.of()).stream()
                 .filter(it -> time < it.at() + ANNOUNCES_FOR + it.length())
                 .mapToLong(Request::length)
@@ -64,14 +65,14 @@ final class RestartChaos {
     }
 
     void begin() {
-        if (restarts) {
-            plan();
+        if (enabled) {
+            scheduleRestart();
         }
     }
 
-    private void plan() {
+    private void scheduleRestart() {
         long mean = world.timing().deadtime().toNanos() * 6;
-        world.agenda().in((long) (mean * 2 * random.nextDouble()), this::restartOne);
+        world.scheduler().schedule((long) (mean * 2 * random.nextDouble()), this::restartOne);
     }
 
     private void restartOne() {
@@ -83,32 +84,32 @@ final class RestartChaos {
             requests.computeIfAbsent(machine.index(), _ -> new ArrayList<>())
                     .add(new Request(world.now(), AddressLease.expiredAfter(seconds).toNanos()));
             machine.restart(seconds);
-            plan();
+            scheduleRestart();
         }
     }
 
     /** Schedules the next daemon's start, which after healing is immediate. */
-    private void left(Machine machine, Moment until) {
+    private void onExitedForRestart(Machine machine, Moment until) {
         long promised = Math.max(Time.SECOND, machine.worldTime(until) - world.now());
         boolean inTime = random.nextInt(3) > 0;
         long delay = (long) (promised * random.nextDouble() * (inTime ? 0.9 : 4));
-        world.agenda().in(healed ? 0 : delay, () -> start(machine));
+        world.scheduler().schedule(healed ? 0 : delay, () -> start(machine));
     }
 
     private void start(Machine machine) {
         starter.accept(machine);
         if (!healed && random.nextInt(3) == 0) {
             long soon = (long) (world.timing().keepalive().toNanos() * random.nextDouble());
-            world.agenda().in(soon, () -> breakDown(machine));
+            world.scheduler().schedule(soon, () -> crashAtStart(machine));
         }
     }
 
-    private void breakDown(Machine machine) {
+    private void crashAtStart(Machine machine) {
         if (!healed && machine.daemonRuns()) {
             world.trace(machine.name(), "DAEMON CRASH at its start");
             machine.crashDaemon();
             long down = (long) (world.timing().deadtime().toNanos() * 3 * random.nextDouble());
-            world.agenda().in(down, () -> starter.accept(machine));
+            world.scheduler().schedule(down, () -> starter.accept(machine));
         }
     }
 

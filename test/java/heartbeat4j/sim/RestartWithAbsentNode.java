@@ -67,8 +67,8 @@ final class RestartWithAbsentNode {
             absent.shutdown();
         } else if (way == 1 && world.fences().isPresent()) {
             world.trace(operator.name(), "OPERATOR fences " + absent.name());
-            operator.order(new OperatorCommand.Fence(absent.name()));
-            pass(world.fences().orElseThrow().longest());
+            operator.submitCommand(new OperatorCommand.Fence(absent.name()));
+            runFor(world.fences().orElseThrow().durationNanosMax());
             // A witness has no device and is never fenced.
             absent.powerCut();
         } else {
@@ -81,14 +81,17 @@ final class RestartWithAbsentNode {
     private void restart(Machine machine) {
         Map<String, Long> starts = starts();
         long attempts = world.verifier().fence().attempts();
-        long life = machine.life();
+        long processId = machine.processId();
         long voteTimeout = MajoritySafety.voteTimeout(world.timing());
         boolean mayWait = mayWaitForAbsentNode(machine);
-        machine.whenLeft(until -> startInTime(machine, until, mayWait));
+        machine.whenExitedForRestart(until -> startInTime(machine, until, mayWait));
 
         world.trace(machine.name(), "OPERATOR restarts it while a node is absent");
         machine.restart(RESTART_SECONDS);
-        pass(RESTART_SECONDS * Time.SECOND + world.timing().initdead().toNanos() + 2 * voteTimeout);
+        runFor(
+                RESTART_SECONDS * Time.SECOND
+                        + world.timing().initdead().toNanos()
+                        + 2 * voteTimeout);
 
         require(
                 starts().equals(starts),
@@ -102,7 +105,9 @@ final class RestartWithAbsentNode {
                 machine.name());
         boolean pair = world.machines().size() == 2;
         require(
-                machine.life() != life || !pair || world.timing().initdead().toSeconds() < 3,
+                machine.processId() != processId
+                        || !pair
+                        || world.timing().initdead().toSeconds() < 3,
                 "the restart of %s was refused, although its only peer runs nothing",
                 machine.name());
     }
@@ -124,13 +129,15 @@ final class RestartWithAbsentNode {
                         : MajoritySafety.voteTimeout(world.timing());
         return world.now()
                 > powerCutAt.orElseThrow()
-                        + Math.max(wait, world.longLease().orElse(0) * Time.SECOND);
+                        + Math.max(wait, world.fixedLeaseSeconds().orElse(0) * Time.SECOND);
     }
 
     private void startInTime(Machine machine, Moment until, boolean mayWait) {
         long promised = Math.max(0, machine.worldTime(until) - world.now());
-        world.agenda()
-                .in((long) (promised * 0.5 * random.nextDouble()), () -> start(machine, mayWait));
+        world.scheduler()
+                .schedule(
+                        (long) (promised * 0.5 * random.nextDouble()),
+                        () -> start(machine, mayWait));
     }
 
     /** A node that still waited for the absent one would not monitor its groups. */
@@ -160,8 +167,8 @@ final class RestartWithAbsentNode {
         return starts;
     }
 
-    private void pass(long nanos) {
-        world.agenda().runUntil(world.now() + nanos);
+    private void runFor(long nanos) {
+        world.scheduler().runUntil(world.now() + nanos);
     }
 
     private Machine any(List<Machine> machines) {

@@ -17,33 +17,35 @@ import java.util.TreeMap;
  */
 final class RoleNotificationSafety {
     private final World world;
-    private final Map<String, Role> told = new TreeMap<>();
+    private final Map<String, Role> lastRoles = new TreeMap<>();
 
     RoleNotificationSafety(World world) {
         this.world = world;
     }
 
-    void told(Machine machine, Action.NotifyRole word) {
-        String key = Acquisitions.key(machine, word.group());
-        if (world.sabotage() == Sabotage.RELEASE_IS_NOT_TOLD && word.role() == Role.BACKUP) {
+    void onRoleNotified(Machine machine, Action.NotifyRole notification) {
+        String key = Acquisitions.key(machine, notification.group());
+        if (world.sabotage() == Sabotage.RELEASE_IS_NOT_TOLD
+                && notification.role() == Role.BACKUP) {
             return;
         }
-        Optional<Role> before = Optional.ofNullable(told.put(key, word.role()));
+        Optional<Role> before = Optional.ofNullable(lastRoles.put(key, notification.role()));
         require(
-                word.before().isEmpty()
-                        || (word.before().equals(before) && word.role() != before.get()),
+                notification.before().isEmpty()
+                        || (notification.before().equals(before)
+                                && notification.role() != before.get()),
                 "%s tells that it is %s for %s, having been %s, and before it told %s",
                 machine.name(),
-                word.role(),
-                word.group(),
-                word.before().map(Role::name).orElse("nothing"),
+                notification.role(),
+                notification.group(),
+                notification.before().map(Role::name).orElse("nothing"),
                 before.map(Role::name).orElse("nothing"));
     }
 
     /** After a clean exit, the last notification for each group, if any, must be STOP. */
-    void ended(Machine machine) {
+    void onDaemonExited(Machine machine) {
         for (Group group : machine.groups()) {
-            Optional<Role> last = of(machine, group.name());
+            Optional<Role> last = lastRole(machine, group.name());
             require(
                     last.isEmpty() || last.get() == Role.STOP,
                     "%s has ended and told last that it is %s for %s",
@@ -54,39 +56,39 @@ final class RoleNotificationSafety {
     }
 
     /** A daemon that starts as a witness has no role to end, unless it finds a group running. */
-    void daemonStarted(Machine machine) {
+    void onDaemonStarted(Machine machine) {
         if (machine.loadedFile()
                 .filter(it -> it.witnesses().contains(machine.name()))
                 .isPresent()) {
             machine.groups().stream()
                     .filter(group -> !machine.scripts().runsAny(group.name()))
-                    .forEach(group -> told.remove(Acquisitions.key(machine, group.name())));
+                    .forEach(group -> lastRoles.remove(Acquisitions.key(machine, group.name())));
         }
     }
 
     /** Forgets the notifications: their receivers have lost power too. */
-    void powerCut(Machine machine) {
-        world.groups().forEach(group -> told.remove(Acquisitions.key(machine, group.name())));
+    void onPowerCut(Machine machine) {
+        world.groups().forEach(group -> lastRoles.remove(Acquisitions.key(machine, group.name())));
     }
 
-    Optional<Role> of(Machine machine, GroupName group) {
-        return Optional.ofNullable(told.get(Acquisitions.key(machine, group)));
+    Optional<Role> lastRole(Machine machine, GroupName group) {
+        return Optional.ofNullable(lastRoles.get(Acquisitions.key(machine, group)));
     }
 
     /** Describes a last notification that does not match what runs; empty if there is none. */
-    Optional<String> wrong() {
+    Optional<String> findMismatch() {
         for (Machine machine : world.machines()) {
             for (Group group : world.groups()) {
-                boolean master = of(machine, group.name()).equals(Optional.of(Role.MASTER));
-                boolean speaks =
+                boolean master = lastRole(machine, group.name()).equals(Optional.of(Role.MASTER));
+                boolean notifies =
                         world.kind(machine.index()) == NodeProgram.Kind.OURS
                                 && machine.daemonRuns();
-                if (speaks && master != machine.scripts().runsAll(group.name())) {
+                if (notifies && master != machine.scripts().runsAll(group.name())) {
                     return Optional.of(
                             "%s told that it is %s for %s"
                                     .formatted(
                                             machine.name(),
-                                            of(machine, group.name())
+                                            lastRole(machine, group.name())
                                                     .map(Role::name)
                                                     .orElse("nothing"),
                                             group.name()));

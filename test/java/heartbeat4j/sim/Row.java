@@ -15,13 +15,13 @@ enum Row {
         if (world.row().isPresent()) {
             return world.row().get();
         }
-        boolean quorum = world.cast().council() && world.cast().quorum();
+        boolean quorum = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
         if (world.fences().isPresent()) {
             return FENCING;
         }
-        if (quorum && world.machines().stream().allMatch(it -> it.watchdog().configured())) {
+        if (quorum && world.machines().stream().allMatch(it -> it.watchdog().isConfigured())) {
             return WATCHDOG;
         }
-        return quorum || world.tiebreaker().configured() ? QUORUM : PLAIN;
+        return quorum || world.tiebreaker().isConfigured() ? QUORUM : PLAIN;
     }
 }

@@ -82,7 +82,7 @@ enum Sabotage {
     }
 
     /** Whether ARP probes would mask the sabotage, by finding the previous owner of the address. */
-    boolean hiddenByQuestions() {
+    boolean isMaskedByProbes() {
         return this == LEASE_IS_NOT_AWAITED
                 || this == LEASE_IS_REFRESHED_IN_A_STALL
                 || this == RESTART_FORGETS_WHAT_IT_PROMISED
@@ -90,7 +90,7 @@ enum Sabotage {
     }
 
     /** Whether the sabotage needs more than two nodes. */
-    boolean breaksTheCouncil() {
+    boolean needsMoreThanTwoNodes() {
         return compareTo(MINORITY_MAY_OWN) >= 0;
     }
 }

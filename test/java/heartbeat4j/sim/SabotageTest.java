@@ -67,13 +67,14 @@ class SabotageTest {
                 seeds(sabotage)
                         .filter(
                                 s ->
-                                        Simulation.run(s, sabotage, World.UNREAD)
+                                        Simulation.run(s, sabotage, World.NO_TRANSCRIPT)
                                                 .failure()
                                                 .isPresent())
                         .findFirst();
         assertTrue(seed.isPresent(), sabotage + " was not found in " + SEEDS_MAX + " seeds");
         System.out.printf("%s is found by seed %d%n", sabotage, seed.getAsLong());
-        Simulation.Report unbroken = Simulation.run(seed.getAsLong(), Sabotage.NONE, World.UNREAD);
+        Simulation.Report unbroken =
+                Simulation.run(seed.getAsLong(), Sabotage.NONE, World.NO_TRANSCRIPT);
         assertEquals(Optional.empty(), unbroken.failure(), unbroken::replayLine);
     }
 
@@ -82,8 +83,8 @@ class SabotageTest {
         LongStream numbers =
                 LongStream.concat(
                         LongStream.rangeClosed(first, SEEDS_MAX), LongStream.range(1, first));
-        return sabotage.breaksTheCouncil()
-                ? numbers.map(n -> ClusterSetup.COUNCIL_FROM + n)
+        return sabotage.needsMoreThanTwoNodes()
+                ? numbers.map(n -> ClusterSetup.MULTI_NODE_FROM + n)
                 : numbers;
     }
 
@@ -101,9 +102,9 @@ class SabotageTest {
         "HEALTH_IS_NOT_TOLD, fence-delay-after-a-stall"
     })
     void sabotageIsDetectedInAScenario(Sabotage sabotage, String name) throws IOException {
-        List<String> story = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
+        List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
 
-        assertThrows(Violation.class, () -> Scenario.play(story, sabotage));
+        assertThrows(Violation.class, () -> Scenario.play(scenario, sabotage));
     }
 
     /** These violate no invariant, but change the scenario's transcript. */
@@ -113,8 +114,8 @@ class SabotageTest {
         "DEAF_NODE_SAYS_THAT_IT_HEARS, one-way-cut"
     })
     void sabotageChangesTheTranscript(Sabotage sabotage, String name) throws IOException {
-        List<String> story = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
+        List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
 
-        assertNotEquals(story, Scenario.play(story, sabotage));
+        assertNotEquals(scenario, Scenario.play(scenario, sabotage));
     }
 }

@@ -70,7 +70,7 @@ final class Scenario {
     private boolean selfFence;
     private GroupMoves moves = GroupMoves.TOGETHER;
     private String[] pings = {};
-    private boolean asks = true;
+    private boolean probesAddresses = true;
     private FlapLimit flaps = FlapLimit.OFF;
     private List<String> tiebreakers = List.of();
     private final HealthSettings health = new HealthSettings();
@@ -99,15 +99,15 @@ final class Scenario {
 
     /** Plays the scenario with a rule broken on purpose. */
     static List<String> play(List<String> lines, Sabotage sabotage) {
-        return played(lines, sabotage).output;
+        return execute(lines, sabotage).output;
     }
 
     /** Plays the scenario and returns what the verifier has checked. */
     static Coverage coverage(List<String> lines) {
-        return played(lines, Sabotage.NONE).world().verifier().coverage();
+        return execute(lines, Sabotage.NONE).world().verifier().coverage();
     }
 
-    private static Scenario played(List<String> lines, Sabotage sabotage) {
+    private static Scenario execute(List<String> lines, Sabotage sabotage) {
         Scenario scenario = new Scenario(sabotage);
         for (String line : lines) {
             if (line.startsWith("#") || line.isEmpty()) {
@@ -144,7 +144,7 @@ final class Scenario {
                                 case "off" -> new AddressLease.Off();
                                 default -> new AddressLease.Fixed(Integer.parseInt(words[1]));
                             };
-            case "address_probe" -> asks = !words[1].equals("off");
+            case "address_probe" -> probesAddresses = !words[1].equals("off");
             // flap_damping MOVES SECONDS
             case "flap_damping" ->
                     flaps =
@@ -165,15 +165,16 @@ final class Scenario {
     }
 
     /** Node names are fixed, and witnesses must come last. */
-    private ClusterSetup cast() {
+    private ClusterSetup clusterSetup() {
         List<String> named = new ArrayList<>(nodes);
         named.addAll(witnesses);
-        ClusterSetup cast = ClusterSetup.ours(failback, named.size(), witnesses.size());
-        List<String> names = cast.names().stream().map(NodeName::text).toList();
+        ClusterSetup clusterSetup =
+                ClusterSetup.heartbeat4jOnly(failback, named.size(), witnesses.size());
+        List<String> names = clusterSetup.names().stream().map(NodeName::text).toList();
         if (!names.equals(named)) {
             throw new IllegalArgumentException("call them %s, not %s".formatted(names, named));
         }
-        return (quorum ? cast : cast.withoutQuorum()).with(moves);
+        return (quorum ? clusterSetup : clusterSetup.withoutQuorum()).with(moves);
     }
 
     private World world() {
@@ -193,22 +194,22 @@ final class Scenario {
                                             TIMING.deadtime(),
                                             initdead,
                                             TIMING.retransmitDelay()),
-                                    cast(),
+                                    clusterSetup(),
                                     groups,
                                     sabotage,
                                     Method.SHA1,
-                                    this::happened));
+                                    this::appendToTranscript));
             if (defaultTimeouts) {
                 world.get().setLimits(DefaultPolicy.POLICY.limits());
             }
-            world.get().watch(pings);
+            world.get().setPingNodes(pings);
             world.get().setLease(lease);
             world.get().setSelfFence(selfFence);
-            world.get().setAsks(asks);
+            world.get().setProbesAddresses(probesAddresses);
             world.get().setFlaps(flaps);
             world.get()
                     .setTiebreaker(new Tiebreaker(tiebreakers.stream().map(NodeName::of).toList()));
-            world.get().watch(health.rules(), Time.SECOND);
+            world.get().setHealthChecks(health.rules(), Time.SECOND);
             health.watchCarrier(world.get().checks());
             stonith.ifPresent(this::installFences);
         }
@@ -222,7 +223,7 @@ final class Scenario {
     }
 
     /** Appends a transcript line, with its time cut to tenths: only the order matters. */
-    private void happened(String line) {
+    private void appendToTranscript(String line) {
         boolean noise = line.contains(": handler ") || line.contains("[0] ");
         if (!noise) {
             int point = line.indexOf('.');
@@ -256,7 +257,7 @@ final class Scenario {
             // restart NODE SECONDS: a planned restart that leaves resources running
             case "restart" -> machine(words[1]).restart(Integer.parseInt(words[2]));
             case "shutdown" -> machine(words[1]).shutdown();
-            case "standby" -> machine(words[1]).order(new OperatorCommand.Standby(scope(words[2])));
+            case "standby" -> submit(words[1], new OperatorCommand.Standby(scope(words[2])));
             // move GROUP NODE on MACHINE: the operator's command is entered on MACHINE
             case "move" -> move(words);
             // exchange NODE old|new: whether its next daemon is a release that moves sets only
@@ -264,7 +265,7 @@ final class Scenario {
             case "ha" -> administer(words);
             // by-hand RESOURCE on MACHINE: an operator starts it
             case "by-hand" -> startByHand(Resource.parse(words[1]), machine(words[3]));
-            case "takeover" -> machine(words[1]).order(new OperatorCommand.Takeover(words[2]));
+            case "takeover" -> submit(words[1], new OperatorCommand.Takeover(words[2]));
             case "cut" -> cut(Arrays.copyOfRange(words, 1, words.length));
             case "isolate" -> isolate(machine(words[1]));
             case "mtu" -> world().network().dropFragments(Integer.parseInt(words[1]));
@@ -278,16 +279,15 @@ final class Scenario {
             // fence fail|hang TIMES
             case "fence" -> breakFenceDevice(words);
             // reset NODE on MACHINE: an operator on MACHINE fences NODE
-            case "reset" ->
-                    machine(words[3]).order(new OperatorCommand.Fence(machine(words[1]).name()));
+            case "reset" -> submit(words[3], new OperatorCommand.Fence(machine(words[1]).name()));
             case "confirm" ->
-                    machine(words[1])
-                            .order(new OperatorCommand.ConfirmFence(machine(words[2]).name()));
-            case "carrier", "check", "failback_window", "die", "cure", "clear" -> befall(words);
+                    submit(words[1], new OperatorCommand.ConfirmFence(machine(words[2]).name()));
+            case "carrier", "check", "failback_window", "die", "cure", "clear" ->
+                    changeHealth(words);
             // reason GROUP on MACHINE: prints that node's explanation of the group's state
             case "reason" -> showReason(new GroupName(words[1]), machine(words[3]));
             // seen MACHINE by MACHINE answers|port_closed|other_key|other_name [DETAIL]
-            case "seen" -> seen(words);
+            case "seen" -> reportHostEvidence(words);
             // remove RESOURCE on MACHINE: an operator removes the address by hand
             case "remove" -> machine(words[3]).leases().remove(new GroupName(words[1]));
             case "run" -> run(words[1]);
@@ -305,15 +305,15 @@ final class Scenario {
                 words.length > 5
                         ? Optional.of(Duration.ofSeconds(Long.parseLong(words[5])))
                         : Optional.empty();
-        machine(words[1])
-                .order(
-                        new OperatorCommand.Administer(
-                                AdminSetting.Kind.parse(words[2]).orElseThrow(),
-                                words[3].equals("-") ? "" : words[3],
-                                words[4].equals("on"),
-                                time,
-                                "root",
-                                world().wallSeconds()));
+        submit(
+                words[1],
+                new OperatorCommand.Administer(
+                        AdminSetting.Kind.parse(words[2]).orElseThrow(),
+                        words[3].equals("-") ? "" : words[3],
+                        words[4].equals("on"),
+                        time,
+                        "root",
+                        world().wallSeconds()));
     }
 
     private void startByHand(Resource resource, Machine machine) {
@@ -346,7 +346,7 @@ final class Scenario {
     private void breakScript(String... words) {
         machine(words[3])
                 .scripts()
-                .befall(
+                .injectFailure(
                         words[1],
                         Verb.valueOf(words[4].toUpperCase(Locale.ROOT)),
                         new SimulatedScripts.InjectedFailure(
@@ -354,35 +354,36 @@ final class Scenario {
     }
 
     private void breakFenceDevice(String... words) {
-        world().fences().orElseThrow().befall(words[1].equals("hang"), Integer.parseInt(words[2]));
+        world().fences()
+                .orElseThrow()
+                .injectFailure(words[1].equals("hang"), Integer.parseInt(words[2]));
     }
 
     private void move(String... words) {
-        machine(words[4])
-                .order(
-                        new OperatorCommand.Move(
-                                new GroupName(words[1]),
-                                machine(words[2]).name(),
-                                Duration.ZERO,
-                                ""));
+        submit(
+                words[4],
+                new OperatorCommand.Move(
+                        new GroupName(words[1]), machine(words[2]).name(), Duration.ZERO, ""));
     }
 
     /** Reports other evidence about a host whose heartbeats do not arrive. */
-    private void seen(String... words) {
+    private void reportHostEvidence(String... words) {
         Machine by = machine(words[3]);
-        HostEvidence sign = HostEvidence.valueOf(words[4].toUpperCase(Locale.ROOT));
+        HostEvidence evidence = HostEvidence.valueOf(words[4].toUpperCase(Locale.ROOT));
         String detail = words.length > 5 ? words[5] : "";
-        by.input(engine -> engine.hostSeen(by.moment(), machine(words[1]).name(), sign, detail));
+        by.input(
+                engine ->
+                        engine.onHostSeen(by.moment(), machine(words[1]).name(), evidence, detail));
     }
 
     /** Runs the commands that change the health of a link, check or service. */
-    private void befall(String... words) {
+    private void changeHealth(String... words) {
         switch (words[0]) {
             // carrier LINK on MACHINE lost|back
             case "carrier" -> {
                 Machine on = machine(words[3]);
                 boolean back = words[4].equals("back");
-                on.input(it -> it.carrierChanged(on.moment(), new LinkName(words[1]), back));
+                on.input(it -> it.onCarrierChanged(on.moment(), new LinkName(words[1]), back));
             }
             // check NAME on MACHINE good|bad
             case "check" ->
@@ -394,11 +395,10 @@ final class Scenario {
             // failback_window open|closed
             case "failback_window" -> world().checks().openWindow(words[1].equals("open"));
             // die RESOURCE on MACHINE [always]: it crashes; with "always", after each start too
-            case "die" -> die(words[1], machine(words[3]), words.length > 4);
+            case "die" -> crashService(words[1], machine(words[3]), words.length > 4);
             // clear GROUP on MACHINE: an operator has repaired it there
-            case "clear" ->
-                    machine(words[3]).order(new OperatorCommand.Clear(new GroupName(words[1])));
-            case "cure" -> machine(words[1]).scripts().endDying();
+            case "clear" -> submit(words[3], new OperatorCommand.Clear(new GroupName(words[1])));
+            case "cure" -> machine(words[1]).scripts().stopCrashing();
             default -> throw new IllegalArgumentException("no such command: " + words[0]);
         }
     }
@@ -414,14 +414,18 @@ final class Scenario {
         Machine from = machine(names[0]);
         Machine to = machine(names[1]);
         if (oneWay) {
-            Cuts.oneWay(world(), from, to);
+            Cuts.cutOneWay(world(), from, to);
         } else {
-            Cuts.apart(world(), List.of(from), List.of(to));
+            Cuts.partition(world(), List.of(from), List.of(to));
         }
     }
 
+    private void submit(String node, OperatorCommand command) {
+        machine(node).submitCommand(command);
+    }
+
     private void isolate(Machine machine) {
-        Cuts.apart(world(), List.of(machine), world().others(machine));
+        Cuts.partition(world(), List.of(machine), world().others(machine));
     }
 
     private void lose(String path, int packets) {
@@ -431,7 +435,7 @@ final class Scenario {
 
     private void run(String seconds) {
         double length = Double.parseDouble(seconds.substring(0, seconds.length() - 1));
-        world().agenda().runUntil(world().now() + (long) (length * Time.SECOND));
+        world().scheduler().runUntil(world().now() + (long) (length * Time.SECOND));
     }
 
     private void showStatus(Machine machine) {
@@ -440,15 +444,15 @@ final class Scenario {
                         .filter(group -> machine.scripts().runsAny(group.name()))
                         .map(group -> group.name().text())
                         .collect(Collectors.joining(" "));
-        String says = machine.status().map(this::words).orElse("no daemon");
-        output.add("      %s: %s; runs [%s]".formatted(machine.name(), says, runs));
+        String description = machine.status().map(this::describeStatus).orElse("no daemon");
+        output.add("      %s: %s; runs [%s]".formatted(machine.name(), description, runs));
     }
 
-    private void die(String resource, Machine machine, boolean always) {
+    private void crashService(String resource, Machine machine, boolean always) {
         for (Group group : machine.groups()) {
             int index = group.resources().indexOf(Resource.parse(resource));
             if (index >= 0) {
-                machine.scripts().die(group.name(), index, always);
+                machine.scripts().crash(group.name(), index, always);
             }
         }
     }
@@ -456,7 +460,7 @@ final class Scenario {
     private void showReason(GroupName group, Machine machine) {
         for (Status.GroupView view : machine.status().orElseThrow().groups()) {
             if (view.name().equals(group)) {
-                String wanted = view.wanted().map(it -> it.node() + ": " + it.because()).orElse("");
+                String wanted = view.wanted().map(it -> it.node() + ": " + it.reason()).orElse("");
                 output.add(
                         "      %s: %s  (wanted on %s)"
                                 .formatted(machine.name(), view.reason(), wanted));
@@ -473,15 +477,15 @@ final class Scenario {
                                 group ->
                                         world().verifier()
                                                 .roles()
-                                                .of(machine, group)
+                                                .lastRole(machine, group)
                                                 .map(role -> group + " " + role)
                                                 .orElse(group + " unknown"))
                         .collect(Collectors.joining(", "));
         output.add("      %s was told: %s".formatted(machine.name(), roles));
     }
 
-    private String words(Status status) {
-        return (status.settled() ? owned(status) : UNSETTLED)
+    private String describeStatus(Status status) {
+        return (status.settled() ? describeOwnership(status) : UNSETTLED)
                 + ", sees "
                 + status.nodes().stream()
                         .filter(node -> !node.self() && node.kind() == Status.Kind.NORMAL)
@@ -489,8 +493,8 @@ final class Scenario {
                         .collect(Collectors.joining(", "));
     }
 
-    private String owned(Status status) {
-        if (!world().cast().council()) {
+    private String describeOwnership(Status status) {
+        if (!world().clusterSetup().isMultiNode()) {
             return status.holdings().word();
         }
         return status.groups().stream()

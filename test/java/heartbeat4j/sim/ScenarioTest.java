@@ -69,12 +69,13 @@ class ScenarioTest {
         for (GroupMoves moves : List.of(GroupMoves.AS_HEARTBEAT, GroupMoves.ALONE)) {
             List<String> actual = Scenario.play(written, moves);
 
-            assertEquals(places(written), places(actual), () -> String.join("\n", actual));
+            assertEquals(
+                    statusLines(written), statusLines(actual), () -> String.join("\n", actual));
         }
     }
 
     /** The output of the scenario's status commands. */
-    private static List<String> places(List<String> lines) {
+    private static List<String> statusLines(List<String> lines) {
         return lines.stream().filter(line -> line.matches(" +\\S+: .*; runs \\[.*")).toList();
     }
 

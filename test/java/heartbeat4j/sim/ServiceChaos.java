@@ -27,8 +27,9 @@ final class ServiceChaos {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 7);
         boolean drawn = random.nextInt(ONE_IN) == 0;
         // Heartbeat 3 does not monitor services.
-        if (!world.cast().mixed() && (drawn || world.sabotage() == Sabotage.NOTHING_IS_MONITORED)) {
-            world.groups().forEach(group -> monitors.add(drawn(group)));
+        if (!world.clusterSetup().hasHeartbeat3()
+                && (drawn || world.sabotage() == Sabotage.NOTHING_IS_MONITORED)) {
+            world.groups().forEach(group -> monitors.add(drawMonitor(group)));
             world.checks().monitor(monitors);
         }
     }
@@ -36,14 +37,14 @@ final class ServiceChaos {
     /** Lines that an edit has added or renamed are monitored too. */
     void monitorNewLines(List<Group> file) {
         for (Group group : file) {
-            if (present() && monitors.stream().noneMatch(it -> it.group().equals(group.name()))) {
-                monitors.add(drawn(group));
+            if (isEnabled() && monitors.stream().noneMatch(it -> it.group().equals(group.name()))) {
+                monitors.add(drawMonitor(group));
                 world.checks().monitor(monitors);
             }
         }
     }
 
-    private Monitor drawn(Group group) {
+    private Monitor drawMonitor(Group group) {
         return new Monitor(
                 group.name(),
                 Optional.empty(),
@@ -59,56 +60,56 @@ final class ServiceChaos {
     }
 
     /** Whether services crash in this run. */
-    boolean present() {
+    boolean isEnabled() {
         return !monitors.isEmpty();
     }
 
     void begin() {
-        if (present()) {
+        if (isEnabled()) {
             long mean = deadtime() * (1 + random.nextInt(8));
-            world.agenda().nowAndThen(random, mean, () -> !healed, this::befall);
+            world.scheduler().repeatRandomly(random, mean, () -> !healed, this::crashRandomService);
         }
     }
 
-    private void befall() {
+    private void crashRandomService() {
         Machine machine = world.machines().get(random.nextInt(world.machines().size()));
         Group group = world.groups().get(random.nextInt(world.groups().size()));
         int index = random.nextInt(group.resources().size());
-        boolean forGood = random.nextInt(3) == 0;
+        boolean permanently = random.nextInt(3) == 0;
         // Addresses do not crash; LeaseChaos removes them.
         if (!SimulatedLeases.isAddress(group, index)) {
-            machine.scripts().die(group.name(), index, forGood);
+            machine.scripts().crash(group.name(), index, permanently);
         }
     }
 
     void heal() {
         healed = true;
-        world.machines().forEach(machine -> machine.scripts().endDying());
+        world.machines().forEach(machine -> machine.scripts().stopCrashing());
     }
 
     /** Waits until no node reports a failed check any more. */
-    void awaitForgotten() {
+    void awaitFailuresCleared() {
         long end = world.now() + Duration.ofMinutes(10).toNanos();
-        while (isRemembered()) {
+        while (isFailureReported()) {
             Verifier.require(world.now() < end, "what has died is never forgotten");
-            world.agenda().runUntil(world.now() + deadtime());
+            world.scheduler().runUntil(world.now() + deadtime());
         }
     }
 
     /** Whether a node still reports a failed check. */
-    boolean isRemembered() {
-        return present() && world.machines().stream().anyMatch(ServiceChaos::unfit);
+    boolean isFailureReported() {
+        return isEnabled() && world.machines().stream().anyMatch(ServiceChaos::hasFailedCheck);
     }
 
-    private static boolean unfit(Machine machine) {
+    private static boolean hasFailedCheck(Machine machine) {
         return machine.status().stream()
                 .flatMap(status -> status.checks().stream())
                 .anyMatch(check -> check.good().equals(Optional.of(false)));
     }
 
     /** Verifies that a service that keeps crashing on one node of a pair moves to the other. */
-    void groupsFollow(Runnable awaitLiveness, long bound) {
-        if (!present() || world.cast().council()) {
+    void verifyPlacement(Runnable awaitLiveness, long bound) {
+        if (!isEnabled() || world.clusterSetup().isMultiNode()) {
             return;
         }
         Group group = world.groups().get(random.nextInt(world.groups().size()));
@@ -121,7 +122,7 @@ final class ServiceChaos {
         if (SimulatedLeases.isAddress(group, last)) {
             return;
         }
-        owner.scripts().die(group.name(), last, true);
+        owner.scripts().crash(group.name(), last, true);
         long end = world.now() + bound;
         while (!world.other(owner).scripts().runsAll(group.name())) {
             Verifier.require(
@@ -129,10 +130,10 @@ final class ServiceChaos {
                     "%s dies on %s for good, and does not run on the other node",
                     group.name(),
                     owner.name());
-            world.agenda().runUntil(world.now() + world.timing().keepalive().toNanos());
+            world.scheduler().runUntil(world.now() + world.timing().keepalive().toNanos());
         }
-        owner.scripts().endDying();
-        awaitForgotten();
+        owner.scripts().stopCrashing();
+        awaitFailuresCleared();
         awaitLiveness.run();
     }
 }

@@ -56,16 +56,16 @@ final class SimulatedAddresses implements AddressEffects {
 
     @Override
     public boolean supportsLease(Vip vip) {
-        return place(vip).address();
+        return slot(vip).isAddress();
     }
 
     @Override
-    public Optional<String> interfaceDown(Vip vip) {
+    public Optional<String> interfaceDownReason(Vip vip) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Moment> statusHookStarted() {
+    public Optional<Moment> statusHookStartedAt() {
         return Optional.empty();
     }
 
@@ -78,13 +78,13 @@ final class SimulatedAddresses implements AddressEffects {
             case AddressAction.Remove it -> it.jobs().forEach(process::run);
             case AddressAction.Announce _ -> {} // There are no clients with ARP caches.
             case AddressAction.Renew it -> renew(it);
-            case AddressAction.Extend it -> machine.leases().extend(places(it.vips()), it.until());
-            case AddressAction.Drop it -> places(it.vips()).forEach(machine.leases()::drop);
+            case AddressAction.Extend it -> machine.leases().extend(slots(it.vips()), it.until());
+            case AddressAction.Drop it -> slots(it.vips()).forEach(machine.leases()::drop);
         }
     }
 
     private void add(Action.RunScript job, boolean leased) {
-        boolean advertised = machine.leases().inForce() && supportsLease(vipOf(job.resource()));
+        boolean advertised = machine.leases().isInForce() && supportsLease(vipOf(job.resource()));
         Verifier.require(
                 leased || !advertised,
                 "%s adds %s without the lease that it advertises",
@@ -96,7 +96,7 @@ final class SimulatedAddresses implements AddressEffects {
     private void renew(AddressAction.Renew command) {
         List<Vip> renewed = new ArrayList<>();
         for (Vip vip : Stream.concat(command.held().stream(), command.adding().stream()).toList()) {
-            if (machine.leases().renew(place(vip), command.seconds())) {
+            if (machine.leases().renew(slot(vip), command.seconds())) {
                 renewed.add(vip);
             }
         }
@@ -109,11 +109,11 @@ final class SimulatedAddresses implements AddressEffects {
             probe.vips()
                     .forEach(
                             vip ->
-                                    reply(probe, place(vip))
+                                    reply(probe, slot(vip))
                                             .ifPresent(it -> replies.putIfAbsent(vip.id(), it)));
         }
         if (sent < PROBES && replies.size() < probe.vips().size()) {
-            process.in(probe.time().dividedBy(PROBES), () -> probe(probe, sent + 1, replies));
+            process.schedule(probe.time().dividedBy(PROBES), () -> probe(probe, sent + 1, replies));
             return;
         }
         List<ProbeResult> results =
@@ -123,12 +123,12 @@ final class SimulatedAddresses implements AddressEffects {
         report(new AddressEvent.Probed(probe, machine.moment(), results));
     }
 
-    private Optional<ProbeResult> reply(AddressAction.Probe probe, ResourceSlot place) {
-        if (!hasCarrier(machine, place)) {
+    private Optional<ProbeResult> reply(AddressAction.Probe probe, ResourceSlot slot) {
+        if (!hasCarrier(machine, slot)) {
             return Optional.of(new ProbeResult.Failed("eth0 has no carrier"));
         }
         for (Machine other : world.others(machine)) {
-            if (other.scripts().runs(place) && !other.suspended() && hasCarrier(other, place)) {
+            if (other.scripts().runs(slot) && !other.isSuspended() && hasCarrier(other, slot)) {
                 Optional<String> source =
                         Optional.of(source(other.index())).filter(probe.sources()::contains);
                 return Optional.of(
@@ -139,26 +139,26 @@ final class SimulatedAddresses implements AddressEffects {
         return Optional.empty();
     }
 
-    private boolean hasCarrier(Machine host, ResourceSlot place) {
-        return world.checks().cutOff(host, place.group()) == 0;
+    private boolean hasCarrier(Machine host, ResourceSlot slot) {
+        return world.checks().interfaceDownNanos(host, slot.group()) == 0;
     }
 
     private void report(AddressEvent event) {
-        process.in(
+        process.schedule(
                 Duration.ZERO,
-                () -> process.engine().orElseThrow().addressEvent(machine.moment(), event));
+                () -> process.engine().orElseThrow().onAddressEvent(machine.moment(), event));
     }
 
-    private List<ResourceSlot> places(List<Vip> vips) {
-        return vips.stream().map(this::place).toList();
+    private List<ResourceSlot> slots(List<Vip> vips) {
+        return vips.stream().map(this::slot).toList();
     }
 
     /** Finds the line of an address; one that no line names any more gets a line of its own. */
-    private ResourceSlot place(Vip vip) {
+    private ResourceSlot slot(Vip vip) {
         for (Collection<Group> lines : List.of(machine.marks().values(), world.groups())) {
             for (Group line : lines) {
                 for (int i = 0; i < line.resources().size(); i++) {
-                    if (line.resources().get(i).same(vip.resource())) {
+                    if (line.resources().get(i).isSameAs(vip.resource())) {
                         return new ResourceSlot(line, i);
                     }
                 }

@@ -24,15 +24,15 @@ final class SimulatedChecks {
         }
     }
 
-    private static final int UNFIT = 1_000_000;
+    private static final int UNHEALTHY = 1_000_000;
 
     private final World world;
     private HealthRules rules;
     private final long interval;
-    private final TreeMap<CheckKey, Long> bad = new TreeMap<>();
+    private final TreeMap<CheckKey, Long> failingSince = new TreeMap<>();
     private List<Check> interfaces = List.of();
-    private boolean looking;
-    private boolean open;
+    private boolean started;
+    private boolean windowOpen;
 
     SimulatedChecks(World world, HealthRules rules, long interval) {
         this.world = world;
@@ -67,24 +67,28 @@ final class SimulatedChecks {
         begin();
     }
 
-    /** A failed interface of one takes the other along; a check with groups= does not. */
+    /**
+     * Whether a failed interface of one group also moves the other group. A failed check with
+     * groups= does not do that.
+     */
     private boolean failOverTogether(Group one, Group other) {
-        return world.cast().moves() != GroupMoves.ALONE
-                && !GroupMoves.onlyAddresses(world.groups())
-                && world.order(one).equals(world.order(other));
+        return world.clusterSetup().moves() != GroupMoves.ALONE
+                && !GroupMoves.haveOnlyAddresses(world.groups())
+                && world.eligibleOwners(one).equals(world.eligibleOwners(other));
     }
 
     /** The interface of the group's addresses is down on that machine. */
-    private boolean unplugged(Machine machine, Group group) {
+    private boolean isUnplugged(Machine machine, Group group) {
         return interfaces.stream()
-                .anyMatch(check -> check.concerns(group.name()) && !good(machine, check.name()));
+                .anyMatch(
+                        check -> check.concerns(group.name()) && !isPassing(machine, check.name()));
     }
 
     /** How long the interface of the group's addresses has been down on the machine; 0 if up. */
-    long cutOff(Machine machine, GroupName group) {
+    long interfaceDownNanos(Machine machine, GroupName group) {
         return interfaces.stream()
                 .filter(check -> check.groups().isEmpty() || check.groups().contains(group))
-                .map(check -> bad.get(new CheckKey(machine.index(), check.name())))
+                .map(check -> failingSince.get(new CheckKey(machine.index(), check.name())))
                 .mapToLong(since -> since == null ? 0 : world.now() - since)
                 .findFirst()
                 .orElse(0);
@@ -93,82 +97,83 @@ final class SimulatedChecks {
     /** Starts delivering check results to every daemon periodically. */
     void begin() {
         boolean needed = !checks().isEmpty() || rules.failbackHours().isPresent();
-        if (needed && !looking) {
-            looking = true;
-            world.agenda().in(interval, this::look);
+        if (needed && !started) {
+            started = true;
+            world.scheduler().schedule(interval, this::deliverResults);
         }
     }
 
-    private void look() {
+    private void deliverResults() {
         for (Machine machine : world.machines()) {
             if (!interfaces.isEmpty()) {
-                machine.input(engine -> engine.watchInterfaces(machine.moment(), interfaces));
+                machine.input(engine -> engine.setInterfaceChecks(machine.moment(), interfaces));
             }
             for (Check check : checks()) {
-                boolean good = good(machine, check.name());
+                boolean good = isPassing(machine, check.name());
                 machine.input(
                         engine ->
-                                engine.checkCompleted(
+                                engine.onCheckFinished(
                                         machine.moment(),
                                         check.name(),
                                         good,
                                         good ? "exit code 0" : "exit code 1"));
             }
             if (rules.failbackHours().isPresent()) {
-                boolean now = open;
-                machine.input(engine -> engine.failbackWindow(machine.moment(), now));
+                boolean now = windowOpen;
+                machine.input(engine -> engine.setFailbackWindowOpen(machine.moment(), now));
             }
         }
-        world.agenda().in(interval, this::look);
+        world.scheduler().schedule(interval, this::deliverResults);
     }
 
     /** Opens or closes the failback window. */
     void openWindow(boolean isOpen) {
-        open = isOpen;
+        windowOpen = isOpen;
     }
 
-    boolean good(Machine machine, CheckName check) {
-        return !bad.containsKey(new CheckKey(machine.index(), check));
+    boolean isPassing(Machine machine, CheckName check) {
+        return !failingSince.containsKey(new CheckKey(machine.index(), check));
     }
 
     void set(Machine machine, CheckName check, boolean good) {
-        if (good != good(machine, check)) {
+        if (good != isPassing(machine, check)) {
             world.trace(machine.name(), "CHECK %s is %s".formatted(check, good ? "good" : "bad"));
-            CheckKey place = new CheckKey(machine.index(), check);
+            CheckKey key = new CheckKey(machine.index(), check);
             if (good) {
-                bad.remove(place);
+                failingSince.remove(key);
             } else {
-                bad.put(place, world.now());
+                failingSince.put(key, world.now());
             }
         }
     }
 
     /** The longest time until a change of health takes effect, including the preempt delay. */
-    long longest() {
-        int row = checks().stream().mapToInt(c -> Math.max(c.fall(), c.rise())).max().orElse(0);
-        return interval * (row + 1) + rules.preemptDelay().toNanos();
+    long reactionNanosMax() {
+        int resultsNeeded =
+                checks().stream().mapToInt(c -> Math.max(c.fall(), c.rise())).max().orElse(0);
+        return interval * (resultsNeeded + 1) + rules.preemptDelay().toNanos();
     }
 
-    boolean unfit(Machine machine, Group group) {
-        return points(machine, group) == UNFIT;
+    boolean isUnhealthy(Machine machine, Group group) {
+        return penalty(machine, group) == UNHEALTHY;
     }
 
     /**
      * The machine's health penalty for the group, which is the same on all unhealthy machines.
      * Heartbeat 3 always counts as healthy.
      */
-    int points(Machine machine, Group group) {
+    int penalty(Machine machine, Group group) {
         if (world.kind(machine.index()) == NodeProgram.Kind.C) {
             return 0;
         }
         if (world.groups().stream()
-                .anyMatch(each -> unplugged(machine, each) && failOverTogether(each, group))) {
-            return UNFIT;
+                .anyMatch(each -> isUnplugged(machine, each) && failOverTogether(each, group))) {
+            return UNHEALTHY;
         }
         return checks().stream()
                 .filter(check -> check.groups().isEmpty() || check.groups().contains(group.name()))
-                .filter(check -> !good(machine, check.name()))
-                .mapToInt(check -> check.weight().orElse(UNFIT))
-                .reduce(0, (a, b) -> Math.min(a + b, UNFIT));
+                .filter(check -> !isPassing(machine, check.name()))
+                .mapToInt(check -> check.weight().orElse(UNHEALTHY))
+                .reduce(0, (a, b) -> Math.min(a + b, UNHEALTHY));
     }
 }

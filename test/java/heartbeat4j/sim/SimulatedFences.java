@@ -22,7 +22,7 @@ final class SimulatedFences {
     /** The devices' duration and failure rates, with the fencing settings of ha.cf. */
     record Quality(
             long length, double fails, double hangs, Duration delay, StopFailure stopFailure) {
-        static Quality drawn(Random random, long deadtime) {
+        static Quality draw(Random random, long deadtime) {
             return new Quality(
                     (long) (deadtime * (0.01 + random.nextDouble() * 2)),
                     random.nextInt(3) == 0 ? random.nextDouble() * 0.9 : 0,
@@ -74,19 +74,19 @@ final class SimulatedFences {
     }
 
     /** The delay, and one successful attempt. */
-    long longest() {
+    long durationNanosMax() {
         return delay() + (long) (quality.length() * 1.2);
     }
 
     /** Whether one of these machines runs an attempt, or pauses after one that has failed. */
-    boolean inProgress(List<Machine> machines) {
+    boolean isInProgress(List<Machine> machines) {
         return machines.stream()
                 .map(Machine::index)
                 .anyMatch(
                         by ->
                                 world.now() < retryAt.getOrDefault(by, 0L)
                                         || underWay.keySet().stream()
-                                                .anyMatch(key -> asker(key) == by));
+                                                .anyMatch(key -> requester(key) == by));
     }
 
     void heal() {
@@ -96,7 +96,7 @@ final class SimulatedFences {
     }
 
     /** Makes the next attempts hang or fail. */
-    void befall(boolean hangs, int times) {
+    void injectFailure(boolean hangs, int times) {
         hangNext = hangs ? times : hangNext;
         failNext = hangs ? failNext : times;
     }
@@ -106,23 +106,23 @@ final class SimulatedFences {
         String key = key(by, attempt.attempt());
         underWay.put(key, whenDone);
         world.trace(by.name(), "fencing of " + victim.name() + " begins");
-        world.verifier().performed(new Operation.Fencing(by.name(), victim.name()));
-        world.verifier().fence().begins(by, victim, attempt.reason());
+        world.verifier().onOperation(new Operation.Fencing(by.name(), victim.name()));
+        world.verifier().fence().onAttemptStarted(by, victim, attempt.reason());
         long length = (long) (quality.length() * (0.2 + random.nextDouble()));
         boolean hangs = hangNext-- > 0 || random.nextDouble() < quality.hangs();
         boolean fails = failNext-- > 0 || random.nextDouble() < quality.fails();
-        if (confirmedEarly()) {
-            inform(key, 1, Verdict.OK, "");
+        if (confirmsEarly()) {
+            scheduleResult(key, 1, Verdict.OK, "");
         }
         if (hangs || length > attempt.limit().toNanos()) {
-            inform(key, attempt.limit().toNanos(), Verdict.BAD, "it hangs");
+            scheduleResult(key, attempt.limit().toNanos(), Verdict.BAD, "it hangs");
         } else if (fails) {
-            inform(key, length, Verdict.BAD, "it fails");
+            scheduleResult(key, length, Verdict.BAD, "it fails");
         } else if (sparesWitness(by, victim)) {
-            inform(key, length, Verdict.OK, "");
+            scheduleResult(key, length, Verdict.OK, "");
         } else {
-            world.agenda().in(length / 2, () -> order(key, victim, length / 4));
-            inform(key, length, Verdict.OK, "");
+            world.scheduler().schedule(length / 2, () -> sendPowerOff(key, victim, length / 4));
+            scheduleResult(key, length, Verdict.OK, "");
         }
     }
 
@@ -135,57 +135,57 @@ final class SimulatedFences {
         return by.index() + " " + attempt;
     }
 
-    private void inform(String key, long delay, Verdict verdict, String reason) {
-        world.agenda()
-                .in(
+    private void scheduleResult(String key, long delay, Verdict verdict, String reason) {
+        world.scheduler()
+                .schedule(
                         delay,
                         () -> {
                             if (verdict != Verdict.OK && underWay.containsKey(key)) {
-                                failed(asker(key));
+                                recordFailure(requester(key));
                             }
                             end(key, new FenceResult(verdict, reason));
                         });
     }
 
-    private void failed(int by) {
+    private void recordFailure(int by) {
         int earlier = failures.merge(by, 1, Integer::sum) - 1;
-        retryAt.put(by, world.now() + Fence.pauseAfter(earlier).toNanos());
+        retryAt.put(by, world.now() + Fence.retryDelayAfter(earlier).toNanos());
     }
 
     private void end(String key, FenceResult result) {
         Consumer<FenceResult> whenDone = underWay.get(key);
-        if (whenDone != null && !confirmedEarly()) {
+        if (whenDone != null && !confirmsEarly()) {
             underWay.remove(key);
         }
         if (whenDone != null) {
-            world.verifier().fence().ends(world.machines().get(asker(key)));
+            world.verifier().fence().onAttemptEnded(world.machines().get(requester(key)));
             if (world.sabotage() == Sabotage.FENCING_IS_CONFIRMED_LATE) {
-                world.agenda().in(100 * Time.SECOND, () -> whenDone.accept(result));
+                world.scheduler().schedule(100 * Time.SECOND, () -> whenDone.accept(result));
             } else {
                 whenDone.accept(result);
             }
         }
     }
 
-    private boolean confirmedEarly() {
+    private boolean confirmsEarly() {
         return world.sabotage() == Sabotage.FENCING_IS_CONFIRMED_EARLY
                 || world.sabotage() == Sabotage.START_BEFORE_FENCED;
     }
 
     /** Once it has the command, the device acts, whatever happens to the requesting node. */
-    private void order(String key, Machine victim, long delay) {
+    private void sendPowerOff(String key, Machine victim, long delay) {
         if (underWay.containsKey(key)) {
-            world.agenda().in(delay, () -> switchOff(victim));
+            world.scheduler().schedule(delay, () -> switchOff(victim));
         }
     }
 
     private void switchOff(Machine victim) {
         world.trace(victim.name(), "IS FENCED");
         victim.powerCut();
-        world.fenced(victim);
+        world.onFenced(victim);
     }
 
-    private static int asker(String key) {
+    private static int requester(String key) {
         return Integer.parseInt(key.substring(0, key.indexOf(' ')));
     }
 
@@ -195,10 +195,10 @@ final class SimulatedFences {
     }
 
     /** Ends the attempts of a machine that has lost its power or its daemon. */
-    void askerGone(Machine by) {
-        underWay.keySet().removeIf(key -> asker(key) == by.index());
+    void onRequesterGone(Machine by) {
+        underWay.keySet().removeIf(key -> requester(key) == by.index());
         failures.remove(by.index());
         retryAt.remove(by.index());
-        world.verifier().fence().ends(by);
+        world.verifier().fence().onAttemptEnded(by);
     }
 }

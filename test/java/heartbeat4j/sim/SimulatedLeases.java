@@ -26,8 +26,8 @@ final class SimulatedLeases {
     private final Machine machine;
     private final Random random;
     private final Map<ResourceSlot, Long> endsAt = new TreeMap<>();
-    private final TreeSet<ResourceSlot> looked = new TreeSet<>();
-    private final TreeSet<ResourceSlot> taken = new TreeSet<>();
+    private final TreeSet<ResourceSlot> expiryScheduled = new TreeSet<>();
+    private final TreeSet<ResourceSlot> lost = new TreeSet<>();
 
     /** Removed by the daemon itself, while the start of a later resource may still be pending. */
     private final TreeSet<ResourceSlot> dropped = new TreeSet<>();
@@ -52,7 +52,7 @@ final class SimulatedLeases {
     private List<ResourceSlot> addresses(Group line) {
         return IntStream.range(0, line.resources().size())
                 .mapToObj(i -> new ResourceSlot(line, i))
-                .filter(it -> it.address() || endsAt.containsKey(it))
+                .filter(it -> it.isAddress() || endsAt.containsKey(it))
                 .toList();
     }
 
@@ -64,7 +64,7 @@ final class SimulatedLeases {
         endsAt.clear();
     }
 
-    boolean inForce() {
+    boolean isInForce() {
         return inForce.isPresent();
     }
 
@@ -73,23 +73,23 @@ final class SimulatedLeases {
         return lastBeat;
     }
 
-    /** For how long the kernel's clock has stood still in VM pauses since then. */
+    /** How long the kernel's clock has been stopped by VM pauses since the last heartbeat. */
     long frozenSinceLastBeat() {
         return (world.now() - lastBeat) - (machine.runningTime() - lastBeatRunningTime);
     }
 
     /** The longest time after the last heartbeat until the kernel has removed the addresses. */
-    long gone() {
+    long expiryNanosMax() {
         return AddressLease.expiredAfter(inForce.orElseThrow()).toNanos();
     }
 
     /** Whether the address was removed without a script, which the daemon may not know yet. */
-    boolean tookAway(ResourceSlot address) {
-        return taken.contains(address) || dropped.contains(address);
+    boolean wasRemoved(ResourceSlot address) {
+        return lost.contains(address) || dropped.contains(address);
     }
 
-    boolean tookAwayAny(GroupName group) {
-        return taken.stream().anyMatch(place -> place.group().equals(group));
+    boolean hasLostAny(GroupName group) {
+        return lost.stream().anyMatch(place -> place.group().equals(group));
     }
 
     // ---- daemon restarts ----
@@ -100,7 +100,7 @@ final class SimulatedLeases {
         if (seconds < 1) {
             return;
         }
-        addresses.stream().filter(this::runs).forEach(it -> endsIn(it, seconds * Time.SECOND));
+        addresses.stream().filter(this::runs).forEach(it -> expireIn(it, seconds * Time.SECOND));
         inForce = OptionalInt.of(seconds + 1);
     }
 
@@ -109,10 +109,11 @@ final class SimulatedLeases {
         boolean forgets = world.sabotage() == Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED;
         List<ResourceSlot> found =
                 addresses(left).stream().filter(it -> runs(it) && !forgets).toList();
-        long lease = ordered().seconds(world.timing()).orElse(Integer.MAX_VALUE) * Time.SECOND;
+        long lease =
+                configuredLease().seconds(world.timing()).orElse(Integer.MAX_VALUE) * Time.SECOND;
         for (ResourceSlot address : found) {
             if (endsAt.getOrDefault(address, 0L) > machine.runningTime() + lease) {
-                endsIn(address, lease);
+                expireIn(address, lease);
             }
         }
         return new AddressEvent.Adopted(
@@ -121,47 +122,50 @@ final class SimulatedLeases {
                 found.stream().anyMatch(endsAt::containsKey));
     }
 
-    private AddressLease ordered() {
-        return world.setup(machine.index()).policy().lease();
+    private AddressLease configuredLease() {
+        return world.engineConfig(machine.index()).policy().lease();
     }
 
     // ---- what the daemon does ----
 
-    void heartbeatSent(OptionalInt announced) {
+    void onHeartbeatSent(OptionalInt announced) {
         lastBeat = world.now();
         lastBeatRunningTime = machine.runningTime();
-        inForce = applied(announced);
+        inForce = effectiveLease(announced);
     }
 
-    private OptionalInt applied(OptionalInt seconds) {
-        return world.sabotage() == Sabotage.LEASE_IS_NOT_AWAITED ? world.longLease() : seconds;
+    private OptionalInt effectiveLease(OptionalInt seconds) {
+        return world.sabotage() == Sabotage.LEASE_IS_NOT_AWAITED
+                ? world.fixedLeaseSeconds()
+                : seconds;
     }
 
     /** Returns false if the address is not configured. */
     boolean renew(ResourceSlot address, OptionalInt seconds) {
         if (runs(address)) {
-            applied(seconds)
+            effectiveLease(seconds)
                     .ifPresentOrElse(
-                            it -> endsIn(address, it * Time.SECOND), () -> endsAt.remove(address));
+                            it -> expireIn(address, it * Time.SECOND),
+                            () -> endsAt.remove(address));
         }
         return runs(address);
     }
 
     /** Called when the address has been configured again. */
-    void added(ResourceSlot address) {
-        taken.remove(address);
+    void onAdded(ResourceSlot address) {
+        lost.remove(address);
         dropped.remove(address);
     }
 
     /** Called when the address has been removed, by whatever means. */
-    void removed(ResourceSlot address) {
+    void onRemoved(ResourceSlot address) {
         endsAt.remove(address);
     }
 
     /** The daemon removes it without a script. */
     void drop(ResourceSlot address) {
         dropped.add(address);
-        machine.scripts().takeAway(address);
+        machine.scripts().removeWithoutScript(address);
     }
 
     // ---- what the kernel does ----
@@ -176,53 +180,53 @@ final class SimulatedLeases {
         if (age > Math.max(lease - Time.SECOND, SHORT_WINDOW)) {
             return false;
         }
-        endsIn(address, Math.max(Time.SECOND, (lease - age) / Time.SECOND * Time.SECOND));
+        expireIn(address, Math.max(Time.SECOND, (lease - age) / Time.SECOND * Time.SECOND));
         return true;
     }
 
     /**
      * Schedules the expiry, randomly late within the bound of {@link AddressLease#expiredAfter}.
      */
-    private void endsIn(ResourceSlot address, long lease) {
+    private void expireIn(ResourceSlot address, long lease) {
         long late = AddressLease.expiredAfter(lease / Time.SECOND).toNanos() - lease;
         long end = machine.runningTime() + lease + (long) (late * 0.9 * random.nextDouble());
         Long before = endsAt.put(address, end);
         if (before == null) {
-            look(address);
+            scheduleExpiryCheck(address);
         } else if (end < before) {
-            looked.remove(address);
-            look(address);
+            expiryScheduled.remove(address);
+            scheduleExpiryCheck(address);
         }
     }
 
-    private void look(ResourceSlot address) {
-        if (looked.add(address)) {
-            machine.in(
+    private void scheduleExpiryCheck(ResourceSlot address) {
+        if (expiryScheduled.add(address)) {
+            machine.schedule(
                     endsAt.get(address) - machine.runningTime(),
                     () -> {
-                        looked.remove(address);
-                        end(address);
+                        expiryScheduled.remove(address);
+                        expireIfDue(address);
                     });
         }
     }
 
-    private void end(ResourceSlot address) {
+    private void expireIfDue(ResourceSlot address) {
         Long end = endsAt.get(address);
         if (end == null) {
             return;
         }
         boolean refreshed = world.sabotage() == Sabotage.LEASE_IS_REFRESHED_IN_A_STALL;
-        if (machine.suspended() || refreshed) {
+        if (machine.isSuspended() || refreshed) {
             endsAt.put(address, machine.runningTime() + Time.SECOND / 4);
-            look(address);
+            scheduleExpiryCheck(address);
         } else if (machine.runningTime() < end) {
-            look(address);
+            scheduleExpiryCheck(address);
         } else {
             endsAt.remove(address);
-            taken.add(address);
+            lost.add(address);
             world.trace(machine.name(), "the lease of " + text(address) + " is over");
-            machine.scripts().takeAway(address);
-            lost(address);
+            machine.scripts().removeWithoutScript(address);
+            reportRemoval(address);
         }
     }
 
@@ -236,17 +240,17 @@ final class SimulatedLeases {
         if (ours && runs(address)) {
             world.trace(machine.name(), "SOMEBODY REMOVES " + text(address));
             endsAt.remove(address);
-            taken.add(address);
-            machine.scripts().takeAway(address);
-            lost(address);
+            lost.add(address);
+            machine.scripts().removeWithoutScript(address);
+            reportRemoval(address);
         }
     }
 
-    private void lost(ResourceSlot address) {
+    private void reportRemoval(ResourceSlot address) {
         AddressEvent event =
                 new AddressEvent.Removed(
                         List.of(SimulatedAddresses.vipOf(address.resource())), "eth0");
-        machine.input(engine -> engine.addressEvent(machine.moment(), event));
+        machine.input(engine -> engine.onAddressEvent(machine.moment(), event));
     }
 
     private String text(ResourceSlot address) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  */
 final class SimulatedNetwork {
     /** Packets kept for replaying; at the bound a random one is replaced. */
-    private static final int MEMORY_MAX = 300;
+    private static final int STORED_PACKETS_MAX = 300;
 
     private static final byte[] HEARTBEAT = "t=status".getBytes(StandardCharsets.US_ASCII);
 
@@ -43,10 +43,10 @@ final class SimulatedNetwork {
     private final Forger forger;
     private final ForgedVotes votes;
     private final ForgedHealth health;
-    private final ForgedAcknowledgements hearing;
+    private final ForgedAcknowledgements acknowledgements;
     private final TreeMap<Path, Long> cutUntil = new TreeMap<>();
     private final TreeMap<Path, Integer> toLose = new TreeMap<>();
-    private final List<StoredPacket> memory = new ArrayList<>();
+    private final List<StoredPacket> storedPackets = new ArrayList<>();
     private Faults faults;
     private int mtu = Integer.MAX_VALUE;
 
@@ -57,7 +57,7 @@ final class SimulatedNetwork {
         this.forger = world.forger();
         this.votes = new ForgedVotes(world, forger);
         this.health = new ForgedHealth(world, forger);
-        this.hearing = new ForgedAcknowledgements(world, forger);
+        this.acknowledgements = new ForgedAcknowledgements(world, forger);
     }
 
     /** Ends all cuts and random packet faults. */
@@ -86,7 +86,7 @@ final class SimulatedNetwork {
         }
     }
 
-    private boolean lost(Path path) {
+    private boolean consumeLoss(Path path) {
         int left = toLose.getOrDefault(path, 0);
         if (left > 0) {
             toLose.put(path, left - 1);
@@ -101,7 +101,7 @@ final class SimulatedNetwork {
 
     /** For each packet of this sender that is stored now, a task that replays it. */
     List<Runnable> captureReplays(int from) {
-        return memory.stream()
+        return storedPackets.stream()
                 .filter(old -> old.from() == from)
                 .<Runnable>map(old -> () -> replay(old))
                 .toList();
@@ -110,14 +110,14 @@ final class SimulatedNetwork {
     /** Whether at least one link of that path is up. */
     boolean reaches(int from, int to) {
         for (int link = 0; link < links(); link++) {
-            if (!cut(new Path(from, to, link))) {
+            if (!isCut(new Path(from, to, link))) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean cut(Path path) {
+    private boolean isCut(Path path) {
         return cutUntil.getOrDefault(path, 0L) > world.now();
     }
 
@@ -131,7 +131,7 @@ final class SimulatedNetwork {
         if (packet.length + HEADER_BYTES > mtu) {
             return;
         }
-        hearing.overhear(from, packet);
+        acknowledgements.recordSent(from, packet);
         for (int link = 0; link < links(); link++) {
             for (int to = 0; to < world.machines().size(); to++) {
                 if (to != from) {
@@ -140,25 +140,27 @@ final class SimulatedNetwork {
             }
         }
         if (world.sabotage() == Sabotage.REPLAYS_ARE_RENUMBERED) {
-            forger.overhear(from, packet);
+            forger.recordSent(from, packet);
         }
         remember(from, packet, heartbeat);
-        if (random.nextDouble() < faults.replays() && !memory.isEmpty()) {
-            replay(memory.get(random.nextInt(memory.size())));
+        if (random.nextDouble() < faults.replays() && !storedPackets.isEmpty()) {
+            replay(storedPackets.get(random.nextInt(storedPackets.size())));
         }
     }
 
     private void send(Path path, byte[] packet, long heartbeat) {
-        if (cut(path) || lost(path) || random.nextDouble() < faults.loss()) {
+        if (isCut(path) || consumeLoss(path) || random.nextDouble() < faults.loss()) {
             return;
         }
-        byte[] said =
-                votes.between(
-                        path.from(), path.to(), hearing.between(path.to(), health.of(packet)));
+        byte[] outgoing =
+                votes.forge(
+                        path.from(),
+                        path.to(),
+                        acknowledgements.forge(path.to(), health.forge(packet)));
         boolean damaged = random.nextDouble() < faults.flips();
-        deliver(path, damaged ? flipped(said) : said, damaged ? 0 : heartbeat);
+        deliver(path, damaged ? corrupt(outgoing) : outgoing, damaged ? 0 : heartbeat);
         if (random.nextDouble() < faults.duplicates()) {
-            deliver(path, said, heartbeat);
+            deliver(path, outgoing, heartbeat);
         }
     }
 
@@ -166,34 +168,37 @@ final class SimulatedNetwork {
         double drawn = -Math.log(1 - random.nextDouble());
         // Heartbeat 3's audit trusts reordered reports, so fast links to it keep the order.
         double exponential =
-                world.cast().mixed() && faults.delayMean() <= Time.MILLISECOND ? 1 : drawn;
-        world.agenda()
-                .in(
+                world.clusterSetup().hasHeartbeat3() && faults.delayMean() <= Time.MILLISECOND
+                        ? 1
+                        : drawn;
+        world.scheduler()
+                .schedule(
                         (long) (faults.delayMean() * exponential),
                         () -> {
-                            if (!cut(path)) {
-                                world.arrive(
+                            if (!isCut(path)) {
+                                world.deliver(
                                         path.from(), path.to(), path.link(), packet, heartbeat);
                             }
                         });
     }
 
-    private byte[] flipped(byte[] packet) {
+    private byte[] corrupt(byte[] packet) {
         byte[] damaged = packet.clone();
         int bit = random.nextInt(damaged.length * 8);
         damaged[bit / 8] ^= (byte) (1 << (bit % 8));
         // A random bit matters in too few seeds, so the sabotage makes a change that always does.
         return world.sabotage() == Sabotage.SIGNATURE_IS_NOT_CHECKED
-                ? forger.changed(
+                ? forger.rewrite(
                         packet, it -> new Message(it.header(), new Body.ShutdownDone(), it.extra()))
                 : damaged;
     }
 
     private void remember(int from, byte[] packet, long heartbeat) {
-        if (memory.size() < MEMORY_MAX) {
-            memory.add(new StoredPacket(from, packet, heartbeat));
+        if (storedPackets.size() < STORED_PACKETS_MAX) {
+            storedPackets.add(new StoredPacket(from, packet, heartbeat));
         } else if (random.nextInt(10) == 0) {
-            memory.set(random.nextInt(MEMORY_MAX), new StoredPacket(from, packet, heartbeat));
+            storedPackets.set(
+                    random.nextInt(STORED_PACKETS_MAX), new StoredPacket(from, packet, heartbeat));
         }
     }
 
@@ -204,14 +209,14 @@ final class SimulatedNetwork {
     private void replay(StoredPacket old) {
         byte[] packet =
                 world.sabotage() == Sabotage.REPLAYS_ARE_RENUMBERED
-                        ? forger.renumbered(old.from(), old.packet())
+                        ? forger.renumber(old.from(), old.packet())
                         : old.packet();
         for (int to = 0; to < world.machines().size(); to++) {
             int receiver = to;
-            world.agenda()
-                    .in(
+            world.scheduler()
+                    .schedule(
                             random.nextInt(1_000_000),
-                            () -> world.arrive(old.from(), receiver, 0, packet, old.heartbeat()));
+                            () -> world.deliver(old.from(), receiver, 0, packet, old.heartbeat()));
         }
     }
 

@@ -19,7 +19,7 @@ final class SimulatedPings {
     private final List<NodeName> names;
     private final boolean ipfail;
     private final Set<String> unplugged = new TreeSet<>();
-    private final Map<String, Long> answered = new TreeMap<>();
+    private final Map<String, Long> lastReplyAt = new TreeMap<>();
 
     SimulatedPings(World world, List<NodeName> names, boolean ipfail) {
         this.world = world;
@@ -41,29 +41,29 @@ final class SimulatedPings {
     }
 
     /** Sends an echo request; only the daemon process that sent it gets the reply. */
-    void ask(Machine machine, NodeName node, byte[] packet) {
-        boolean dark = unplugged.contains(path(machine, node));
+    void ping(Machine machine, NodeName node, byte[] packet) {
+        boolean unreachable = unplugged.contains(path(machine, node));
         boolean faked = world.sabotage() == Sabotage.ISOLATED_OWNER_STAYS;
-        if (dark && !faked) {
+        if (unreachable && !faked) {
             return;
         }
-        if (!dark) {
-            answered.put(path(machine, node), world.now());
+        if (!unreachable) {
+            lastReplyAt.put(path(machine, node), world.now());
         }
-        long life = machine.life();
-        world.agenda()
-                .in(
+        long processId = machine.processId();
+        world.scheduler()
+                .schedule(
                         ROUND_TRIP,
                         () -> {
-                            if (machine.life() == life) {
-                                machine.input(e -> e.pingAnswered(machine.moment(), node, packet));
+                            if (machine.processId() == processId) {
+                                machine.input(e -> e.onPingReply(machine.moment(), node, packet));
                             }
                         });
     }
 
     /** When the machine last pinged the node successfully. */
-    long answered(Machine machine, NodeName node) {
-        return answered.getOrDefault(path(machine, node), Long.MIN_VALUE);
+    long lastReplyAt(Machine machine, NodeName node) {
+        return lastReplyAt.getOrDefault(path(machine, node), Long.MIN_VALUE);
     }
 
     void unplug(Machine machine, NodeName node) {
@@ -79,7 +79,7 @@ final class SimulatedPings {
     }
 
     /** Whether every machine reaches every ping node. */
-    boolean allPlugged() {
+    boolean areAllReachable() {
         return unplugged.isEmpty();
     }
 

@@ -68,7 +68,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     private final World world;
     private final Machine machine;
-    private final long life;
+    private final long processId;
     private final Deque<Runnable> backlog = new ArrayDeque<>();
     private final Map<Integer, Long> heartbeats = new HashMap<>();
     private final SegmentedHeartbeats segments = new SegmentedHeartbeats();
@@ -81,8 +81,8 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     private boolean paused;
     private long pausedAt;
     private boolean gone;
-    private boolean leaving;
-    private boolean mustBeginAnew;
+    private boolean shuttingDown;
+    private boolean needsNewGeneration;
     private long wakePlanned = -1;
     private long wakeSecond;
     private int wakes;
@@ -91,18 +91,18 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         super(world, machine.name());
         this.world = world;
         this.machine = machine;
-        this.life = world.nextLife();
+        this.processId = world.nextProcessId();
         this.addresses = new SimulatedAddresses(world, machine, this);
-        world.verifier().model().daemonStarted(machine, generation);
+        world.verifier().model().onDaemonStarted(machine, generation);
         this.program =
                 switch (world.kind(machine.index())) {
                     case OURS -> new EngineProgram(engine(generation));
                     case C ->
                             new Heartbeat3Node(
                                     this,
-                                    world.setup(machine.index()),
+                                    world.engineConfig(machine.index()),
                                     generation,
-                                    world.seedOf(life));
+                                    world.seedOf(processId));
                     case PUPPET -> new PassiveProgram();
                 };
     }
@@ -110,7 +110,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     private Engine engine(Generation generation) {
         return Engine.begin(
                 machine.moment(),
-                world.setup(machine.index()),
+                world.engineConfig(machine.index()),
                 generation,
                 List.copyOf(machine.marks().values()),
                 this);
@@ -130,11 +130,11 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
                 : Optional.empty();
     }
 
-    long life() {
-        return life;
+    long processId() {
+        return processId;
     }
 
-    boolean paused() {
+    boolean isPaused() {
         return paused;
     }
 
@@ -146,11 +146,11 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     void begin() {
         for (Group left : machine.marks().values()) {
-            engine().ifPresent(it -> it.addressEvent(now(), machine.leases().adopt(left)));
+            engine().ifPresent(it -> it.onAddressEvent(now(), machine.leases().adopt(left)));
         }
         program.timePassed(machine.moment());
-        engine().ifPresent(it -> it.addressesBuiltIn(machine.moment(), BUILT_IN));
-        planWake();
+        engine().ifPresent(it -> it.setBuiltInAddresses(machine.moment(), BUILT_IN));
+        scheduleWake();
     }
 
     void kill() {
@@ -162,11 +162,11 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         pausedAt = world.now();
     }
 
-    void leaves() {
-        leaving = true;
+    void markShuttingDown() {
+        shuttingDown = true;
     }
 
-    void packet(Runnable arrival) {
+    void receivePacket(Runnable arrival) {
         if (!paused || backlog.size() < BACKLOG_MAX) {
             input(arrival);
         }
@@ -176,68 +176,70 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         if (gone) {
             return;
         }
-        if (paused || machine.suspended()) {
+        if (paused || machine.isSuspended()) {
             backlog.add(event);
             return;
         }
         event.run();
-        planWake();
+        scheduleWake();
     }
 
     void resume() {
         paused = false;
-        if (machine.suspended() || gone) {
+        if (machine.isSuspended() || gone) {
             return;
         }
-        boolean judges =
+        boolean timersFirst =
                 world.sabotage() == Sabotage.JUDGES_BEFORE_BACKLOG
                         || world.sabotage() == Sabotage.FENCE_ON_STALE_EVIDENCE;
-        boolean hides =
+        boolean hidesStall =
                 world.sabotage() == Sabotage.LATENESS_IS_NOT_NOTICED
                         && world.now() - pausedAt < world.timing().deadtime().toNanos() / 2;
-        while ((judges || hides) && !gone && machine.moment().reached(program.wakeAt())) {
+        while ((timersFirst || hidesStall)
+                && !gone
+                && machine.moment().hasReached(program.wakeAt())) {
             program.timePassed(program.wakeAt());
         }
-        mustBeginAnew |= awayTooLong() && !machine.isOnlyMember();
+        needsNewGeneration |= endStallAndCheckTimeout() && !machine.isOnlyMember();
         while (!backlog.isEmpty() && !gone) {
             backlog.poll().run();
         }
-        if (!gone && machine.moment().reached(program.wakeAt())) {
+        if (!gone && machine.moment().hasReached(program.wakeAt())) {
             program.timePassed(machine.moment());
         }
-        planWake();
+        scheduleWake();
     }
 
     /** Whether the stall that has just ended was so long that peers may have taken over. */
-    private boolean awayTooLong() {
-        long away = machine.endAbsence();
+    private boolean endStallAndCheckTimeout() {
+        long stallNanos = machine.endStall();
         Timing timing = world.timing();
-        boolean warmingUp = world.now() - away < machine.startedAt() + WARM_UP;
+        boolean warmingUp = world.now() - stallNanos < machine.startedAt() + WARM_UP;
         long deadtime = Math.max(timing.deadtime().toNanos(), warmingUp ? WARM_UP_DEADTIME : 0);
-        return away > (deadtime + timing.keepalive().toNanos()) * 1.01;
+        return stallNanos > (deadtime + timing.keepalive().toNanos()) * 1.01;
     }
 
-    private void planWake() {
-        if (gone || program.ended() || program.wakeAt().equals(Moment.NEVER)) {
+    private void scheduleWake() {
+        if (gone || program.hasEnded() || program.wakeAt().equals(Moment.NEVER)) {
             return;
         }
         long at = Math.max(machine.worldTime(program.wakeAt()), world.now());
         if (at != wakePlanned) {
             wakePlanned = at;
-            world.agenda().at(at, () -> wake(at));
+            world.scheduler().scheduleAt(at, () -> wake(at));
         }
     }
 
     private void wake(long planned) {
-        if (gone || paused || machine.suspended() || planned != wakePlanned) {
+        if (gone || paused || machine.isSuspended() || planned != wakePlanned) {
             return;
         }
         wakePlanned = -1;
         countWake();
-        if (machine.moment().reached(program.wakeAt())) {
+        if (machine.moment().hasReached(program.wakeAt())) {
             program.timePassed(machine.moment());
         }
-        planWake();
+        scheduleWake();
     }
 
     /** Fails on a daemon that wakes up constantly without progress, which would be a busy loop. */
@@ -257,13 +259,13 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     @Override
     public void transmit(byte[] packet) {
         world.countPacket();
-        machine.watchdog().packetSent();
-        if (mustBeginAnew && !leaving && ours() && !onlyStops(packet)) {
+        machine.watchdog().onPacketSent();
+        if (needsNewGeneration && !shuttingDown && isHeartbeat4j() && !onlyStops(packet)) {
             throw new Violation(
                     "%s was away for longer than deadtime and goes on at %s s"
                             .formatted(machine.name(), Time.text(world.now())));
         }
-        world.verifier().told().said(machine, packet);
+        world.verifier().heartbeat3().onPacketSent(machine, packet);
         world.network().send(machine.index(), packet, heartbeatNumber(packet));
     }
 
@@ -272,7 +274,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         Body body = Forger.read(packet).orElseThrow().body();
         if (body instanceof Body.Status status) {
             return status.ownership()
-                    .map(voice -> !voice.ready() && !claims(voice))
+                    .map(report -> !report.ready() && !claims(report))
                     .orElse(!status.state().equals(Peer.ACTIVE));
         }
         return !(body instanceof Body.ResourceReport
@@ -281,10 +283,10 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
                 || body instanceof Body.FenceReport);
     }
 
-    private static boolean claims(OwnershipReport voice) {
+    private static boolean claims(OwnershipReport report) {
         return Stream.concat(
-                        voice.entries().stream().map(OwnershipReport.Entry::stance),
-                        voice.runs().stream()
+                        report.entries().stream().map(OwnershipReport.Entry::stance),
+                        report.runs().stream()
                                 .flatMap(it -> it.all().stream())
                                 .map(OwnershipReport.Run::stance))
                 .anyMatch(
@@ -293,7 +295,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
                                         || it == OwnershipReport.Stance.ASKING);
     }
 
-    private boolean ours() {
+    private boolean isHeartbeat4j() {
         return world.kind(machine.index()) == NodeProgram.Kind.OURS;
     }
 
@@ -331,8 +333,8 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void in(Duration delay, Runnable what) {
-        machine.in(delay.toNanos(), () -> input(what));
+    public void schedule(Duration delay, Runnable task) {
+        machine.schedule(delay.toNanos(), () -> input(task));
     }
 
     @Override
@@ -342,7 +344,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     @Override
     public void ping(NodeName node, byte[] packet) {
-        world.pings().ask(machine, node, packet);
+        world.pings().ping(machine, node, packet);
     }
 
     @Override
@@ -350,11 +352,14 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         // The result is deferred so that it never arrives inside the step that cancels the attempt.
         world.fences()
                 .orElseThrow()
-                .fence(machine, attempt, r -> in(Duration.ZERO, () -> fenced(attempt, r)));
+                .fence(
+                        machine,
+                        attempt,
+                        r -> schedule(Duration.ZERO, () -> onFenceFinished(attempt, r)));
     }
 
-    private void fenced(Action.Fence attempt, FenceResult result) {
-        engine().orElseThrow().fenceFinished(machine.moment(), attempt.attempt(), result);
+    private void onFenceFinished(Action.Fence attempt, FenceResult result) {
+        engine().orElseThrow().onFenceFinished(machine.moment(), attempt.attempt(), result);
     }
 
     @Override
@@ -375,7 +380,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     @Override
     public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
         peerGenerations.putAll(generations);
-        if (machine.directories().writable()) {
+        if (machine.directories().isWritable()) {
             machine.peerGenerations().putAll(generations);
         }
     }
@@ -399,14 +404,14 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     @Override
     public void storeTakeoverWait(Duration wait) {
-        if (machine.directories().writable()) {
+        if (machine.directories().isWritable()) {
             machine.watchdog().storeWait(wait);
         }
     }
 
     @Override
     public void storeMembers(MemberState state, boolean promised) {
-        if (machine.directories().writable()
+        if (machine.directories().isWritable()
                 && world.sabotage() != Sabotage.MEMBER_LIST_IS_FORGOTTEN) {
             machine.storeMembers(state);
         }
@@ -433,13 +438,13 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void endFence(FenceId attempt) {
+    public void cancelFence(FenceId attempt) {
         world.fences().orElseThrow().end(machine, attempt);
     }
 
     @Override
-    public void heartbeatSent(OptionalInt lease) {
-        machine.leases().heartbeatSent(lease);
+    public void onHeartbeatSent(OptionalInt lease) {
+        machine.leases().onHeartbeatSent(lease);
     }
 
     @Override
@@ -449,7 +454,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void awaitHandOver(List<GroupName> groups) {
+    public void expectHandover(List<GroupName> groups) {
         world.trace(machine.name(), "will be given " + groups);
     }
 
@@ -459,7 +464,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public List<Message.Text> heartbeatTexts() {
+    public List<Message.Text> heartbeatFields() {
         return PeerEndpoints.advertise(List.of(SimulatedAddresses.mac(machine)));
     }
 
@@ -469,12 +474,12 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void held(Group line) {
+    public void markGroupHeld(Group line) {
         machine.marks().put(line.name(), line);
     }
 
     @Override
-    public void released(GroupName group) {
+    public void markGroupReleased(GroupName group) {
         machine.marks().remove(group);
     }
 
@@ -485,11 +490,11 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
-        world.verifier().model().stepped(machine, now, input, changes, actions);
+    public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+        world.verifier().model().checkStep(machine, now, input, changes, actions);
         for (StateChange change : changes) {
             if (change instanceof StateChange.PeerDead dead) {
-                world.verifier().health().declaresDead(machine, dead.node());
+                world.verifier().stalls().onPeerDeclaredDead(machine, dead.node());
             }
         }
     }
@@ -497,62 +502,62 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     @Override
     public void error(Heartbeat3Error error, String line) {
         log(Notice.Level.ERROR, line);
-        world.verifier().told().complains(machine, error);
+        world.verifier().heartbeat3().onErrorLogged(machine, error);
     }
 
     @Override
-    public void peerDied() {
-        world.verifier().told().declaresDead();
+    public void onPeerDied() {
+        world.verifier().heartbeat3().onPeerDeclaredDead();
     }
 
     @Override
     public Optional<Generation> nextGeneration(Generation floor) {
-        if (!machine.directories().writable()) {
+        if (!machine.directories().isWritable()) {
             return Optional.empty();
         }
         machine.raiseGeneration(floor);
-        mustBeginAnew = false;
-        Generation generation = machine.beginLife();
-        world.verifier().model().generationChanged(machine, generation);
+        needsNewGeneration = false;
+        Generation generation = machine.beginGeneration();
+        world.verifier().model().onGenerationChanged(machine, generation);
         return Optional.of(generation);
     }
 
     @Override
     public void notifyRole(Action.NotifyRole role) {
-        world.verifier().roles().told(machine, role);
+        world.verifier().roles().onRoleNotified(machine, role);
     }
 
     @Override
-    public void exit(String why) {
-        world.trace(machine.name(), "exit: " + why);
-        if (ours()) {
-            world.verifier().roles().ended(machine);
+    public void exit(String reason) {
+        world.trace(machine.name(), "exit: " + reason);
+        if (isHeartbeat4j()) {
+            world.verifier().roles().onDaemonExited(machine);
         }
         gone = true;
-        machine.exited();
+        machine.onDaemonExited();
     }
 
     @Override
     public void leaveRunning(Moment until) {
         world.trace(machine.name(), "leaves everything running");
         gone = true;
-        machine.left(until);
+        machine.onExitedForRestart(until);
     }
 
     @Override
     public void exitAndStartIn(Duration pause) {
         world.trace(machine.name(), "exit: it starts again in " + pause);
         gone = true;
-        machine.gone();
-        world.agenda().in(pause.toNanos(), machine::start);
+        machine.onDaemonGone();
+        world.scheduler().schedule(pause.toNanos(), machine::start);
     }
 
     @Override
-    public void reboot(String why) {
-        world.trace(machine.name(), "REBOOT: " + why);
-        if (ours()) {
+    public void reboot(String reason) {
+        world.trace(machine.name(), "REBOOT: " + reason);
+        if (isHeartbeat4j()) {
             // Deferred, so that the engine completes its current step.
-            world.agenda().in(0, this::losePower);
+            world.scheduler().schedule(0, this::losePower);
         } else {
             losePower();
         }
@@ -561,7 +566,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     private void losePower() {
         if (!gone) {
             machine.powerCut();
-            world.exited(machine);
+            world.onDaemonExited(machine);
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * Ties never depend on hashing.
  */
 final class SimulatedScheduler {
-    private record Entry(long at, long order, Runnable what) implements Comparable<Entry> {
+    private record Entry(long at, long order, Runnable task) implements Comparable<Entry> {
         @Override
         public int compareTo(Entry other) {
             int byTime = Long.compare(at, other.at);
@@ -19,33 +19,34 @@ final class SimulatedScheduler {
     }
 
     private final PriorityQueue<Entry> entries = new PriorityQueue<>();
-    private long planned;
+    private long submitted;
     private long now;
 
     long now() {
         return now;
     }
 
-    void at(long time, Runnable what) {
-        entries.add(new Entry(Math.max(time, now), planned++, what));
+    void scheduleAt(long time, Runnable task) {
+        entries.add(new Entry(Math.max(time, now), submitted++, task));
     }
 
     /**
-     * Repeats a task while {@code goesOn} holds, at random intervals of {@code mean} ns on average.
+     * Repeats a task while {@code condition} holds, at random intervals of {@code mean} ns on
+     * average.
      */
-    void nowAndThen(Random random, long mean, BooleanSupplier goesOn, Runnable what) {
-        in(
+    void repeatRandomly(Random random, long mean, BooleanSupplier condition, Runnable task) {
+        schedule(
                 (long) (mean * 2 * random.nextDouble()),
                 () -> {
-                    if (goesOn.getAsBoolean()) {
-                        what.run();
-                        nowAndThen(random, mean, goesOn, what);
+                    if (condition.getAsBoolean()) {
+                        task.run();
+                        repeatRandomly(random, mean, condition, task);
                     }
                 });
     }
 
-    void in(long delay, Runnable what) {
-        at(now + delay, what);
+    void schedule(long delay, Runnable task) {
+        scheduleAt(now + delay, task);
     }
 
     /** Runs everything up to and including {@code end}. */
@@ -56,7 +57,7 @@ final class SimulatedScheduler {
             }
             Entry next = entries.poll();
             now = next.at();
-            next.what().run();
+            next.task().run();
         }
         now = Math.max(now, end);
     }

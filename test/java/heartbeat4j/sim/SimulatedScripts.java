@@ -33,7 +33,7 @@ final class SimulatedScripts {
     private static final long ADDS_WITHIN = 100 * Time.MILLISECOND;
 
     /** How long a service that keeps crashing survives after a start. */
-    private static final long LIVES_FOR = 300 * Time.MILLISECOND;
+    private static final long CRASH_DELAY = 300 * Time.MILLISECOND;
 
     private final World world;
     private final Machine machine;
@@ -49,11 +49,11 @@ final class SimulatedScripts {
     /** For each group, the operation in progress and the resources that it applies to. */
     private final TreeMap<GroupName, RunningOperation> busy = new TreeMap<>();
 
-    private final Map<String, InjectedFailure> misfortunes = new TreeMap<>();
-    private final Map<ResourceSlot, Long> died = new TreeMap<>();
-    private final Map<ResourceSlot, Integer> deaths = new TreeMap<>();
+    private final Map<String, InjectedFailure> injectedFailures = new TreeMap<>();
+    private final Map<ResourceSlot, Long> crashedAt = new TreeMap<>();
+    private final Map<ResourceSlot, Integer> crashCounts = new TreeMap<>();
     private final Map<Verb, Long> failedAt = new EnumMap<>(Verb.class);
-    private final TreeSet<ResourceSlot> dying = new TreeSet<>();
+    private final TreeSet<ResourceSlot> crashing = new TreeSet<>();
     private final Set<ResourceSlot> failedLastStart = new TreeSet<>();
     private final Map<String, Long> delays = new TreeMap<>();
 
@@ -61,7 +61,7 @@ final class SimulatedScripts {
     private final Map<JobId, Runnable> aborts = new TreeMap<>();
 
     private Faults faults;
-    private long power;
+    private long epoch;
 
     SimulatedScripts(World world, Machine machine, Faults faults, Random random) {
         this.world = world;
@@ -73,50 +73,51 @@ final class SimulatedScripts {
 
     void heal() {
         faults = Faults.NONE;
-        misfortunes.clear();
+        injectedFailures.clear();
         delays.clear();
     }
 
     /** Stops all resources; scripts in progress never report a result. */
     void powerCut() {
-        scriptsAreGone();
+        killScripts();
         running.clear();
     }
 
     /** Kills the scripts that the previous daemon left in progress; called at daemon start. */
     void killLeftovers() {
-        scriptsAreGone();
+        killScripts();
     }
 
-    private void scriptsAreGone() {
-        power++;
+    private void killScripts() {
+        epoch++;
         busy.clear();
         aborts.clear();
-        world.verifier().attention().scriptsGone(machine);
+        world.verifier().history().onScriptsKilled(machine);
     }
 
     /** An operator stops the whole group by hand. */
-    void tidy(GroupName group) {
-        places(group).forEach(place -> flip(place, false));
+    void stopGroupByHand(GroupName group) {
+        slots(group).forEach(slot -> setRunning(slot, false));
     }
 
     /** An operator starts by hand what a script could not. */
-    void repair(GroupName group) {
-        places(group).forEach(place -> flip(place, true));
+    void startGroupByHand(GroupName group) {
+        slots(group).forEach(slot -> setRunning(slot, true));
     }
 
-    void startByHand(ResourceSlot place) {
-        flip(place, true);
+    void startByHand(ResourceSlot slot) {
+        setRunning(slot, true);
     }
 
     /** Activates the whole group as if a daemon had started it. */
     void keep(GroupName group) {
-        world.verifier().launched(machine, group, places(group).getFirst(), Verb.START, true);
-        repair(group);
+        world.verifier()
+                .onScriptLaunched(machine, group, slots(group).getFirst(), Verb.START, true);
+        startGroupByHand(group);
     }
 
-    void befall(String resource, Verb verb, InjectedFailure misfortune) {
-        misfortunes.put(resource + " " + verb.word(), misfortune);
+    void injectFailure(String resource, Verb verb, InjectedFailure injectedFailure) {
+        injectedFailures.put(resource + " " + verb.word(), injectedFailure);
     }
 
     /** The next such call takes so much longer. */
@@ -124,17 +125,17 @@ final class SimulatedScripts {
         delays.put(resource + " " + verb.word(), nanos);
     }
 
-    private Optional<InjectedFailure> misfortune(Action.RunScript job) {
+    private Optional<InjectedFailure> takeInjectedFailure(Action.RunScript job) {
         String key = job.resource() + " " + job.verb().word();
-        InjectedFailure now = misfortunes.get(key);
+        InjectedFailure now = injectedFailures.get(key);
         if (now == null || now.times() == 0) {
             return Optional.empty();
         }
-        misfortunes.put(key, new InjectedFailure(now.times() - 1, now.hangs()));
+        injectedFailures.put(key, new InjectedFailure(now.times() - 1, now.hangs()));
         return Optional.of(now);
     }
 
-    private List<ResourceSlot> places(GroupName group) {
+    private List<ResourceSlot> slots(GroupName group) {
         Group line = world.group(group);
         return IntStream.range(0, line.resources().size())
                 .mapToObj(i -> new ResourceSlot(line, i))
@@ -145,13 +146,13 @@ final class SimulatedScripts {
     Set<ResourceSlot> active() {
         TreeSet<ResourceSlot> active = new TreeSet<>(running);
         busy.values().stream()
-                .filter(turn -> turn.verb() == Verb.START)
-                .forEach(turn -> active.addAll(turn.places()));
+                .filter(operation -> operation.verb() == Verb.START)
+                .forEach(operation -> active.addAll(operation.places()));
         return active;
     }
 
-    boolean runs(ResourceSlot place) {
-        return running.contains(place);
+    boolean runs(ResourceSlot slot) {
+        return running.contains(slot);
     }
 
     boolean runs(GroupName group, int index) {
@@ -160,17 +161,17 @@ final class SimulatedScripts {
 
     boolean runsAny(GroupName group) {
         return !running.isEmpty()
-                && places(group).stream()
+                && slots(group).stream()
                         .anyMatch(it -> runs(it) && !it.runsPerNode(world.groups()));
     }
 
     boolean runsAll(GroupName group) {
-        return !running.isEmpty() && running.containsAll(places(group));
+        return !running.isEmpty() && running.containsAll(slots(group));
     }
 
     /** Removes an address without a script. */
-    void takeAway(ResourceSlot place) {
-        flip(place, false);
+    void removeWithoutScript(ResourceSlot slot) {
+        setRunning(slot, false);
     }
 
     /**
@@ -178,56 +179,57 @@ final class SimulatedScripts {
      *
      * @param forGood it also crashes after each later start on this machine
      */
-    void die(GroupName group, int index, boolean forGood) {
-        die(new ResourceSlot(world.group(group), index), forGood);
+    void crash(GroupName group, int index, boolean forGood) {
+        crash(new ResourceSlot(world.group(group), index), forGood);
     }
 
-    private void die(ResourceSlot place, boolean forGood) {
+    private void crash(ResourceSlot slot, boolean forGood) {
         if (forGood) {
-            dying.add(place);
+            crashing.add(slot);
         }
-        if (runs(place)) {
-            world.trace(machine.name(), "%s DIES".formatted(place.resource()));
-            died.put(place, world.now());
-            deaths.merge(place, 1, Integer::sum);
-            flip(place, false);
+        if (runs(slot)) {
+            world.trace(machine.name(), "%s DIES".formatted(slot.resource()));
+            crashedAt.put(slot, world.now());
+            crashCounts.merge(slot, 1, Integer::sum);
+            setRunning(slot, false);
         }
     }
 
     /** Whatever is started from now on stays alive. */
-    void endDying() {
-        dying.clear();
+    void stopCrashing() {
+        crashing.clear();
     }
 
     /** Whether the service has crashed, which the daemon may not know yet. */
-    boolean died(ResourceSlot place) {
-        return died.containsKey(place);
+    boolean hasCrashed(ResourceSlot slot) {
+        return crashedAt.containsKey(slot);
     }
 
     /** Whether a service of the group has crashed since that time and is still down. */
-    boolean diedSince(GroupName group, long time) {
-        return places(group).stream().anyMatch(it -> died.getOrDefault(it, Long.MIN_VALUE) >= time);
+    boolean hasCrashedSince(GroupName group, long time) {
+        return slots(group).stream()
+                .anyMatch(it -> crashedAt.getOrDefault(it, Long.MIN_VALUE) >= time);
     }
 
     /** How often the services of the group have crashed on this machine. */
-    int deaths(GroupName group) {
-        return places(group).stream().mapToInt(it -> deaths.getOrDefault(it, 0)).sum();
+    int crashCount(GroupName group) {
+        return slots(group).stream().mapToInt(it -> crashCounts.getOrDefault(it, 0)).sum();
     }
 
     /** Whether the last start script of one of its resources has failed here. */
     boolean hasFailedLastStart(GroupName group) {
-        return places(group).stream().anyMatch(failedLastStart::contains);
+        return slots(group).stream().anyMatch(failedLastStart::contains);
     }
 
     /** Whether a script with this verb has failed or timed out since that time. */
-    boolean failedSince(Verb verb, long time) {
+    boolean hasFailedSince(Verb verb, long time) {
         return failedAt.getOrDefault(verb, Long.MIN_VALUE) >= time;
     }
 
     /**
      * Whether a script runs that the group may have to wait for: any but the monitor of another.
      */
-    boolean changing(GroupName group) {
+    boolean mayDelay(GroupName group) {
         return busy.entrySet().stream()
                 .filter(it -> !it.getValue().strayCheck())
                 .anyMatch(
@@ -238,53 +240,56 @@ final class SimulatedScripts {
     }
 
     /** A start script of it is under way. */
-    boolean starts(GroupName group) {
+    boolean isStarting(GroupName group) {
         return busy.containsKey(group) && busy.get(group).verb() == Verb.START;
     }
 
     void run(Action.RunScript job, Consumer<ScriptResult> whenDone) {
-        ResourceSlot place = placeOf(job);
-        register(job, place);
+        ResourceSlot slot = slotOf(job);
+        register(job, slot);
         Long slow = delays.remove(job.resource() + " " + job.verb().word());
         long length =
                 (slow == null ? 0 : slow)
                         + (long) (faults.scriptLength() * (0.2 + random(job).nextDouble()));
-        Optional<InjectedFailure> misfortune = misfortune(job);
+        Optional<InjectedFailure> injectedFailure = takeInjectedFailure(job);
         boolean hangs =
                 random(job).nextDouble() < faults.scriptHangs()
-                        || misfortune.map(InjectedFailure::hangs).orElse(false);
+                        || injectedFailure.map(InjectedFailure::hangs).orElse(false);
         boolean killed = hangs || length > job.limit().toNanos();
-        long bornWith = power;
-        boolean address = place.address();
-        boolean leased = address && job.verb() == Verb.START && machine.leases().inForce();
-        boolean adds = leased && !killed && misfortune.isEmpty();
+        long launchEpoch = epoch;
+        boolean address = slot.isAddress();
+        boolean leased = address && job.verb() == Verb.START && machine.leases().isInForce();
+        boolean adds = leased && !killed && injectedFailure.isEmpty();
         if (adds) {
             long delay = Math.min(length / 2, ADDS_WITHIN);
-            machine.in(delay, () -> addAddress(place, bornWith));
+            machine.schedule(delay, () -> addAddress(slot, launchEpoch));
         }
         if (job.verb() == Verb.STOP && world.sabotage() == Sabotage.STOPS_ARE_REPORTED_EARLY) {
-            ended(job.group(), place);
+            onScriptEnded(job.group(), slot);
             whenDone.accept(new ScriptResult(0, false, "", ""));
-            machine.in(length, () -> stopLate(place, bornWith));
+            machine.schedule(length, () -> stopLate(slot, launchEpoch));
             return;
         }
-        Runnable abort = () -> whenDone.accept(aborted(job, place));
+        Runnable abort = () -> whenDone.accept(finishAborted(job, slot));
         aborts.put(job.job(), abort);
-        machine.in(
+        machine.schedule(
                 killed ? job.limit().toNanos() : length,
                 () -> {
                     if (aborts.remove(job.job(), abort)) {
-                        ended(job.group(), place);
-                        whenDone.accept(end(job, place, killed, misfortune.isPresent(), leased));
+                        onScriptEnded(job.group(), slot);
+                        whenDone.accept(
+                                end(job, slot, killed, injectedFailure.isPresent(), leased));
                     }
                 });
     }
 
-    private void register(Action.RunScript job, ResourceSlot place) {
+    private void register(Action.RunScript job, ResourceSlot slot) {
         if (isStrayCheck(job)) {
-            world.verifier().strayCheckLaunched(machine, place, hasTurn(job, place));
+            world.verifier().onStrayCheckLaunched(machine, slot, registerOperation(job, slot));
         } else {
-            world.verifier().launched(machine, job.group(), place, job.verb(), hasTurn(job, place));
+            world.verifier()
+                    .onScriptLaunched(
+                            machine, job.group(), slot, job.verb(), registerOperation(job, slot));
         }
     }
 
@@ -299,7 +304,7 @@ final class SimulatedScripts {
     /** The script dies after a delay, in which it may still add its address or finish. */
     void abort(JobId job) {
         Runnable abort = aborts.get(job);
-        machine.in(
+        machine.schedule(
                 ADDS_WITHIN + Time.MILLISECOND,
                 () -> {
                     if (aborts.remove(job, abort)) {
@@ -309,119 +314,122 @@ final class SimulatedScripts {
     }
 
     /** An aborted start may or may not have activated its resource. */
-    private ScriptResult aborted(Action.RunScript job, ResourceSlot place) {
-        ended(job.group(), place);
-        if (job.verb() == Verb.START && !place.address() && random.nextBoolean()) {
-            flip(place, true);
+    private ScriptResult finishAborted(Action.RunScript job, ResourceSlot slot) {
+        onScriptEnded(job.group(), slot);
+        if (job.verb() == Verb.START && !slot.isAddress() && random.nextBoolean()) {
+            setRunning(slot, true);
         }
         world.trace(machine.name(), job.verb().word() + " " + job.resource() + " aborted");
         return new ScriptResult(137, false, "", "aborted");
     }
 
     /** Registers a script; false if it overlaps another, which only built-in addresses may. */
-    private boolean hasTurn(Action.RunScript job, ResourceSlot place) {
-        RunningOperation turn =
+    private boolean registerOperation(Action.RunScript job, ResourceSlot slot) {
+        RunningOperation operation =
                 busy.computeIfAbsent(
                         job.group(),
                         _ -> new RunningOperation(job.verb(), isStrayCheck(job), new TreeSet<>()));
-        boolean first = turn.places().isEmpty();
-        turn.places().add(place);
+        boolean first = operation.places().isEmpty();
+        operation.places().add(slot);
         return first
-                || (turn.verb() == job.verb()
-                        && turn.places().stream()
-                                .allMatch(it -> world.builtIn(machine, it.resource())));
+                || (operation.verb() == job.verb()
+                        && operation.places().stream()
+                                .allMatch(it -> world.isBuiltIn(machine, it.resource())));
     }
 
-    private void addAddress(ResourceSlot place, long bornWith) {
+    private void addAddress(ResourceSlot slot, long launchEpoch) {
 
-        if (bornWith == power && !runs(place) && machine.leases().add(place)) {
-            flip(place, true);
+        if (launchEpoch == epoch && !runs(slot) && machine.leases().add(slot)) {
+            setRunning(slot, true);
         }
     }
 
-    private void ended(GroupName group, ResourceSlot place) {
-        RunningOperation turn = busy.get(group);
-        turn.places().remove(place);
-        if (turn.places().isEmpty()) {
+    private void onScriptEnded(GroupName group, ResourceSlot slot) {
+        RunningOperation operation = busy.get(group);
+        operation.places().remove(slot);
+        if (operation.places().isEmpty()) {
             busy.remove(group);
-            if (!turn.strayCheck()) {
-                world.verifier().attention().ended(machine, group);
+            if (!operation.strayCheck()) {
+                world.verifier().history().onScriptEnded(machine, group);
             }
         }
     }
 
-    private void stopLate(ResourceSlot place, long bornWith) {
-        if (bornWith == power) {
-            flip(place, false);
+    private void stopLate(ResourceSlot slot, long launchEpoch) {
+        if (launchEpoch == epoch) {
+            setRunning(slot, false);
         }
     }
 
-    private ResourceSlot placeOf(Action.RunScript job) {
+    private ResourceSlot slotOf(Action.RunScript job) {
         Group line = machine.line(job.group(), job.resource());
         return new ResourceSlot(line, line.resources().indexOf(job.resource()));
     }
 
     private ScriptResult end(
             Action.RunScript job,
-            ResourceSlot place,
+            ResourceSlot slot,
             boolean killed,
-            boolean misfortune,
+            boolean injectedFailure,
             boolean leased) {
-        if (job.verb() == Verb.STATUS && misfortune && !killed) {
+        if (job.verb() == Verb.STATUS && injectedFailure && !killed) {
             // In LSB, 4 means that the status is unknown.
             int code = random(job).nextBoolean() ? 4 : 255;
             world.trace(machine.name(), "status " + job.resource() + " exits with " + code);
             return new ScriptResult(code, false, "", "");
         }
         // The start of a leased address fails unless the address was added in time.
-        boolean late = leased && !runs(place);
+        boolean late = leased && !runs(slot);
         boolean fails =
-                killed || misfortune || late || random(job).nextDouble() < faults.scriptFails();
-        boolean changes = !leased && (!fails || (!misfortune && random(job).nextInt(4) == 0));
+                killed
+                        || injectedFailure
+                        || late
+                        || random(job).nextDouble() < faults.scriptFails();
+        boolean changes = !leased && (!fails || (!injectedFailure && random(job).nextInt(4) == 0));
         if (job.verb() != Verb.STATUS && changes) {
-            flip(place, job.verb() == Verb.START);
+            setRunning(slot, job.verb() == Verb.START);
         }
         String text =
-                job.verb() != Verb.STATUS || killed || world.lies(job.group())
+                job.verb() != Verb.STATUS || killed || world.hasUnreliableStatus(job.group())
                         ? ""
-                        : runs(place) ? "running" : "stopped";
+                        : runs(slot) ? "running" : "stopped";
         world.trace(
                 machine.name(),
                 job.verb().word() + " " + job.resource() + " " + !fails + " " + text);
         if (job.verb() == Verb.START && fails) {
-            failedLastStart.add(place);
+            failedLastStart.add(slot);
         } else if (job.verb() == Verb.START) {
-            failedLastStart.remove(place);
+            failedLastStart.remove(slot);
         }
         if (fails) {
             failedAt.put(job.verb(), world.now());
         } else if (job.verb() != Verb.STATUS) {
             world.verifier()
-                    .performed(new Operation.Script(machine.name(), job.verb(), job.resource()));
+                    .onOperation(new Operation.Script(machine.name(), job.verb(), job.resource()));
         }
         if (job.verb() == Verb.STOP && world.sabotage() == Sabotage.STOP_FAILURE_IS_IGNORED) {
             return new ScriptResult(0, false, text, "");
         }
-        if (job.verb() == Verb.START && dying.contains(place)) {
-            machine.in(LIVES_FOR, () -> die(place, false));
+        if (job.verb() == Verb.START && crashing.contains(slot)) {
+            machine.schedule(CRASH_DELAY, () -> crash(slot, false));
         }
         boolean stopped = text.equals("stopped");
         int code = job.verb() == Verb.STATUS ? (stopped ? 3 : 0) : fails ? 1 : 0;
         return new ScriptResult(
-                late && !misfortune ? AddressMachine.TOO_LATE : code, killed, text, "");
+                late && !injectedFailure ? AddressMachine.TOO_LATE : code, killed, text, "");
     }
 
-    private void flip(ResourceSlot place, boolean on) {
-        if (on ? running.add(place) : running.remove(place)) {
+    private void setRunning(ResourceSlot slot, boolean on) {
+        if (on ? running.add(slot) : running.remove(slot)) {
             if (on) {
-                died.remove(place);
+                crashedAt.remove(slot);
             }
             if (!on) {
-                machine.leases().removed(place);
+                machine.leases().onRemoved(slot);
             }
-            world.verifier().flipped(machine, place, on);
+            world.verifier().onResourceChanged(machine, slot, on);
             if (on) {
-                machine.leases().added(place);
+                machine.leases().onAdded(slot);
             }
         }
     }

@@ -69,10 +69,11 @@ final class SimulatedWatchdog {
     }
 
     private void reload() {
-        machine.input(engine -> engine.reload(machine.moment(), world.setup(machine.index())));
+        machine.input(
+                engine -> engine.reload(machine.moment(), world.engineConfig(machine.index())));
     }
 
-    boolean configured() {
+    boolean isConfigured() {
         return configured;
     }
 
@@ -114,13 +115,13 @@ final class SimulatedWatchdog {
         return broken || repairedAt >= time;
     }
 
-    boolean running() {
+    boolean isRunning() {
         return running;
     }
 
     Optional<Event.WatchdogReport> feed(Action.FeedWatchdog feed) {
         Verifier.require(
-                !machine.moment().reached(feed.deadline()),
+                !machine.moment().hasReached(feed.deadline()),
                 "%s feeds its watchdog after the deadline",
                 machine.name());
         if (broken) {
@@ -132,7 +133,7 @@ final class SimulatedWatchdog {
         return Optional.of(new Event.WatchdogFed(feed.timeoutSeconds(), seconds));
     }
 
-    void packetSent() {
+    void onPacketSent() {
         if (open && world.sabotage() == Sabotage.WATCHDOG_IS_FED_WITHOUT_VOTES) {
             restartTimer();
         }
@@ -166,7 +167,7 @@ final class SimulatedWatchdog {
 
     /** Called before the machine counts as suspended. */
     void suspend() {
-        if (!machine.suspended()) {
+        if (!machine.isSuspended()) {
             suspendedAt = machine.runningTime();
         }
     }
@@ -185,14 +186,14 @@ final class SimulatedWatchdog {
 
     private void expireIn(long nanos) {
         expiresAt = machine.runningTime() + nanos;
-        machine.in(nanos, this::expire);
+        machine.schedule(nanos, this::expire);
     }
 
     private void expire() {
-        if (running && machine.runningTime() >= expiresAt && !machine.suspended()) {
+        if (running && machine.runningTime() >= expiresAt && !machine.isSuspended()) {
             world.trace(machine.name(), "RESET by its watchdog");
             machine.powerCut();
-            world.exited(machine);
+            world.onDaemonExited(machine);
         }
     }
 

@@ -47,7 +47,7 @@ final class Simulation {
     private final long seed;
     private final World world;
     private final Chaos chaos;
-    private final Random chance;
+    private final Random faultRandom;
     private final PingChaos pingChaos;
     private final LeaseChaos leaseChaos;
     private final RestartChaos restartChaos;
@@ -55,7 +55,7 @@ final class Simulation {
     private final HealthChaos healthChaos;
     private final ServiceChaos serviceChaos;
     private final PlannedMove plannedMove;
-    private final IdleNodeFailure bystander;
+    private final IdleNodeFailure idleNodeFailure;
     private final Optional<Topology> topology;
     private final Optional<HostChaos> hostChaos;
     private final Optional<AdminChaos> adminChaos;
@@ -64,7 +64,7 @@ final class Simulation {
     private final WatchdogChaos watchdogs;
     private final Timing timing;
     private final Consumer<String> transcript;
-    private final Optional<AbsentNodes> leftOut;
+    private final Optional<AbsentNodes> absentNodes;
     private final RecoveryCheck recovery;
     private long healedAt;
 
@@ -76,30 +76,29 @@ final class Simulation {
         boolean mixed = ClusterSetup.isMixed(seed);
         this.topology = Topology.of(seed);
         boolean defaults = topology.isPresent() && random.nextInt(5) == 0;
+        int slowest = mixed || topology.isPresent() ? 2 : 0;
         this.timing =
                 defaults
                         ? DefaultPolicy.POLICY.timing()
-                        : timing(
-                                random,
-                                mixed || topology.isPresent() ? 2 : 0,
-                                topology.isPresent() ? 240 : 20);
-        Faults drawn = Faults.drawn(random, timing.deadtime().toNanos());
-        boolean calm = mixed && random.nextInt(3) == 0;
-        Faults faults = calm ? drawn.calm() : mixed ? drawn.withHonestScripts() : drawn;
-        ClusterSetup cast = cast(random, seed).with(moves);
-        List<Group> groups = groups(random, cast, seed);
+                        : timing(random, slowest, topology.isPresent() ? 240 : 20);
+        Faults faults = drawFaults(random, seed, timing);
+        ClusterSetup clusterSetup = drawSetup(random, seed).with(moves);
+        List<Group> groups = groups(random, clusterSetup, seed);
         if (topology.isPresent()
                 && moves != GroupMoves.AS_HEARTBEAT
                 && (defaults || random.nextInt(3) == 0)) {
-            cast = cast.with(GroupMoves.defaultFor(cast.size(), groups));
+            clusterSetup = clusterSetup.with(GroupMoves.defaultFor(clusterSetup.size(), groups));
         }
         transcript.accept(
-                "seed %d: %s %s groups %s%n  %s".formatted(seed, timing, cast, groups, faults));
+                "seed %d: %s %s groups %s%n  %s"
+                        .formatted(seed, timing, clusterSetup, groups, faults));
         // Digests take most of the CPU time, so only some runs use SHA-1.
         Method method = seed % 4 == 0 && topology.isEmpty() ? Method.SHA1 : Method.CRC;
-        this.world = new World(random, faults, timing, cast, groups, sabotage, method, transcript);
-        this.chance = new Random(random.nextLong());
-        this.chaos = new Chaos(world, chance);
+        this.world =
+                new World(
+                        random, faults, timing, clusterSetup, groups, sabotage, method, transcript);
+        this.faultRandom = new Random(random.nextLong());
+        this.chaos = new Chaos(world, faultRandom);
         this.pingChaos = new PingChaos(world, seed);
         this.leaseChaos = new LeaseChaos(world, seed);
         this.restartChaos = new RestartChaos(world, seed, chaos::start);
@@ -111,18 +110,18 @@ final class Simulation {
         this.healthChaos = new HealthChaos(world, seed);
         this.serviceChaos = new ServiceChaos(world, seed);
         this.plannedMove = new PlannedMove(world, seed);
-        this.bystander = new IdleNodeFailure(world, seed);
-        if (ClusterSetup.isExchanged(seed)) {
-            world.exchangePrograms(new Random(seed * 0x9E3779B97F4A7C15L + 7));
+        this.idleNodeFailure = new IdleNodeFailure(world, seed);
+        if (ClusterSetup.switchesReleases(seed)) {
+            world.randomizeReleases(new Random(seed * 0x9E3779B97F4A7C15L + 7));
         }
-        this.leftOut = world.bySides() ? Optional.empty() : AbsentNodes.drawn(world, chance);
+        this.absentNodes = drawAbsentNodes();
         this.recovery = new RecoveryCheck(world, restartChaos);
         this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
         this.adminChaos =
                 Optional.of(new AdminChaos(world, seed, chaos))
                         .filter(_ -> seed >= AdminChaos.SEEDS_FROM);
         if (topology.isPresent()) {
-            world.tellTheTruth();
+            world.repairStatusScripts();
         }
         if (defaults) {
             useDefaults();
@@ -132,7 +131,7 @@ final class Simulation {
     /** Uses its own random generator, so that the other faults of a seed are unaffected. */
     private void installFencing() {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + 2);
-        boolean drawn = !world.cast().mixed() && random.nextInt(4) == 0;
+        boolean drawn = !world.clusterSetup().hasHeartbeat3() && random.nextInt(4) == 0;
         Row row = topology.map(Topology::row).orElse(drawn ? Row.FENCING : Row.PLAIN);
         if (row == Row.FENCING) {
             // With a longer deadtime, every attempt could exceed the device's time limit.
@@ -140,26 +139,40 @@ final class Simulation {
                     Math.min(
                             timing.deadtime().toNanos(),
                             (topology.isPresent() ? 10 : 20) * Time.SECOND);
-            world.installFences(SimulatedFences.Quality.drawn(random, deadtime), random);
+            world.installFences(SimulatedFences.Quality.draw(random, deadtime), random);
         }
         world.setSelfFence(row == Row.WATCHDOG);
+    }
+
+    private static Faults drawFaults(Random random, long seed, Timing timing) {
+        Faults drawn = Faults.draw(random, timing.deadtime().toNanos());
+        if (!ClusterSetup.isMixed(seed)) {
+            return drawn;
+        }
+        return random.nextInt(3) == 0 ? drawn.withoutFailures() : drawn.withHonestScripts();
+    }
+
+    private Optional<AbsentNodes> drawAbsentNodes() {
+        return world.mayUseHeartbeat3Protocol()
+                ? Optional.empty()
+                : AbsentNodes.draw(world, faultRandom);
     }
 
     private void useDefaults() {
         world.setLimits(DefaultPolicy.POLICY.limits());
         world.setLease(DefaultPolicy.POLICY.lease());
         world.setFlaps(DefaultPolicy.POLICY.flaps());
-        world.setAsks(DefaultPolicy.POLICY.probesAddresses());
+        world.setProbesAddresses(DefaultPolicy.POLICY.probesAddresses());
     }
 
-    private static ClusterSetup cast(Random random, long seed) {
+    private static ClusterSetup drawSetup(Random random, long seed) {
         if (ClusterSetup.isMixed(seed)) {
             return ClusterSetup.mixed(random, seed % 2 == 0);
         }
-        if (ClusterSetup.isCouncil(seed)) {
-            return MultiNodeSetups.cast(random, seed);
+        if (ClusterSetup.isMultiNodeSeed(seed)) {
+            return MultiNodeSetups.drawSetup(random, seed);
         }
-        return ClusterSetup.ours(Failback.values()[random.nextInt(3)]);
+        return ClusterSetup.heartbeat4jOnly(Failback.values()[random.nextInt(3)]);
     }
 
     static Report run(long seed, Sabotage sabotage, Consumer<String> transcript) {
@@ -208,18 +221,19 @@ final class Simulation {
                 Duration.ofMillis(retransmitMillisMin + random.nextInt(250 - retransmitMillisMin)));
     }
 
-    private static List<Group> groups(Random random, ClusterSetup cast, long seed) {
+    private static List<Group> groups(Random random, ClusterSetup clusterSetup, long seed) {
         if (seed >= Topology.SEEDS_FROM) {
             Random separate = new Random(seed * 0x9E3779B97F4A7C15L + 31);
             // Heartbeat 3 takes its own lines whatever its peer holds, so the manual excludes that.
-            boolean tied = cast.moves() != GroupMoves.AS_HEARTBEAT && separate.nextInt(12) == 0;
-            return new Haresources(random, cast).drawn(tied);
+            boolean tied =
+                    clusterSetup.moves() != GroupMoves.AS_HEARTBEAT && separate.nextInt(12) == 0;
+            return new Haresources(random, clusterSetup).draw(tied);
         }
         if (ClusterSetup.hasManyGroups(seed)) {
             return manyGroups();
         }
-        if (cast.council()) {
-            return MultiNodeSetups.groups(random, cast);
+        if (clusterSetup.isMultiNode()) {
+            return MultiNodeSetups.groups(random, clusterSetup);
         }
         List<Group> groups = new ArrayList<>();
         groups.add(World.group("alice", "192.0.2.10", "web", "log"));
@@ -253,7 +267,7 @@ final class Simulation {
 
     private void injectFaults() {
         chaos.begin();
-        chaos.plan(pingChaos.mean(), pingChaos::unplug);
+        chaos.scheduleFault(pingChaos.mean(), pingChaos::unplug);
         leaseChaos.begin();
         restartChaos.begin();
         tiebreakChaos.begin();
@@ -266,14 +280,14 @@ final class Simulation {
             watchdogs.begin();
         }
         adminChaos.ifPresent(it -> it.begin(hostChaos.orElseThrow()));
-        if (world.cast().council() || world.tiebreaker().configured()) {
+        if (world.clusterSetup().isMultiNode() || world.tiebreaker().isConfigured()) {
             audit();
         }
-        world.agenda()
+        world.scheduler()
                 .runUntil(
                         timing.deadtime().toNanos()
                                 * (10
-                                        + chance.nextInt(
+                                        + faultRandom.nextInt(
                                                 timing.equals(DefaultPolicy.POLICY.timing())
                                                         ? 10
                                                         : 40)));
@@ -283,10 +297,10 @@ final class Simulation {
         injectFaults();
         heal();
         adminChaos.ifPresent(it -> it.heal(livenessBound()));
-        pingChaos.settleCounts();
-        serviceChaos.awaitForgotten();
-        world.agenda().runUntil(chaos.timedMovesEnd());
-        leftOut.ifPresent(this::awaitMajority);
+        pingChaos.awaitPingComparison();
+        serviceChaos.awaitFailuresCleared();
+        world.scheduler().runUntil(chaos.timedMovesEnd());
+        absentNodes.ifPresent(this::awaitMajority);
         awaitLiveness();
         recovery.end();
         requireNoAlarm();
@@ -294,12 +308,12 @@ final class Simulation {
             requireServiceUnderOneWayCut();
             return;
         }
-        pingChaos.groupsFollow(this::awaitLiveness, livenessBound());
-        healthChaos.groupsFollow(this::awaitLiveness, livenessBound());
-        serviceChaos.groupsFollow(this::awaitLiveness, livenessBound());
-        plannedMove.groupFollows(livenessBound());
-        bystander.dies(chaos::start);
-        awaitOrderlyShutdown();
+        pingChaos.verifyPlacement(this::awaitLiveness, livenessBound());
+        healthChaos.verifyPlacement(this::awaitLiveness, livenessBound());
+        serviceChaos.verifyPlacement(this::awaitLiveness, livenessBound());
+        plannedMove.verify(livenessBound());
+        idleNodeFailure.verify(chaos::start);
+        awaitCleanShutdown();
     }
 
     /**
@@ -307,25 +321,25 @@ final class Simulation {
      */
     private void requireNoAlarm() {
         long end = world.now() + livenessBound();
-        while (serviceChaos.isRemembered()
-                || world.fences().filter(it -> it.inProgress(world.machines())).isPresent()) {
+        while (serviceChaos.isFailureReported()
+                || world.fences().filter(it -> it.isInProgress(world.machines())).isPresent()) {
             Verifier.require(world.now() < end, "the cluster does not become healthy");
-            serviceChaos.awaitForgotten();
+            serviceChaos.awaitFailuresCleared();
             awaitLiveness();
         }
         world.verifier().verdicts().requireNoAlarm();
     }
 
     private void requireServiceUnderOneWayCut() {
-        bystander.awaitFailedStartsForgotten();
+        idleNodeFailure.awaitFailedStartsForgotten();
         new RestartWithAbsentNode(world, seed, chaos).check(this::awaitFinalPlacement);
-        adminChaos.ifPresent(it -> it.settingsWork(this::awaitLiveness, livenessBound()));
-        if (!world.cast().council() || !world.cast().quorum()) {
+        adminChaos.ifPresent(it -> it.verifyRandomSetting(this::awaitLiveness, livenessBound()));
+        if (!world.clusterSetup().isMultiNode() || !world.clusterSetup().quorum()) {
             // Without quorum, a fenced node that boots behind the cut would fence its peers in
             // turn.
-            chaos.endStarts();
+            chaos.stopRestarting();
         }
-        OneWayFailure.cut(world, chance);
+        OneWayFailure.cut(world, faultRandom);
         OneWayFailure.requireService(world);
     }
 
@@ -335,14 +349,14 @@ final class Simulation {
     private void awaitFinalPlacement(List<Machine> present) {
         awaitLiveness(present);
         long end = world.now() + livenessBound();
-        while (world.now() < end && present.stream().anyMatch(Simulation::holdsAMove)) {
+        while (world.now() < end && present.stream().anyMatch(Simulation::hasDampedMove)) {
             awaitLiveness(present);
         }
     }
 
     private void audit() {
         world.verifier().audit();
-        world.agenda().in(timing.keepalive().toNanos(), this::audit);
+        world.scheduler().schedule(timing.keepalive().toNanos(), this::audit);
     }
 
     // ---- healing ----
@@ -352,7 +366,7 @@ final class Simulation {
         healedAt = world.now();
         world.trace("world", "HEALED");
         world.network().heal();
-        world.tellTheTruth();
+        world.repairStatusScripts();
         pingChaos.heal();
         leaseChaos.heal();
         restartChaos.heal();
@@ -365,7 +379,8 @@ final class Simulation {
         hostChaos.ifPresent(HostChaos::heal);
         world.fences().ifPresent(SimulatedFences::heal);
         // An operator can end the settings only while all nodes are present.
-        leftOut.filter(_ -> adminChaos.isEmpty())
+        absentNodes
+                .filter(_ -> adminChaos.isEmpty())
                 .ifPresentOrElse(
                         this::leaveOut, () -> recovery.expectServiceFrom(world.machines()));
         for (Machine machine : world.machines()) {
@@ -374,7 +389,7 @@ final class Simulation {
             machine.resume();
             chaos.start(machine);
         }
-        chaos.startWhoExits();
+        chaos.restartOnExit();
     }
 
     private long livenessBound() {
@@ -384,54 +399,58 @@ final class Simulation {
         return timing.initdead().toNanos() * 2
                 + timing.deadtime().toNanos() * 4
                 + retries
-                + unfit()
-                + waitsForWorse();
+                + failedStartDelay()
+                + optionalMoveDelay();
     }
 
     /** Optional moves wait for flap damping, health checks and a node's recovery from stalls. */
-    private long waitsForWorse() {
+    private long optionalMoveDelay() {
         long deadtime = timing.deadtime().toNanos();
-        long well = 4 * Math.max(5 * deadtime, Duration.ofSeconds(10).toNanos());
-        return tiebreakChaos.longer() + healthChaos.longer() + well;
+        long stallRecovery = 4 * Math.max(5 * deadtime, Duration.ofSeconds(10).toNanos());
+        return tiebreakChaos.extraLivenessNanos()
+                + healthChaos.extraLivenessNanos()
+                + stallRecovery;
     }
 
     /** A group is not offered for some minutes to a node on which it failed to start. */
-    private long unfit() {
+    private long failedStartDelay() {
         boolean offered =
-                world.cast().council() || !world.pings().names().isEmpty() || healthChaos.present();
+                world.clusterSetup().isMultiNode()
+                        || !world.pings().names().isEmpty()
+                        || healthChaos.isEnabled();
         return offered ? Duration.ofMinutes(5).toNanos() : 0;
     }
 
-    private void leaveOut(AbsentNodes few) {
-        chaos.keepOff(few.withoutPower());
-        few.leave();
-        UnguardedNodes.confirmWhile(world, few.present(), few::areAbsent);
-        recovery.expectServiceFrom(few.present());
+    private void leaveOut(AbsentNodes absent) {
+        chaos.keepOff(absent.withoutPower());
+        absent.leave();
+        UnguardedNodes.confirmWhile(world, absent.present(), absent::areAbsent);
+        recovery.expectServiceFrom(absent.present());
     }
 
     /** Verifies that the remaining machines run everything while some are absent. */
-    private void awaitMajority(AbsentNodes few) {
+    private void awaitMajority(AbsentNodes absent) {
         if (adminChaos.isPresent()) {
-            leaveOut(few);
+            leaveOut(absent);
         }
-        if (world.cast().council()) {
+        if (world.clusterSetup().isMultiNode()) {
 
-            awaitLiveness(few.present());
+            awaitLiveness(absent.present());
         } else {
-            awaitSurvivor(few.present());
+            awaitSurvivor(absent.present());
         }
         chaos.keepOff(List.of());
-        few.comeBack(chaos::start);
+        absent.comeBack(chaos::start);
         recovery.expectServiceFrom(world.machines());
     }
 
     /** The survivor of a pair has no peer to agree with, so it only has to run every group. */
     private void awaitSurvivor(List<Machine> survivor) {
         long end = world.now() + livenessBound();
-        while (!holdAll(survivor)) {
+        while (!areRunningAllGroups(survivor)) {
             Verifier.require(
                     world.now() < end, "%s does not take over", survivor.getFirst().name());
-            world.agenda().runUntil(world.now() + timing.keepalive().toNanos());
+            world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
         }
     }
 
@@ -440,43 +459,46 @@ final class Simulation {
     }
 
     private void awaitLiveness(List<Machine> present) {
-        Heartbeat3Repairs operators = new Heartbeat3Repairs(world, healedAt, chaos::start);
+        Heartbeat3Repairs repairs = new Heartbeat3Repairs(world, healedAt, chaos::start);
         long end = world.now() + livenessBound();
-        if (world.cast().mixed()
-                || world.cast().council()
-                || restartChaos.restarts()
+        if (world.clusterSetup().hasHeartbeat3()
+                || world.clusterSetup().isMultiNode()
+                || restartChaos.isEnabled()
                 || topology.isPresent()) {
             // The cluster may only appear settled: nodes may not have seen each other yet, one may
             // just have stalled or be about to restart, and Heartbeat 3 hands over a group half a
             // minute after its start failed.
-            Duration pause = Duration.ofSeconds(world.cast().mixed() ? 35 : 20);
-            world.agenda().runUntil(world.now() + pause.toNanos());
+            Duration pause = Duration.ofSeconds(world.clusterSetup().hasHeartbeat3() ? 35 : 20);
+            world.scheduler().runUntil(world.now() + pause.toNanos());
         }
-        Optional<String> missing = world.verifier().missing(present);
+        Optional<String> missing = world.verifier().unmetCondition(present);
         while (missing.isPresent()) {
             if (world.now() >= end) {
                 throw new Violation(
                         "not alive %s s after healing: %s"
                                 .formatted(Time.text(livenessBound()), missing.get()));
             }
-            world.machines().forEach(operators::repair);
-            world.agenda().runUntil(world.now() + timing.keepalive().toNanos());
-            missing = world.verifier().missing(present);
+            world.machines().forEach(repairs::repair);
+            world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
+            missing = world.verifier().unmetCondition(present);
         }
         // A settled cluster must stay settled, except for a failback that was reported as delayed.
-        boolean held = world.cast().mixed() && present.stream().anyMatch(Simulation::holdsAMove);
+        boolean held =
+                world.clusterSetup().hasHeartbeat3()
+                        && present.stream().anyMatch(Simulation::hasDampedMove);
         long failedStarts = failedStarts(present);
-        world.agenda().runUntil(world.now() + timing.deadtime().toNanos() * 2);
-        if (failedStarts(present) < failedStarts && world.verifier().missing(present).isPresent()) {
+        world.scheduler().runUntil(world.now() + timing.deadtime().toNanos() * 2);
+        if (failedStarts(present) < failedStarts
+                && world.verifier().unmetCondition(present).isPresent()) {
             // A failed start has just been forgotten, so a failback is due: check again after it.
             awaitLiveness(present);
             return;
         }
-        if (held && world.verifier().missing(present).isPresent()) {
-            world.agenda().runUntil(world.now() + Duration.ofMinutes(1).toNanos());
+        if (held && world.verifier().unmetCondition(present).isPresent()) {
+            world.scheduler().runUntil(world.now() + Duration.ofMinutes(1).toNanos());
         }
         world.verifier()
-                .missing(present)
+                .unmetCondition(present)
                 .ifPresent(
                         text -> {
                             throw new Violation("did not stay settled: " + text);
@@ -487,21 +509,22 @@ final class Simulation {
         return machines.stream().mapToLong(IdleNodeFailure::failedStarts).sum();
     }
 
-    private static boolean holdsAMove(Machine machine) {
+    private static boolean hasDampedMove(Machine machine) {
         return machine.status().stream()
                 .flatMap(status -> status.groups().stream())
                 .flatMap(group -> group.ownership().stream())
                 .anyMatch(Status.Ownership::damped);
     }
 
-    private void awaitOrderlyShutdown() {
-        chaos.endStarts();
-        Machine leaving = chaos.any();
+    private void awaitCleanShutdown() {
+        chaos.stopRestarting();
+        Machine leaving = chaos.anyMachine();
         List<Machine> staying = world.others(leaving);
         leaving.shutdown();
-        long bound = timing.deadtime().toNanos() + Duration.ofSeconds(30).toNanos() + unfit();
+        long bound =
+                timing.deadtime().toNanos() + Duration.ofSeconds(30).toNanos() + failedStartDelay();
         long end = world.now() + bound;
-        while (leaving.daemonRuns() || !holdAll(staying)) {
+        while (leaving.daemonRuns() || !areRunningAllGroups(staying)) {
             if (world.now() >= end) {
                 throw new Violation(
                         "%s did not hand over at its shutdown: %s"
@@ -509,12 +532,12 @@ final class Simulation {
                                         leaving.name(),
                                         staying.stream().map(Machine::view).toList()));
             }
-            world.agenda().runUntil(world.now() + timing.keepalive().toNanos());
+            world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
         }
         transcript.accept(Time.text(world.now()) + " done");
     }
 
-    private boolean holdAll(List<Machine> machines) {
+    private boolean areRunningAllGroups(List<Machine> machines) {
         return world.groups().stream()
                 .allMatch(g -> machines.stream().anyMatch(m -> m.scripts().runsAll(g.name())));
     }

@@ -37,13 +37,13 @@ class SimulationTest {
     private static final int FIXED = share(100);
     private static final int FIXED_WITH_PINGS = share(100);
     private static final int FIXED_MIXED = share(150);
-    private static final int FIXED_COUNCILS = share(24);
-    private static final int FIXED_WATCHED_COUNCILS = share(8);
+    private static final int FIXED_MULTI_NODE = share(24);
+    private static final int FIXED_MULTI_NODE_WITH_PINGS = share(8);
     private static final int FIXED_WITHOUT_QUORUM = share(12);
-    private static final int FIXED_SIDES = share(60);
-    private static final int FIXED_PAIRS_WITH_SIDES = share(30);
+    private static final int FIXED_EARLIER_RELEASES = share(60);
+    private static final int FIXED_HEARTBEAT3_PROTOCOL = share(30);
     private static final int FIXED_MANY_GROUPS = share(12);
-    private static final int FIXED_EXCHANGED = share(60);
+    private static final int FIXED_RELEASE_SWITCHES = share(60);
     private static final int FIXED_ALL_KINDS = share(300);
 
     /** CI runs all fixed seeds; a local run, which must be short, runs the first tenth. */
@@ -76,10 +76,12 @@ class SimulationTest {
     void fixedSeedsOfPairsPassWithTheHeartbeat3Protocol() {
         LongStream pairs =
                 LongStream.iterate(Topology.SEEDS_FROM, seed -> seed + 1)
-                        .filter(seed -> !ClusterSetup.isCouncil(seed))
-                        .limit(FIXED_PAIRS_WITH_SIDES);
+                        .filter(seed -> !ClusterSetup.isMultiNodeSeed(seed))
+                        .limit(FIXED_HEARTBEAT3_PROTOCOL);
         Function<Long, Simulation.Report> run =
-                seed -> Simulation.run(seed, GroupMoves.AS_HEARTBEAT, Sabotage.NONE, World.UNREAD);
+                seed ->
+                        Simulation.run(
+                                seed, GroupMoves.AS_HEARTBEAT, Sabotage.NONE, World.NO_TRANSCRIPT);
         List<String> failures =
                 Campaign.runAll(pairs, run).stream()
                         .filter(report -> report.failure().isPresent())
@@ -121,21 +123,23 @@ class SimulationTest {
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsOfMoreThanTwoNodesPass() {
-        LongStream seeds = LongStream.range(0, FIXED_COUNCILS);
+        LongStream seeds = LongStream.range(0, FIXED_MULTI_NODE);
 
         assertEquals(
-                List.of(), Campaign.failures(seeds.map(seed -> ClusterSetup.COUNCIL_FROM + seed)));
+                List.of(),
+                Campaign.failures(seeds.map(seed -> ClusterSetup.MULTI_NODE_FROM + seed)));
     }
 
     /** These have ping nodes too, and an operator moves a group after healing. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsOfMoreThanTwoNodesWithPingNodesPass() {
-        LongStream seeds = LongStream.range(0, FIXED_WATCHED_COUNCILS);
+        LongStream seeds = LongStream.range(0, FIXED_MULTI_NODE_WITH_PINGS);
 
         assertEquals(
                 List.of(),
-                Campaign.failures(seeds.map(seed -> ClusterSetup.WATCHED_COUNCIL_FROM + seed)));
+                Campaign.failures(
+                        seeds.map(seed -> ClusterSetup.MULTI_NODE_WITH_PINGS_FROM + seed)));
     }
 
     /** With {@code quorum off}, the surviving nodes run everything. */
@@ -153,21 +157,22 @@ class SimulationTest {
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsOfEarlierReleasesPass() {
-        LongStream seeds = LongStream.range(0, FIXED_SIDES);
+        LongStream seeds = LongStream.range(0, FIXED_EARLIER_RELEASES);
 
         assertEquals(
-                List.of(), Campaign.failures(seeds.map(seed -> ClusterSetup.SIDES_FROM + seed)));
+                List.of(),
+                Campaign.failures(seeds.map(seed -> ClusterSetup.EARLIER_RELEASE_FROM + seed)));
     }
 
     /** Pairs whose nodes are upgraded from such a release and downgraded again. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsWithUpgradesAndDowngradesPass() {
-        LongStream seeds = LongStream.range(0, FIXED_EXCHANGED);
+        LongStream seeds = LongStream.range(0, FIXED_RELEASE_SWITCHES);
 
         assertEquals(
                 List.of(),
-                Campaign.failures(seeds.map(seed -> ClusterSetup.EXCHANGED_FROM + seed)));
+                Campaign.failures(seeds.map(seed -> ClusterSetup.RELEASE_SWITCH_FROM + seed)));
     }
 
     @Test
@@ -175,7 +180,7 @@ class SimulationTest {
     void fixedSeedsOfAllKindsPass() {
         Campaign campaign = new Campaign(Optional.empty(), OptionalInt.empty(), false);
 
-        assertEquals(List.of(), campaign.from(ALL_KINDS_FROM, FIXED_ALL_KINDS, Long.MAX_VALUE));
+        assertEquals(List.of(), campaign.runFrom(ALL_KINDS_FROM, FIXED_ALL_KINDS, Long.MAX_VALUE));
         for (Row row : SAFE_ROWS) {
             assertTrue(coverage(campaign, row).checked() > 0, "no owner fell silent in row " + row);
         }
@@ -199,7 +204,7 @@ class SimulationTest {
                         Boolean.getBoolean("sim.heartbeat"));
 
         List<String> failures =
-                campaign.from(
+                campaign.runFrom(
                         Long.getLong("sim.first", System.currentTimeMillis()),
                         Long.getLong("sim.count", Long.MAX_VALUE),
                         Long.getLong("sim.seconds", Integer.MAX_VALUE) * Time.SECOND);

@@ -13,10 +13,10 @@ import java.util.function.ToLongBiFunction;
 final class StallSafety {
 
     /** Allows for clock drift. */
-    private static final double EXACT = 0.998;
+    private static final double DRIFT_FACTOR = 0.998;
 
     private final World world;
-    private final ActivityHistory attention;
+    private final ActivityHistory history;
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
@@ -24,22 +24,21 @@ final class StallSafety {
      *
      * @param silence how long the first machine has received no heartbeat from the second
      */
-    StallSafety(
-            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
+    StallSafety(World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
-        this.attention = attention;
+        this.history = history;
         this.silence = silence;
     }
 
     /** Called when a heartbeat4j daemon declares a peer dead. */
-    void declaresDead(Machine by, NodeName name) {
-        if (!doubts(by) || !world.cast().names().contains(name)) {
+    void onPeerDeclaredDead(Machine by, NodeName name) {
+        if (!hasStalledRecently(by) || !world.clusterSetup().names().contains(name)) {
             return;
         }
         Machine dead = world.machine(name);
         long silent = silence.applyAsLong(by, dead);
         require(
-                silent >= deadtime() * 1.5 * EXACT,
+                silent >= deadtime() * 1.5 * DRIFT_FACTOR,
                 "%s takes %s for dead at %s s after %s s, and stood still itself of late",
                 by.name(),
                 dead.name(),
@@ -48,12 +47,12 @@ final class StallSafety {
     }
 
     /** Whether the daemon has stalled in this generation, recently enough to extend deadtime. */
-    private boolean doubts(Machine machine) {
+    private boolean hasStalledRecently(Machine machine) {
         long clean = Math.max(5 * deadtime(), Duration.ofSeconds(10).toNanos());
-        long recent = world.now() - (long) (clean * EXACT);
+        long recent = world.now() - (long) (clean * DRIFT_FACTOR);
         // A daemon that has not sent a heartbeat yet is only starting.
-        long begun = machine.bornAt() + deadtime();
-        return attention.wasLate(machine, Math.max(recent, begun));
+        long begun = machine.generationStartedAt() + deadtime();
+        return history.hasStalledSince(machine, Math.max(recent, begun));
     }
 
     private long deadtime() {

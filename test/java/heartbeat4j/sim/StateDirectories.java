@@ -10,7 +10,7 @@ final class StateDirectories {
     private Optional<RestartState> restartState = Optional.empty();
 
     /** While false, every write to the state directory fails and leaves the old content. */
-    boolean writable() {
+    boolean isWritable() {
         return writable;
     }
 

@@ -29,7 +29,7 @@ final class StateDirectoryChaos {
 
     void begin() {
         if (random.nextInt(ONE_IN) == 0) {
-            world.agenda().nowAndThen(random, 6 * deadtime(), () -> !healed, this::fill);
+            world.scheduler().repeatRandomly(random, 6 * deadtime(), () -> !healed, this::fill);
         }
     }
 
@@ -37,7 +37,7 @@ final class StateDirectoryChaos {
         Machine machine = world.machines().get(random.nextInt(world.machines().size()));
         world.trace(machine.name(), "STATE DIRECTORY IS UNWRITABLE");
         machine.directories().setWritable(false);
-        world.agenda().in(random.nextLong(10 * deadtime()), () -> repair(machine));
+        world.scheduler().schedule(random.nextLong(10 * deadtime()), () -> repair(machine));
     }
 
     private void repair(Machine machine) {

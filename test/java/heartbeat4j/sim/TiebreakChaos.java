@@ -30,9 +30,9 @@ final class TiebreakChaos {
         long period = deadtime() * (2 + random.nextInt(8));
         world.setFlaps(moves < 2 ? FlapLimit.OFF : new FlapLimit(moves, Duration.ofNanos(period)));
         // Fencing settles a split by itself, and Heartbeat 3 has no tie-breaker.
-        boolean pair = !world.cast().council() && !world.cast().mixed();
+        boolean pair = !world.clusterSetup().isMultiNode() && !world.clusterSetup().hasHeartbeat3();
         boolean drawn = pair && world.fences().isEmpty() && random.nextInt(4) == 0;
-        if (Topology.of(seed).map(Topology::tiebreaker).orElse(drawn)) {
+        if (Topology.of(seed).map(Topology::hasTiebreaker).orElse(drawn)) {
             world.setTiebreaker(new Tiebreaker(ADDRESSES.subList(0, 1 + random.nextInt(3))));
         }
     }
@@ -42,16 +42,17 @@ final class TiebreakChaos {
     }
 
     void begin() {
-        if (world.tiebreaker().configured()) {
-            plan();
+        if (world.tiebreaker().isConfigured()) {
+            scheduleFault();
         }
     }
 
-    private void plan() {
-        world.agenda().in((long) (deadtime() * 12 * random.nextDouble()), this::befall);
+    private void scheduleFault() {
+        world.scheduler()
+                .schedule((long) (deadtime() * 12 * random.nextDouble()), this::injectFault);
     }
 
-    private void befall() {
+    private void injectFault() {
         if (healed) {
             return;
         }
@@ -64,10 +65,10 @@ final class TiebreakChaos {
         for (NodeName address : world.tiebreaker().addresses()) {
             if (kind == 1 || kind == 2 || random.nextBoolean()) {
                 world.pings().unplug(machine, address);
-                world.agenda().in(length, () -> plug(machine, address));
+                world.scheduler().schedule(length, () -> plug(machine, address));
             }
         }
-        plan();
+        scheduleFault();
     }
 
     private void cutOff(Machine machine, long until) {
@@ -93,7 +94,7 @@ final class TiebreakChaos {
     }
 
     /** The time that flap damping adds to the liveness bound by delaying a failback. */
-    long longer() {
-        return world.flaps().off() ? 0 : world.flaps().holdMax().toNanos();
+    long extraLivenessNanos() {
+        return world.flaps().isOff() ? 0 : world.flaps().holdMax().toNanos();
     }
 }

@@ -15,10 +15,10 @@ import java.util.function.ToLongBiFunction;
  */
 final class TiebreakSafety {
     /** Allows for round trips and clock drift. */
-    private static final double EXACT = 0.995;
+    private static final double DRIFT_FACTOR = 0.995;
 
     private final World world;
-    private final ActivityHistory attention;
+    private final ActivityHistory history;
     private final ToLongBiFunction<Machine, Machine> silence;
 
     /**
@@ -27,30 +27,32 @@ final class TiebreakSafety {
      * @param silence how long the first machine has received no heartbeat from the second
      */
     TiebreakSafety(
-            World world, ActivityHistory attention, ToLongBiFunction<Machine, Machine> silence) {
+            World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
         this.world = world;
-        this.attention = attention;
+        this.history = history;
         this.silence = silence;
     }
 
-    private boolean inForce() {
-        return world.tiebreaker().configured();
+    private boolean isEnabled() {
+        return world.tiebreaker().isConfigured();
     }
 
-    void launched(Machine machine, GroupName group, Verb verb) {
-        if (!inForce() || verb != Verb.START || world.lies(group)) {
+    void onScriptLaunched(Machine machine, GroupName group, Verb verb) {
+        if (!isEnabled() || verb != Verb.START || world.hasUnreliableStatus(group)) {
             return;
         }
         Machine other = world.other(machine);
         long silent = silence.applyAsLong(machine, other);
-        boolean missed = silent >= world.timing().deadtime().toNanos() * EXACT;
+        boolean missed = silent >= world.timing().deadtime().toNanos() * DRIFT_FACTOR;
         boolean taken = other.scripts().runsAny(group) && !machine.scripts().runsAny(group);
-        if (!missed || !taken || attention.wasFrozen(machine, world.now() - world.hold())) {
+        if (!missed
+                || !taken
+                || history.wasFrozen(machine, world.now() - world.tiebreakHoldNanos())) {
             return;
         }
-        long reached = reached(machine, world.now() - silent);
+        long reached = countReachable(machine, world.now() - silent);
         require(
-                reached >= world.tiebreaker().needed(),
+                reached >= world.tiebreaker().repliesNeeded(),
                 "%s starts %s at %s s, which runs on %s; it misses that for %s s and reaches %d of"
                         + " %d tie-breakers",
                 machine.name(),
@@ -62,31 +64,31 @@ final class TiebreakSafety {
                 world.tiebreaker().addresses().size());
     }
 
-    private long reached(Machine machine, long since) {
+    private long countReachable(Machine machine, long since) {
         return world.tiebreaker().addresses().stream()
-                .filter(address -> world.pings().answered(machine, address) > since)
+                .filter(address -> world.pings().lastReplyAt(machine, address) > since)
                 .count();
     }
 
     /** Called once in every keepalive. */
     void audit(Machine machine) {
-        if (!inForce() || !machine.attentive()) {
+        if (!isEnabled() || !machine.isResponsive()) {
             return;
         }
         long keepalive = world.timing().keepalive().toNanos();
-        long limit = world.hold() + 2 * keepalive;
+        long limit = world.tiebreakHoldNanos() + 2 * keepalive;
         long from = world.now() - limit;
-        boolean touched =
+        boolean connected =
                 silence.applyAsLong(machine, world.other(machine)) <= limit
-                        || reached(machine, from) > 0;
-        if (touched || attention.wasAway(machine, from, world.now())) {
+                        || countReachable(machine, from) > 0;
+        if (connected || history.wasUnresponsive(machine, from, world.now())) {
             return;
         }
         for (Group group : world.groups()) {
             GroupName name = group.name();
-            boolean stops = attention.releases(machine, group, from);
+            boolean stops = history.isReleasing(machine, group, from);
             require(
-                    !machine.scripts().runsAny(name) || stops || world.lies(name),
+                    !machine.scripts().runsAny(name) || stops || world.hasUnreliableStatus(name),
                     "%s keeps %s at %s s, in touch with nobody for %s s",
                     machine.name(),
                     name,

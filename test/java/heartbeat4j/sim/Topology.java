@@ -48,7 +48,7 @@ record Topology(Row row, int machines, int witnesses, boolean quorum) {
         return SEEDS_FROM + number * Row.values().length + row.ordinal();
     }
 
-    boolean tiebreaker() {
+    boolean hasTiebreaker() {
         return row == Row.QUORUM && machines == 2;
     }
 }

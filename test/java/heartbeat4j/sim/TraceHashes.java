@@ -22,7 +22,7 @@ final class TraceHashes {
     }
 
     private static String line(long seed) {
-        Simulation.Report report = Simulation.run(seed, Sabotage.NONE, World.UNREAD);
+        Simulation.Report report = Simulation.run(seed, Sabotage.NONE, World.NO_TRANSCRIPT);
         return "%d %016x %d".formatted(seed, report.traceHash(), report.packets());
     }
 }

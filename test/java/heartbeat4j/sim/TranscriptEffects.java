@@ -12,30 +12,30 @@ import java.util.List;
 /** Implements the engine effects that change nothing but the transcript. */
 abstract class TranscriptEffects implements Effects {
     private final World world;
-    private final NodeName teller;
+    private final NodeName nodeName;
 
-    TranscriptEffects(World world, NodeName teller) {
+    TranscriptEffects(World world, NodeName nodeName) {
         this.world = world;
-        this.teller = teller;
+        this.nodeName = nodeName;
     }
 
     @Override
-    public void joined() {}
+    public void onJoined() {}
 
     @Override
-    public void handle(String type, List<Message.Text> fields, String ownState) {
-        world.trace(teller, "handler " + type);
+    public void runHandler(String type, List<Message.Text> fields, String ownState) {
+        world.trace(nodeName, "handler " + type);
     }
 
     @Override
-    public void announce(Notice notice) {
-        String why = notice.because().isEmpty() ? "" : "  (" + notice.because() + ")";
-        world.trace(teller, notice.level().word() + ": " + notice.line() + why);
+    public void log(Notice notice) {
+        String reason = notice.reason().isEmpty() ? "" : "  (" + notice.reason() + ")";
+        world.trace(nodeName, notice.level().word() + ": " + notice.line() + reason);
     }
 
     @Override
-    public void rejected(LinkName link, DropReason reason, String text) {
-        world.trace(teller, "rejected on " + link + ": " + reason);
+    public void onPacketDropped(LinkName link, DropReason reason, String text) {
+        world.trace(nodeName, "rejected on " + link + ": " + reason);
     }
 
     @Override
@@ -44,7 +44,7 @@ abstract class TranscriptEffects implements Effects {
     }
 
     @Override
-    public String load() {
+    public String loadAverage() {
         return "0.00 0.00 0.00 1/100 1";
     }
 }

@@ -20,18 +20,18 @@ final class UnguardedNodes {
         for (Machine absent : world.machines()) {
             if (!present.contains(absent)) {
                 present.stream()
-                        .filter(it -> lastHeardUnarmed(world, it, absent))
+                        .filter(it -> wasLastSeenUnarmed(world, it, absent))
                         .forEach(it -> confirm(it, absent));
             }
         }
-        world.agenda()
-                .in(
+        world.scheduler()
+                .schedule(
                         world.timing().keepalive().toNanos(),
                         () -> confirmWhile(world, present, stillAbsent));
     }
 
     /** A daemon notices a repair at its next feed, which is due within a fraction of deadtime. */
-    private static boolean lastHeardUnarmed(World world, Machine machine, Machine absent) {
+    private static boolean wasLastSeenUnarmed(World world, Machine machine, Machine absent) {
         long deadtime = world.timing().deadtime().toNanos();
         long silence = world.verifier().silence(machine, absent);
         return silence > deadtime
@@ -41,6 +41,6 @@ final class UnguardedNodes {
 
     private static void confirm(Machine by, Machine absent) {
         absent.powerCut();
-        by.order(new OperatorCommand.ConfirmFence(absent.name()));
+        by.submitCommand(new OperatorCommand.ConfirmFence(absent.name()));
     }
 }

@@ -43,7 +43,7 @@ final class VerdictCheck {
         this.world = world;
         this.reception = reception;
         this.history = history;
-        world.agenda().in(SAMPLE_INTERVAL, this::sample);
+        world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
     }
 
     /** Called when a resource starts or stops, so that no recovery falls between two samples. */
@@ -71,30 +71,30 @@ final class VerdictCheck {
                 world.machines().forEach(machine -> requireAlarm(machine, line));
             }
         }
-        world.agenda().in(SAMPLE_INTERVAL, this::sample);
+        world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
     }
 
     private boolean isInStep(Machine machine) {
-        return machine.attentive()
+        return machine.isResponsive()
                 && machine.groups().equals(world.groups())
                 && machine.admin().read().unprobed().isEmpty()
-                && machine.admin().on().isEmpty();
+                && machine.admin().activeSettings().isEmpty();
     }
 
     private boolean isExempt(Group line) {
-        if (world.lies(line.name())) {
+        if (world.hasUnreliableStatus(line.name())) {
             return true;
         }
         boolean monitored = monitors(line).findAny().isPresent();
         for (Machine machine : world.machines()) {
             boolean disabled =
-                    machine.admin().on().stream()
+                    machine.admin().activeSettings().stream()
                             .anyMatch(it -> it.kind() == AdminSetting.Kind.DISABLED);
             boolean heartbeat3 =
                     world.kind(machine.index()) == NodeProgram.Kind.C && machine.daemonRuns();
             if (disabled
                     || heartbeat3
-                    || (!monitored && machine.scripts().diedSince(line.name(), 0))) {
+                    || (!monitored && machine.scripts().hasCrashedSince(line.name(), 0))) {
                 return true;
             }
         }
@@ -128,7 +128,7 @@ final class VerdictCheck {
         StatusDocument document = Verdicts.document(machine).orElseThrow();
         StatusProblems problems = StatusProblems.of(document);
         Verdict ofGroup =
-                problems.about(document, document.group(line.name().text()).orElseThrow())
+                problems.forGroup(document, document.group(line.name().text()).orElseThrow())
                         .verdict();
         require(
                 allInContactSince(since)
@@ -143,9 +143,9 @@ final class VerdictCheck {
     }
 
     private boolean hasRunSince(Machine machine, long since) {
-        return machine.attentive()
-                && machine.bornAt() < since
-                && !history.wasAway(machine, since, world.now());
+        return machine.isResponsive()
+                && machine.generationStartedAt() < since
+                && !history.wasUnresponsive(machine, since, world.now());
     }
 
     private boolean allInContactSince(long since) {
@@ -157,7 +157,7 @@ final class VerdictCheck {
                                                 && world.others(one).stream()
                                                         .noneMatch(
                                                                 other ->
-                                                                        reception.missed(
+                                                                        reception.hasTimedOutSince(
                                                                                 one, other,
                                                                                 since)));
     }

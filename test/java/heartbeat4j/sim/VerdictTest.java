@@ -42,11 +42,11 @@ class VerdictTest {
                     new Random(1),
                     Faults.NONE,
                     EditedCluster.TIMING,
-                    ClusterSetup.ours(Failback.OFF).with(GroupMoves.TOGETHER),
+                    ClusterSetup.heartbeat4jOnly(Failback.OFF).with(GroupMoves.TOGETHER),
                     List.of(WEB),
                     Sabotage.NONE,
                     Method.CRC,
-                    World.UNREAD);
+                    World.NO_TRANSCRIPT);
     private final Machine alice = world.machines().getFirst();
     private final Machine bob = world.machines().getLast();
 
@@ -56,7 +56,7 @@ class VerdictTest {
     }
 
     private void run(long seconds) {
-        world.agenda().runUntil(world.now() + seconds * Time.SECOND);
+        world.scheduler().runUntil(world.now() + seconds * Time.SECOND);
     }
 
     private static List<Code> codes(Machine machine) {
@@ -96,7 +96,7 @@ class VerdictTest {
                                         0)));
         start();
 
-        alice.scripts().takeAway(new ResourceSlot(WEB, 1));
+        alice.scripts().removeWithoutScript(new ResourceSlot(WEB, 1));
         for (int second = 0; second < 100 && !bob.scripts().runsAll(WEB.name()); second++) {
             run(1);
         }
@@ -111,7 +111,8 @@ class VerdictTest {
     @Test
     void removedResourceThatDoesNotStopIsReportedByBothNodes() {
         start();
-        alice.scripts().befall("web", Verb.STOP, new SimulatedScripts.InjectedFailure(100, false));
+        alice.scripts()
+                .injectFailure("web", Verb.STOP, new SimulatedScripts.InjectedFailure(100, false));
 
         world.machines().forEach(it -> it.reload(List.of(World.group("alice", "192.0.2.10"))));
         run(40);
@@ -124,7 +125,7 @@ class VerdictTest {
     void checkRejectsOkWhileAServiceIsDown() {
         start();
 
-        alice.scripts().takeAway(new ResourceSlot(WEB, 1));
+        alice.scripts().removeWithoutScript(new ResourceSlot(WEB, 1));
 
         assertThrows(Violation.class, () -> run(60));
         assertEquals(List.of(), codes(alice));
@@ -137,7 +138,7 @@ class VerdictTest {
 
         bob.input(
                 it ->
-                        it.hostExamined(
+                        it.onHostExamined(
                                 bob.moment(),
                                 new Event.HostExamined(Optional.empty(), Set.of(WEB.name()))));
         run(2);

@@ -23,8 +23,8 @@ final class Verifier {
 
     private final World world;
     private final Acquisitions acquisitions = new Acquisitions();
-    private final ActivityHistory attention;
-    private final Heartbeat3Safety told;
+    private final ActivityHistory history;
+    private final Heartbeat3Safety heartbeat3;
     private final Reception reception;
     private final GuaranteeCheck guarantee;
     private final MoveRateCheck moveRate = new MoveRateCheck();
@@ -32,8 +32,8 @@ final class Verifier {
     private final Liveness liveness;
     private final LeaseSafety lease;
     private final FenceSafety fence;
-    private final StallSafety health;
-    private final DeadInterfaceSafety cables;
+    private final StallSafety stalls;
+    private final DeadInterfaceSafety deadInterfaces;
     private final TiebreakSafety tiebreak;
     private final RoleNotificationSafety roles;
     private final AdminSafety admin;
@@ -44,25 +44,25 @@ final class Verifier {
     Verifier(World world) {
         this.world = world;
         this.reception = new Reception(world);
-        this.told = new Heartbeat3Safety(world);
+        this.heartbeat3 = new Heartbeat3Safety(world);
         this.roles = new RoleNotificationSafety(world);
         this.admin = new AdminSafety(world);
         this.model = new ModelConformance(world);
-        this.attention = new ActivityHistory(world);
-        this.verdicts = new VerdictCheck(world, reception, attention);
+        this.history = new ActivityHistory(world);
+        this.verdicts = new VerdictCheck(world, reception, history);
         this.liveness = new Liveness(world);
         this.lease = new LeaseSafety(world, acquisitions, reception::sinceAlive);
-        this.fence = new FenceSafety(world, attention, reception::sinceAlive);
-        this.health = new StallSafety(world, attention, reception::silence);
-        this.cables = new DeadInterfaceSafety(world, attention, reception::silence);
-        this.tiebreak = new TiebreakSafety(world, attention, reception::silence);
-        this.majority = new MajoritySafety(world, attention, reception::silence);
+        this.fence = new FenceSafety(world, history, reception::sinceAlive);
+        this.stalls = new StallSafety(world, history, reception::silence);
+        this.deadInterfaces = new DeadInterfaceSafety(world, history, reception::silence);
+        this.tiebreak = new TiebreakSafety(world, history, reception::silence);
+        this.majority = new MajoritySafety(world, history, reception::silence);
         this.guarantee =
                 new GuaranteeCheck(
                         world,
                         reception,
-                        attention,
-                        new Heartbeat3Faults(world, acquisitions, told));
+                        history,
+                        new Heartbeat3Faults(world, acquisitions, heartbeat3));
     }
 
     Coverage coverage() {
@@ -70,8 +70,8 @@ final class Verifier {
     }
 
     /** The check of the messages exchanged with a Heartbeat 3 peer. */
-    Heartbeat3Safety told() {
-        return told;
+    Heartbeat3Safety heartbeat3() {
+        return heartbeat3;
     }
 
     /** The check of role notifications. */
@@ -95,12 +95,12 @@ final class Verifier {
         return fence;
     }
 
-    StallSafety health() {
-        return health;
+    StallSafety stalls() {
+        return stalls;
     }
 
-    ActivityHistory attention() {
-        return attention;
+    ActivityHistory history() {
+        return history;
     }
 
     /** Passes every operation from now on to the consumer. */
@@ -110,52 +110,52 @@ final class Verifier {
 
     // ---- events ----
 
-    void performed(Operation operation) {
+    void onOperation(Operation operation) {
         observer.accept(operation);
     }
 
     /** A new heartbeat was sent. */
-    void sent(Machine from, long heartbeat) {
-        reception.sent(from, heartbeat);
+    void onHeartbeatSent(Machine from, long heartbeat) {
+        reception.onHeartbeatSent(from, heartbeat);
     }
 
     /** A heartbeat reached a daemon. */
-    void heard(Machine by, int from, long heartbeat) {
-        reception.heard(by, world.machines().get(from), heartbeat);
+    void onHeartbeatReceived(Machine by, int from, long heartbeat) {
+        reception.onHeartbeatReceived(by, world.machines().get(from), heartbeat);
     }
 
-    void daemonStarted(Machine machine) {
-        reception.daemonStarted(machine);
-        attention.daemonStarted(machine);
-        attention.look(machine);
+    void onDaemonStarted(Machine machine) {
+        reception.onDaemonStarted(machine);
+        history.onDaemonStarted(machine);
+        history.recordDaemonState(machine);
         world.trace(machine.name(), "daemon starts");
     }
 
-    void launched(
-            Machine machine, GroupName group, ResourceSlot place, Verb verb, boolean onlyOne) {
-        int index = place.index();
+    void onScriptLaunched(
+            Machine machine, GroupName group, ResourceSlot slot, Verb verb, boolean onlyOne) {
+        int index = slot.index();
         require(onlyOne, "%s: two scripts of %s at once", machine.name(), group);
-        if (!repairs(machine, group)) {
-            acquisitions.launched(
+        if (!isRestoringAddress(machine, group)) {
+            acquisitions.onScriptLaunched(
                     Acquisitions.key(machine, group),
                     world.now(),
                     index,
                     verb,
                     () -> silences(machine));
         }
-        majority.launched(machine, group, verb);
-        admin.launched(machine, group, place, verb);
+        majority.onScriptLaunched(machine, group, verb);
+        admin.onScriptLaunched(machine, group, slot, verb);
         if (verb == Verb.START) {
-            guarantee.starts(machine, place);
-            moveRate.starts(machine, place, world.now());
+            guarantee.onStartLaunched(machine, slot);
+            moveRate.onStartLaunched(machine, slot, world.now());
         }
-        if (verb == Verb.START && honest(group)) {
+        if (verb == Verb.START && hasReliableStatus(group)) {
             for (int i = 0; i < index; i++) {
-                ResourceSlot left = new ResourceSlot(place.line(), i);
+                ResourceSlot left = new ResourceSlot(slot.line(), i);
                 boolean lost =
-                        machine.scripts().died(left)
-                                || machine.leases().tookAway(left)
-                                || together(machine, place.line(), i, index);
+                        machine.scripts().hasCrashed(left)
+                                || machine.leases().wasRemoved(left)
+                                || areAddedInParallel(machine, slot.line(), i, index);
                 require(
                         lost || machine.scripts().runs(left),
                         "%s: starts number %d of %s before number %d runs",
@@ -166,68 +166,69 @@ final class Verifier {
             }
         }
 
-        tiebreak.launched(machine, group, verb);
-        attention.launched(machine, group, place, verb);
+        tiebreak.onScriptLaunched(machine, group, verb);
+        history.onScriptLaunched(machine, group, slot, verb);
     }
 
     /** Unlike other scripts, this check excuses no delay and begins no acquisition. */
-    void strayCheckLaunched(Machine machine, ResourceSlot place, boolean onlyOne) {
-        require(onlyOne, "%s: two scripts of %s at once", machine.name(), place.group());
-        admin.launched(machine, place.group(), place, Verb.STATUS);
+    void onStrayCheckLaunched(Machine machine, ResourceSlot slot, boolean onlyOne) {
+        require(onlyOne, "%s: two scripts of %s at once", machine.name(), slot.group());
+        admin.onScriptLaunched(machine, slot.group(), slot, Verb.STATUS);
     }
 
     /** Whether all resources in that index range are built-in addresses, added in parallel. */
-    private boolean together(Machine machine, Group line, int from, int to) {
+    private boolean areAddedInParallel(Machine machine, Group line, int from, int to) {
         return IntStream.rangeClosed(from, to)
-                .allMatch(i -> world.builtIn(machine, line.resources().get(i)));
+                .allMatch(i -> world.isBuiltIn(machine, line.resources().get(i)));
     }
 
     /** Whether the daemon is restoring a lost address of a group that it has already acquired. */
-    private boolean repairs(Machine machine, GroupName group) {
+    private boolean isRestoringAddress(Machine machine, GroupName group) {
         String key = Acquisitions.key(machine, group);
-        return machine.leases().tookAwayAny(group)
-                && acquisitions.began(key) > machine.startedAt()
-                && !attention.stopping(machine, group);
+        return machine.leases().hasLostAny(group)
+                && acquisitions.beganAt(key) > machine.startedAt()
+                && !history.isStoppingGroup(machine, group);
     }
 
     private long[] silences(Machine by) {
         return world.machines().stream().mapToLong(of -> reception.sinceAlive(by, of)).toArray();
     }
 
-    void flipped(Machine machine, ResourceSlot place, boolean on) {
-        GroupName group = place.group();
-        int index = place.index();
+    void onResourceChanged(Machine machine, ResourceSlot slot, boolean on) {
+        GroupName group = slot.group();
+        int index = slot.index();
         world.trace(machine.name(), group + "[" + index + "] " + (on ? "runs" : "stopped"));
         verdicts.resourcesChanged();
         if (!on) {
-            attention.stopped(machine, place);
+            history.onResourceStopped(machine, slot);
             return;
         }
         for (Machine other : world.machines()) {
-            if (other != machine && answers(other, place)) {
+            if (other != machine && answers(other, slot)) {
 
                 // Without a carrier, a host answers neither ARP probes nor clients.
-                if (reach(machine, other, group)) {
-                    lease.overlaps(machine, other, place);
+                if (bothHaveCarrier(machine, other, group)) {
+                    lease.onOverlap(machine, other, slot);
                 }
             }
         }
     }
 
     /** Whether both machines have a carrier on the interface of the group's addresses. */
-    private boolean reach(Machine one, Machine other, GroupName group) {
-        return world.checks().cutOff(one, group) == 0 && world.checks().cutOff(other, group) == 0;
+    private boolean bothHaveCarrier(Machine one, Machine other, GroupName group) {
+        return world.checks().interfaceDownNanos(one, group) == 0
+                && world.checks().interfaceDownNanos(other, group) == 0;
     }
 
     /** A suspended machine answers for no leased address, and removes it when it wakes up. */
-    private boolean answers(Machine machine, ResourceSlot place) {
-        boolean sleeps = machine.suspended() && machine.leases().inForce();
-        return machine.scripts().runs(place) && !(sleeps && place.address());
+    private boolean answers(Machine machine, ResourceSlot slot) {
+        boolean sleeps = machine.isSuspended() && machine.leases().isInForce();
+        return machine.scripts().runs(slot) && !(sleeps && slot.isAddress());
     }
 
     /** Nodes are not blamed for the consequences of a status script that lies. */
-    private boolean honest(GroupName group) {
-        return !world.lies(group);
+    private boolean hasReliableStatus(GroupName group) {
+        return !world.hasUnreliableStatus(group);
     }
 
     /**
@@ -235,8 +236,8 @@ final class Verifier {
      *
      * @param present the machines that should run everything; the others run nothing
      */
-    Optional<String> missing(List<Machine> present) {
-        return liveness.missing(present).or(roles::wrong);
+    Optional<String> unmetCondition(List<Machine> present) {
+        return liveness.unmetCondition(present).or(roles::findMismatch);
     }
 
     /** The time since a heartbeat of the peer last reached that machine's daemon. */
@@ -253,7 +254,7 @@ final class Verifier {
     void audit() {
         world.machines().forEach(majority::audit);
         world.machines().forEach(tiebreak::audit);
-        world.machines().forEach(cables::audit);
+        world.machines().forEach(deadInterfaces::audit);
     }
 
     static void require(boolean holds, String format, Object... values) {

@@ -38,7 +38,7 @@ class VerifierTest {
     private long beats;
 
     private static World world(int witnesses) {
-        ClusterSetup cast =
+        ClusterSetup clusterSetup =
                 new ClusterSetup(
                         Collections.nCopies(3, NodeProgram.Kind.PUPPET),
                         Collections.nCopies(3, Failback.ON),
@@ -49,17 +49,17 @@ class VerifierTest {
                 new Random(1),
                 Faults.NONE,
                 TIMING,
-                cast,
+                clusterSetup,
                 List.of(WEB),
                 Sabotage.NONE,
                 Method.CRC,
-                World.UNREAD);
+                World.NO_TRANSCRIPT);
     }
 
     @BeforeEach
     void allAreUpAndAliceRunsTheGroup() {
         begin(world);
-        acquires(alice);
+        acquire(alice);
     }
 
     private void begin(World begun) {
@@ -68,7 +68,7 @@ class VerifierTest {
         bob = world.machines().get(1);
         carol = world.machines().get(2);
         world.machines().forEach(Machine::start);
-        passes(1, alice, bob, carol);
+        runFor(1, alice, bob, carol);
     }
 
     // ---- one owner ----
@@ -76,70 +76,70 @@ class VerifierTest {
     @Test
     void deadOwnersGroupMoves() {
         alice.powerCut();
-        passes(9, bob, carol);
+        runFor(9, bob, carol);
 
-        assertDoesNotThrow(() -> acquires(bob));
+        assertDoesNotThrow(() -> acquire(bob));
     }
 
     @Test
     void startWhileTheOwnerIsReachableFails() {
-        passes(2, alice, bob, carol);
+        runFor(2, alice, bob, carol);
 
-        found("while it is active on alice", () -> acquires(bob));
+        assertViolation("while it is active on alice", () -> acquire(bob));
     }
 
     /** The owner has lost its majority and does not give way. */
     @Test
     void startWhileAnUnreachableOwnerKeepsRunningFails() {
-        passes(9, bob, carol);
+        runFor(9, bob, carol);
 
-        found("while it is active on alice", () -> acquires(bob));
+        assertViolation("while it is active on alice", () -> acquire(bob));
     }
 
     @Test
     void startWhileAnUnreachableOwnerIsStillStoppingPasses() {
-        launches(alice, Verb.STOP);
-        passes(9, bob, carol);
-        world.verifier().sent(alice, ++beats);
+        launchScript(alice, Verb.STOP);
+        runFor(9, bob, carol);
+        world.verifier().onHeartbeatSent(alice, ++beats);
 
-        assertDoesNotThrow(() -> acquires(bob));
+        assertDoesNotThrow(() -> acquire(bob));
     }
 
     @Test
     void startJustAfterTheOwnersStopBeganFails() {
-        passes(7, bob, carol);
-        launches(alice, Verb.STOP);
-        passes(2, bob, carol);
-        world.verifier().sent(alice, ++beats);
+        runFor(7, bob, carol);
+        launchScript(alice, Verb.STOP);
+        runFor(2, bob, carol);
+        world.verifier().onHeartbeatSent(alice, ++beats);
 
-        found("while it is active on alice", () -> acquires(bob));
+        assertViolation("while it is active on alice", () -> acquire(bob));
     }
 
     @Test
     void startWhileAStoppingOwnerSendsNoHeartbeatsFails() {
-        launches(alice, Verb.STOP);
-        passes(9, bob, carol);
+        launchScript(alice, Verb.STOP);
+        runFor(9, bob, carol);
 
-        found("while it is active on alice", () -> acquires(bob));
+        assertViolation("while it is active on alice", () -> acquire(bob));
     }
 
     @Test
     void withAFenceDeviceStartWhileTheOwnerHangsFails() {
         world.installFences(
-                SimulatedFences.Quality.drawn(new Random(1), Time.SECOND), new Random(1));
+                SimulatedFences.Quality.draw(new Random(1), Time.SECOND), new Random(1));
         alice.freeze();
-        passes(9, bob, carol);
+        runFor(9, bob, carol);
 
-        found("row FENCING", () -> acquires(bob));
+        assertViolation("row FENCING", () -> acquire(bob));
     }
 
     @Test
     void withAWatchdogStartWhileTheOwnerHangsFails() {
         world.setSelfFence(true);
         alice.pause();
-        passes(9, bob, carol);
+        runFor(9, bob, carol);
 
-        found("row WATCHDOG", () -> acquires(bob));
+        assertViolation("row WATCHDOG", () -> acquire(bob));
     }
 
     @Test
@@ -147,11 +147,11 @@ class VerifierTest {
         Group renamed = World.group("alice", "mail", "web");
         bob.reload(List.of(renamed));
 
-        found(
+        assertViolation(
                 "bob starts web",
                 () ->
                         world.verifier()
-                                .launched(
+                                .onScriptLaunched(
                                         bob,
                                         renamed.name(),
                                         new ResourceSlot(renamed, 1),
@@ -162,50 +162,50 @@ class VerifierTest {
     @Test
     void overlapThatOutlastsItsCauseFails() {
         alice.pause();
-        passes(9, bob, carol);
-        acquires(bob);
+        runFor(9, bob, carol);
+        acquire(bob);
         alice.resume();
 
-        found("neither stops it", () -> passes(20, alice, bob, carol));
+        assertViolation("neither stops it", () -> runFor(20, alice, bob, carol));
     }
 
     @Test
     void startWhileTheOwnerIsStalledPasses() {
         alice.pause();
-        passes(9, bob, carol);
+        runFor(9, bob, carol);
 
-        assertDoesNotThrow(() -> acquires(bob));
+        assertDoesNotThrow(() -> acquire(bob));
     }
 
     /** The daemon resumed within deadtime, and mistook its queued packets for fresh ones. */
     @Test
     void startAfterAStalledOwnerHasResumedFails() {
         alice.pause();
-        passes(4, bob, carol);
+        runFor(4, bob, carol);
         alice.resume();
-        passes(5, bob, carol);
+        runFor(5, bob, carol);
 
-        found("while it is active on alice", () -> acquires(bob));
+        assertViolation("while it is active on alice", () -> acquire(bob));
     }
 
     @Test
     void startWhileACrashedDaemonsResourceRunsPasses() {
         alice.crashDaemon();
-        passes(6, bob, carol);
+        runFor(6, bob, carol);
         alice.start();
-        passes(3, bob, carol);
+        runFor(3, bob, carol);
 
-        assertDoesNotThrow(() -> acquires(bob));
+        assertDoesNotThrow(() -> acquire(bob));
     }
 
     @Test
     void startWhileARestartedOwnerIsReachableFails() {
         alice.crashDaemon();
-        passes(3, bob, carol);
+        runFor(3, bob, carol);
         alice.start();
-        passes(2, alice, bob, carol);
+        runFor(2, alice, bob, carol);
 
-        found("while it is active on alice", () -> acquires(bob));
+        assertViolation("while it is active on alice", () -> acquire(bob));
     }
 
     // ---- majorities ----
@@ -213,33 +213,33 @@ class VerifierTest {
     @Test
     void startWithoutAMajorityFails() {
         alice.powerCut();
-        passes(11, bob);
+        runFor(11, bob);
 
-        found("has heard only 0 of 2", () -> acquires(bob));
+        assertViolation("has heard only 0 of 2", () -> acquire(bob));
     }
 
     @Test
     void restartedNodeWithoutHeartbeatsHasNoMajority() {
         alice.powerCut();
-        passes(3, bob, carol);
+        runFor(3, bob, carol);
         bob.crashDaemon();
         bob.start();
 
-        found("has heard only 0 of 2", () -> acquires(bob));
+        assertViolation("has heard only 0 of 2", () -> acquire(bob));
     }
 
     @Test
     void ownerThatKeepsItsGroupsWithoutAMajorityFails() {
-        passes(11, bob, carol);
+        runFor(11, bob, carol);
 
-        found("alice keeps web", () -> world.verifier().audit());
+        assertViolation("alice keeps web", () -> world.verifier().audit());
     }
 
     @Test
     void ownerThatStopsAfterLosingItsMajorityPasses() {
-        passes(5, bob, carol);
-        launches(alice, Verb.STOP);
-        passes(6, bob, carol);
+        runFor(5, bob, carol);
+        launchScript(alice, Verb.STOP);
+        runFor(6, bob, carol);
 
         assertDoesNotThrow(() -> world.verifier().audit());
     }
@@ -248,44 +248,45 @@ class VerifierTest {
     void startOnAWitnessFails() {
         begin(world(1));
 
-        found("carol is a witness", () -> acquires(carol));
+        assertViolation("carol is a witness", () -> acquire(carol));
     }
 
     // ---- helpers ----
 
     /** Advances time; the given machines exchange a heartbeat every second. */
-    private void passes(int seconds, Machine... together) {
+    private void runFor(int seconds, Machine... together) {
         for (int i = 0; i < seconds; i++) {
-            world.agenda().runUntil(world.now() + Time.SECOND);
+            world.scheduler().runUntil(world.now() + Time.SECOND);
             for (Machine from : together) {
                 beats++;
                 for (Machine to : together) {
                     if (to != from) {
-                        world.verifier().heard(to, from.index(), beats);
+                        world.verifier().onHeartbeatReceived(to, from.index(), beats);
                     }
                 }
             }
         }
     }
 
-    private void acquires(Machine machine) {
-        launches(machine, Verb.STATUS);
-        ends(machine);
-        launches(machine, Verb.START);
-        machine.scripts().repair(WEB.name());
-        ends(machine);
+    private void acquire(Machine machine) {
+        launchScript(machine, Verb.STATUS);
+        endScript(machine);
+        launchScript(machine, Verb.START);
+        machine.scripts().startGroupByHand(WEB.name());
+        endScript(machine);
     }
 
-    private void launches(Machine machine, Verb verb) {
-        world.verifier().launched(machine, WEB.name(), new ResourceSlot(WEB, 0), verb, true);
+    private void launchScript(Machine machine, Verb verb) {
+        world.verifier()
+                .onScriptLaunched(machine, WEB.name(), new ResourceSlot(WEB, 0), verb, true);
     }
 
-    private void ends(Machine machine) {
-        world.verifier().attention().ended(machine, new GroupName("web"));
+    private void endScript(Machine machine) {
+        world.verifier().history().onScriptEnded(machine, new GroupName("web"));
     }
 
-    private static void found(String words, Runnable what) {
-        Violation violation = assertThrows(Violation.class, what::run);
-        assertTrue(violation.getMessage().contains(words), violation.getMessage());
+    private static void assertViolation(String expected, Runnable task) {
+        Violation violation = assertThrows(Violation.class, task::run);
+        assertTrue(violation.getMessage().contains(expected), violation.getMessage());
     }
 }

@@ -33,7 +33,7 @@ class WarmUpTest {
                     new Random(1),
                     Faults.NONE,
                     TIMING,
-                    ClusterSetup.ours(Failback.OFF),
+                    ClusterSetup.heartbeat4jOnly(Failback.OFF),
                     List.of(World.group("alice", "web")),
                     Sabotage.NONE,
                     Method.CRC,
@@ -42,9 +42,9 @@ class WarmUpTest {
     private final Machine bob = world.machines().getLast();
 
     @BeforeEach
-    void bothStart() {
+    void startBothNodes() {
         world.machines().forEach(Machine::start);
-        pass(500);
+        runFor(500);
         assertTrue(alice.scripts().runsAll(WEB));
     }
 
@@ -59,14 +59,14 @@ class WarmUpTest {
     @Test
     void startingDaemonThatDiesIsReplacedAfterTheLongerDeadtime() {
         alice.powerCut();
-        pass(300);
+        runFor(300);
 
         assertTrue(bob.scripts().runsAll(WEB));
     }
 
     @Test
     void afterTheWarmUpTheConfiguredDeadtimeApplies() {
-        pass(3000);
+        runFor(3000);
         stallAlice(100);
 
         assertEquals(2, deaths().size(), deaths()::toString);
@@ -75,9 +75,9 @@ class WarmUpTest {
 
     private void stallAlice(long millis) {
         alice.pause();
-        pass(millis);
+        runFor(millis);
         alice.resume();
-        pass(500);
+        runFor(500);
     }
 
     private List<String> deaths() {
@@ -86,7 +86,7 @@ class WarmUpTest {
                 .toList();
     }
 
-    private void pass(long millis) {
-        world.agenda().runUntil(world.now() + millis * Time.MILLISECOND);
+    private void runFor(long millis) {
+        world.scheduler().runUntil(world.now() + millis * Time.MILLISECOND);
     }
 }

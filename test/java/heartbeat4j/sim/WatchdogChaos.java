@@ -19,14 +19,14 @@ final class WatchdogChaos {
 
     void begin() {
         if (random.nextInt(ONE_IN) == 0 && Row.of(world) == Row.WATCHDOG) {
-            world.agenda().nowAndThen(random, 5 * deadtime(), () -> !healed, this::fail);
+            world.scheduler().repeatRandomly(random, 5 * deadtime(), () -> !healed, this::fail);
         }
     }
 
     private void fail() {
         List<Machine> owners =
                 world.machines().stream()
-                        .filter(it -> it.watchdog().running() && !it.scripts().active().isEmpty())
+                        .filter(it -> it.watchdog().isRunning() && !it.scripts().active().isEmpty())
                         .toList();
         if (owners.isEmpty()) {
             return;
@@ -35,7 +35,8 @@ final class WatchdogChaos {
         boolean stillResets = random.nextBoolean();
         world.trace(owner.name(), "WATCHDOG FAILS, and " + (stillResets ? "expires" : "stops"));
         owner.watchdog().failWhileArmed(stillResets);
-        world.agenda().in(random.nextLong(6 * deadtime()), () -> owner.watchdog().setBroken(false));
+        world.scheduler()
+                .schedule(random.nextLong(6 * deadtime()), () -> owner.watchdog().setBroken(false));
     }
 
     void heal() {

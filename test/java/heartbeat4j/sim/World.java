@@ -42,14 +42,14 @@ import java.util.function.Consumer;
  */
 final class World {
     /** The transcript consumer that discards everything, so that no lines are formatted. */
-    static final Consumer<String> UNREAD = _ -> {};
+    static final Consumer<String> NO_TRANSCRIPT = _ -> {};
 
     private static final long WALL_START = 1_800_000_000L;
-    private static final EncodingOptions SENDING =
+    private static final EncodingOptions ENCODING_OPTIONS =
             new EncodingOptions(false, EncodingOptions.DEFAULT.compression(), 2048, false);
     private static final byte[] SECRET = "simulated".getBytes(StandardCharsets.US_ASCII);
 
-    private final SimulatedScheduler agenda = new SimulatedScheduler();
+    private final SimulatedScheduler scheduler = new SimulatedScheduler();
     private final Keyring keyring;
     private final List<Machine> machines = new ArrayList<>();
     private final List<NodeName> names;
@@ -61,15 +61,15 @@ final class World {
     private final Sabotage sabotage;
     private PlacementFactory placement = PlacementFactory.STANDARD;
     private final Timing timing;
-    private final ClusterSetup cast;
-    private final TreeSet<GroupName> liars = new TreeSet<>();
+    private final ClusterSetup clusterSetup;
+    private final TreeSet<GroupName> unreliableStatusGroups = new TreeSet<>();
     private final Consumer<String> transcript;
     private SimulatedPings pings = new SimulatedPings(this, List.of(), false);
     private Consumer<Machine> whenExited = _ -> {};
     private Consumer<Machine> whenFenced = _ -> {};
     private Optional<SimulatedFences> fences = Optional.empty();
     private AddressLease lease = new AddressLease.Auto();
-    private boolean asks = true;
+    private boolean probesAddresses = true;
     private FlapLimit flaps = FlapLimit.OFF;
     private ScriptLimits limits =
             new ScriptLimits(
@@ -82,7 +82,7 @@ final class World {
     private SimulatedChecks checks = new SimulatedChecks(this, HealthRules.NONE, Time.SECOND);
     private long traceHash = 0xcbf29ce484222325L;
     private final long seed;
-    private long lives;
+    private long processCount;
     private long heartbeats;
     private long packets;
     private Optional<Random> versions = Optional.empty();
@@ -93,32 +93,33 @@ final class World {
             Random random,
             Faults faults,
             Timing timing,
-            ClusterSetup cast,
+            ClusterSetup clusterSetup,
             List<Group> groups,
             Sabotage sabotage,
             Method method,
             Consumer<String> transcript) {
         this.keyring =
-                Keyring.of(1, List.of(Key.of(1, method, method.keyed() ? SECRET : new byte[0])));
+                Keyring.of(
+                        1, List.of(Key.of(1, method, method.needsSecret() ? SECRET : new byte[0])));
         this.faults = faults;
         this.timing = timing;
-        this.cast = cast;
-        this.moves = new GroupMoves[cast.size()];
-        Arrays.fill(moves, cast.moves());
-        this.names = cast.names();
+        this.clusterSetup = clusterSetup;
+        this.moves = new GroupMoves[clusterSetup.size()];
+        Arrays.fill(moves, clusterSetup.moves());
+        this.names = clusterSetup.names();
         setGroups(groups);
         this.sabotage = sabotage;
         this.transcript = transcript;
         this.verifier = new Verifier(this);
         this.network = new SimulatedNetwork(this, faults, new Random(random.nextLong()));
         if (faults.scriptLies() > 0) {
-            liars.add(groups.get(random.nextInt(groups.size())).name());
+            unreliableStatusGroups.add(groups.get(random.nextInt(groups.size())).name());
         }
         for (int i = 0; i < names.size(); i++) {
             Random own = new Random(random.nextLong());
             machines.add(new Machine(this, i, names.get(i), faults, own));
         }
-        this.seed = cast.mixed() ? random.nextLong() : 0;
+        this.seed = clusterSetup.hasHeartbeat3() ? random.nextLong() : 0;
     }
 
     /** A line of haresources: its nodes, separated by commas, and its resources. */
@@ -128,7 +129,7 @@ final class World {
         return new Group(new GroupName(resources[0]), order, parsed);
     }
 
-    EngineConfig setup(int index) {
+    EngineConfig engineConfig(int index) {
         Timing own = machines.get(index).watchdog().timing();
         if (sabotage == Sabotage.DEADTIME_IS_HALVED) {
             own =
@@ -151,7 +152,7 @@ final class World {
                         links,
                         machines.get(index).groups(),
                         own,
-                        cast.failbacks().get(index),
+                        clusterSetup.failbacks().get(index),
                         limits,
                         1,
                         pings.policy(own.deadtime()),
@@ -159,24 +160,29 @@ final class World {
                         file.filter(it -> !it.fenceDevice()).isPresent()
                                 ? FenceRules.NONE
                                 : fenceRules(),
-                        sabotage == Sabotage.LEASE_IS_NOT_AWAITED && longLease().isPresent()
+                        sabotage == Sabotage.LEASE_IS_NOT_AWAITED && fixedLeaseSeconds().isPresent()
                                 ? new AddressLease.Fixed(1)
                                 : lease,
                         sabotage == Sabotage.MOVES_ARE_NOT_COUNTED ? FlapLimit.OFF : flaps,
                         sabotage == Sabotage.TIEBREAKER_IS_NOT_ASKED ? Tiebreaker.NONE : tiebreaker,
                         sabotage == Sabotage.POINTS_ARE_IGNORED ? HealthRules.NONE : checks.rules(),
-                        asks,
+                        probesAddresses,
                         moves[index]);
         return new EngineConfig(
-                policy, addressPolicy(), keyring, SENDING, new NodeUuid(index + 1, 7), placement);
+                policy,
+                addressPolicy(),
+                keyring,
+                ENCODING_OPTIONS,
+                new NodeUuid(index + 1, 7),
+                placement);
     }
 
     private Quorum quorum(int index) {
-        boolean required = cast.quorum() && sabotage != Sabotage.MINORITY_MAY_OWN;
+        boolean required = clusterSetup.quorum() && sabotage != Sabotage.MINORITY_MAY_OWN;
         return new Quorum(
                 required,
-                names.subList(names.size() - cast.witnesses(), names.size()),
-                machines.get(index).watchdog().configured());
+                names.subList(names.size() - clusterSetup.witnesses(), names.size()),
+                machines.get(index).watchdog().isConfigured());
     }
 
     /** Sets the guarantee to check where the machines have files of their own: the weakest. */
@@ -194,7 +200,7 @@ final class World {
     }
 
     /** Configures ping nodes before any daemon starts; in legacy mode ipfail does nothing. */
-    void watch(String... pingNodes) {
+    void setPingNodes(String... pingNodes) {
         List<NodeName> watched = Arrays.stream(pingNodes).map(NodeName::of).toList();
         pings =
                 new SimulatedPings(
@@ -207,7 +213,7 @@ final class World {
 
     /** The first node's auto_failback; only a mixed pair can have different settings. */
     Failback failback() {
-        return cast.failbacks().getFirst();
+        return clusterSetup.failbacks().getFirst();
     }
 
     private FenceRules fenceRules() {
@@ -225,30 +231,30 @@ final class World {
     }
 
     /** Sets whether heartbeat4j sends ARP probes; called before any daemon starts. */
-    void setAsks(boolean ordered) {
-        asks = ordered && !sabotage.hiddenByQuestions();
+    void setProbesAddresses(boolean ordered) {
+        probesAddresses = ordered && !sabotage.isMaskedByProbes();
     }
 
     /** The defaults of ha.cf. */
     private AddressPolicy addressPolicy() {
-        boolean probes = asks && sabotage != Sabotage.ADDRESSES_ARE_TAKEN_UNASKED;
+        boolean probes = probesAddresses && sabotage != Sabotage.ADDRESSES_ARE_TAKEN_UNASKED;
         Duration probe = Duration.ofMillis(Math.min(200, timing.deadtime().toMillis() * 2 / 5));
         return new AddressPolicy(Optional.of(probe).filter(_ -> probes), false, false);
     }
 
     /** Whether the machine's daemon adds, queries and removes the resource without a script. */
-    boolean builtIn(Machine machine, Resource resource) {
+    boolean isBuiltIn(Machine machine, Resource resource) {
         return kind(machine.index()) == NodeProgram.Kind.OURS && resource.script().equals("IPaddr");
     }
 
     /** Makes each daemon start pick this release or an earlier one at random. */
-    void exchangePrograms(Random random) {
+    void randomizeReleases(Random random) {
         versions = Optional.of(random);
     }
 
     /** Selects the release of the next daemon: this one, or one with the Heartbeat 3 protocol. */
     void install(Machine machine, boolean current) {
-        moves[machine.index()] = current ? cast.moves() : GroupMoves.AS_HEARTBEAT;
+        moves[machine.index()] = current ? clusterSetup.moves() : GroupMoves.AS_HEARTBEAT;
     }
 
     /** Called before each daemon start; picks its release if releases vary. */
@@ -257,13 +263,17 @@ final class World {
     }
 
     /** Whether some node uses, or may have used, the Heartbeat 3 protocol of resource sets. */
-    boolean bySides() {
-        return cast.mixed() || versions.isPresent() || cast.moves() == GroupMoves.AS_HEARTBEAT;
+    boolean mayUseHeartbeat3Protocol() {
+        return clusterSetup.hasHeartbeat3()
+                || versions.isPresent()
+                || clusterSetup.moves() == GroupMoves.AS_HEARTBEAT;
     }
 
     /** Whether each group moves independently, even in a pair. */
-    boolean groupwise() {
-        return !cast.mixed() && moves[0] == GroupMoves.ALONE && moves[1] == GroupMoves.ALONE;
+    boolean movesGroupsAlone() {
+        return !clusterSetup.hasHeartbeat3()
+                && moves[0] == GroupMoves.ALONE
+                && moves[1] == GroupMoves.ALONE;
     }
 
     /** Sets flap damping; called before any daemon starts. */
@@ -285,7 +295,7 @@ final class World {
     }
 
     /** Configures health checks; called before any daemon starts. */
-    void watch(HealthRules rules, long interval) {
+    void setHealthChecks(HealthRules rules, long interval) {
         checks = new SimulatedChecks(this, rules, interval);
         checks.begin();
     }
@@ -304,12 +314,12 @@ final class World {
     }
 
     /** How long a node that reaches neither its peer nor a tie-breaker may keep its groups. */
-    long hold() {
-        return setup(0).policy().tiebreakHold().toNanos();
+    long tiebreakHoldNanos() {
+        return engineConfig(0).policy().tiebreakHold().toNanos();
     }
 
     /** The lease in seconds, if ha.cf sets a fixed one. */
-    OptionalInt longLease() {
+    OptionalInt fixedLeaseSeconds() {
         return lease instanceof AddressLease.Fixed(int seconds)
                 ? OptionalInt.of(seconds)
                 : OptionalInt.empty();
@@ -323,20 +333,20 @@ final class World {
         whenFenced = what;
     }
 
-    void fenced(Machine machine) {
+    void onFenced(Machine machine) {
         whenFenced.accept(machine);
     }
 
     Forger forger() {
-        return new Forger(keyring, SENDING);
+        return new Forger(keyring, ENCODING_OPTIONS);
     }
 
-    SimulatedScheduler agenda() {
-        return agenda;
+    SimulatedScheduler scheduler() {
+        return scheduler;
     }
 
     long now() {
-        return agenda.now();
+        return scheduler.now();
     }
 
     long wallSeconds() {
@@ -382,13 +392,13 @@ final class World {
      * starts at its only node. Lines with a common address all follow the one whose node has the
      * lowest name.
      */
-    List<Machine> order(Group line) {
+    List<Machine> eligibleOwners(Group line) {
         Group group = leader(line);
         List<Machine> order = new ArrayList<>(group.order().stream().map(this::machine).toList());
         for (int i = 1; i < machines.size() && group.order().size() == 1; i++) {
             order.add(machines.get((order.getFirst().index() + i) % machines.size()));
         }
-        order.removeIf(machine -> cast.witness(machine.index()));
+        order.removeIf(machine -> clusterSetup.isWitness(machine.index()));
         return order;
     }
 
@@ -403,7 +413,7 @@ final class World {
     private static boolean shareAnAddress(Group one, Group other) {
         return one.resources().stream()
                 .filter(it -> it.script().equals("IPaddr"))
-                .anyMatch(it -> other.resources().stream().anyMatch(it::same));
+                .anyMatch(it -> other.resources().stream().anyMatch(it::isSameAs));
     }
 
     Group group(GroupName name) {
@@ -436,12 +446,12 @@ final class World {
         return sabotage;
     }
 
-    ClusterSetup cast() {
-        return cast;
+    ClusterSetup clusterSetup() {
+        return clusterSetup;
     }
 
     NodeProgram.Kind kind(int index) {
-        return cast.kinds().get(index);
+        return clusterSetup.kinds().get(index);
     }
 
     Timing timing() {
@@ -457,27 +467,27 @@ final class World {
     }
 
     /** Whether the group's status script never reports "running", like many a home-made one. */
-    boolean lies(GroupName group) {
-        return liars.contains(group);
+    boolean hasUnreliableStatus(GroupName group) {
+        return unreliableStatusGroups.contains(group);
     }
 
-    void tellTheTruth() {
-        liars.clear();
+    void repairStatusScripts() {
+        unreliableStatusGroups.clear();
     }
 
     long nextHeartbeat(Machine from) {
         heartbeats++;
-        verifier.sent(from, heartbeats);
+        verifier.onHeartbeatSent(from, heartbeats);
         return heartbeats;
     }
 
     /** The random seed for one daemon process. */
-    long seedOf(long life) {
-        return seed + life;
+    long seedOf(long processId) {
+        return seed + processId;
     }
 
-    long nextLife() {
-        return ++lives;
+    long nextProcessId() {
+        return ++processCount;
     }
 
     void countPacket() {
@@ -488,16 +498,16 @@ final class World {
         return packets;
     }
 
-    void arrive(int from, int to, int link, byte[] packet, long heartbeat) {
+    void deliver(int from, int to, int link, byte[] packet, long heartbeat) {
         hash(now() * 31 + from * 7L + to);
-        machines.get(to).packet(from, link, packet, heartbeat);
+        machines.get(to).receivePacket(from, link, packet, heartbeat);
     }
 
     void whenExited(Consumer<Machine> what) {
         whenExited = what;
     }
 
-    void exited(Machine machine) {
+    void onDaemonExited(Machine machine) {
         whenExited.accept(machine);
     }
 
@@ -508,7 +518,7 @@ final class World {
             hash(what.charAt(i));
         }
         hash(now());
-        if (transcript != UNREAD) {
+        if (transcript != NO_TRANSCRIPT) {
             transcript.accept(Time.text(now()) + " " + who + ": " + what);
         }
     }

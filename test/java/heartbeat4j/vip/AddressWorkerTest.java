@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 class AddressWorkerTest {
-    /** An answer takes microseconds. */
+    /** A generous timeout; a reply normally takes microseconds. */
     private static final int SECONDS_MAX = 60;
 
     private static final AddressResource ADDRESS =
@@ -29,9 +29,9 @@ class AddressWorkerTest {
 
     private final BlockingQueue<AddressActions.Answer> answers = new LinkedBlockingQueue<>();
     private final AtomicInteger opened = new AtomicInteger();
-    private final AddressWorker desk = new AddressWorker(this::open, () -> {});
+    private final AddressWorker worker = new AddressWorker(this::open, () -> {});
 
-    /** The first two times it goes wrong, in both ways that there are. */
+    /** Fails first with an I/O error, then with a runtime exception, and succeeds afterwards. */
     private Netlink open() throws IOException {
         switch (opened.incrementAndGet()) {
             case 1 -> throw new IOException("netlink is not permitted here");
@@ -42,22 +42,25 @@ class AddressWorkerTest {
     }
 
     @AfterEach
-    void end() {
-        desk.close();
+    void tearDown() {
+        worker.close();
     }
 
-    private AddressActions.Answer ask() throws InterruptedException {
+    private AddressActions.Answer requestStatus() throws InterruptedException {
         AddressActions.Task task = new AddressActions.Task(Verb.STATUS, ADDRESS, Optional::empty);
-        desk.request(new AddressWorker.Request(List.of(task), answers::addAll));
+        worker.submit(new AddressWorker.Request(List.of(task), answers::addAll));
         return answers.poll(SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     @Test
-    void whatTheKernelRefusesIsForTheScriptAndTheNextOrderIsCarriedOut() throws Exception {
-        assertEquals(new AddressActions.Answer.ForScript("netlink is not permitted here"), ask());
-        assertEquals(new AddressActions.Answer.ForScript("a mistake of ours"), ask());
+    void netlinkFailureFallsBackToTheScriptAndTheWorkerContinues() throws Exception {
+        assertEquals(
+                new AddressActions.Answer.ForScript("netlink is not permitted here"),
+                requestStatus());
+        assertEquals(new AddressActions.Answer.ForScript("a mistake of ours"), requestStatus());
 
         assertEquals(
-                new AddressActions.Answer.Done(new ScriptResult(3, false, "stopped\n", "")), ask());
+                new AddressActions.Answer.Done(new ScriptResult(3, false, "stopped\n", "")),
+                requestStatus());
     }
 }

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is said of an announced address. */
+/** Tests the status that is reported for an announced address. */
 class AnnouncementStateTest {
     private static final Moment NOW = new Moment(Duration.ofMinutes(5).toNanos());
     private static final Optional<Duration> NEVER = Optional.empty();
@@ -36,95 +36,101 @@ class AnnouncementStateTest {
         return Map.of(InetAddress.getByAddress(gateway), answer);
     }
 
-    private void announcedAndChecked(NeighbourCheck.Answer answer) throws UnknownHostException {
-        address.announced(NOW, "eth0");
-        Moment asked = address.beginCheck().orElseThrow();
-        address.checked(asked, after(4), gateway(answer));
+    private void announceAndCheck(NeighbourCheck.Answer answer) throws UnknownHostException {
+        address.recordAnnouncement(NOW, "eth0");
+        Moment checkStart = address.beginCheck().orElseThrow();
+        address.recordCheckResults(checkStart, after(4), gateway(answer));
     }
 
-    private String says() {
+    private String statusReason() {
         return address.view().reason();
     }
 
     @Test
-    void theFirstConfirmationIsSaidWithItsTime() throws Exception {
-        announcedAndChecked(new NeighbourCheck.Answer.Confirmed(Duration.ofNanos(1)));
-        address.announced(after(100), "eth0");
-        Moment asked = address.beginCheck().orElseThrow();
-        address.checked(
-                asked, after(120), gateway(new NeighbourCheck.Answer.Confirmed(Duration.ZERO)));
+    void theFirstConfirmationIsReportedWithItsTime() throws Exception {
+        announceAndCheck(new NeighbourCheck.Answer.Confirmed(Duration.ofNanos(1)));
+        address.recordAnnouncement(after(100), "eth0");
+        Moment checkStart = address.beginCheck().orElseThrow();
+        address.recordCheckResults(
+                checkStart,
+                after(120),
+                gateway(new NeighbourCheck.Answer.Confirmed(Duration.ZERO)));
 
-        assertEquals("announced 2x, confirmed by 198.51.100.254 after 4 ms", says());
+        assertEquals("announced 2x, confirmed by 198.51.100.254 after 4 ms", statusReason());
         assertFalse(address.view().attention());
     }
 
     @Test
-    void whoSendsElsewhereOrIsSilentNeedsAttention() throws Exception {
-        announcedAndChecked(new NeighbourCheck.Answer.Misdirected());
-        assertEquals("announced 1x, not confirmed: 198.51.100.254 sends to another host", says());
+    void misdirectedOrSilentGatewayNeedsAttention() throws Exception {
+        announceAndCheck(new NeighbourCheck.Answer.Misdirected());
+        assertEquals(
+                "announced 1x, not confirmed: 198.51.100.254 sends to another host",
+                statusReason());
         assertTrue(address.view().attention());
 
-        announcedAndChecked(new NeighbourCheck.Answer.Silent());
-        assertEquals("announced 2x, not confirmed: 198.51.100.254 does not answer", says());
+        announceAndCheck(new NeighbourCheck.Answer.Silent());
+        assertEquals("announced 2x, not confirmed: 198.51.100.254 does not answer", statusReason());
         assertTrue(address.view().attention());
     }
 
     @Test
-    void whatTheKernelDoesNotUseBecauseAnotherHostDoesIsAConflictAndSaidOnce() {
-        assertTrue(address.duplicate("another host on eth0 uses it"));
-        assertFalse(address.duplicate("another host on eth0 uses it"));
+    void duplicateAddressIsAConflictAndReportedOnce() {
+        assertTrue(address.recordDuplicate("another host on eth0 uses it"));
+        assertFalse(address.recordDuplicate("another host on eth0 uses it"));
 
         assertEquals(VipStatus.CONFLICT, address.view().state());
         assertTrue(address.view().attention());
-        address.announced(NOW, "eth0");
+        address.recordAnnouncement(NOW, "eth0");
         assertEquals(VipStatus.ANNOUNCED, address.view().state());
-        assertTrue(address.duplicate("another host on eth0 uses it"), "it is news again");
+        assertTrue(address.recordDuplicate("another host on eth0 uses it"), "it is news again");
     }
 
     @Test
-    void oneQuestionIsAskedAtATime() {
-        address.announced(NOW, "eth0");
+    void onlyOneCheckRunsAtATime() {
+        address.recordAnnouncement(NOW, "eth0");
 
         assertEquals(Optional.of(NOW), address.beginCheck());
         assertEquals(Optional.empty(), address.beginCheck());
     }
 
     @Test
-    void anAnswerOfBeforeABeginningIsVoid() throws Exception {
-        address.announced(NOW, "eth0");
-        Moment asked = address.beginCheck().orElseThrow();
+    void resultFromBeforeARestartIsIgnored() throws Exception {
+        address.recordAnnouncement(NOW, "eth0");
+        Moment checkStart = address.beginCheck().orElseThrow();
         address.restart();
-        address.announced(after(200), "eth0");
+        address.recordAnnouncement(after(200), "eth0");
 
-        address.checked(
-                asked, after(100), gateway(new NeighbourCheck.Answer.Confirmed(Duration.ZERO)));
+        address.recordCheckResults(
+                checkStart,
+                after(100),
+                gateway(new NeighbourCheck.Answer.Confirmed(Duration.ZERO)));
 
         assertEquals(VipStatus.ANNOUNCED, address.view().state());
         assertEquals(Optional.of(after(200)), address.beginCheck());
     }
 
     @Test
-    void announcementsBecomeRareAndEndWhereTheyShall() {
+    void announcementsEndAfterSevenRoundsUnlessARefreshIsConfigured() {
         for (int i = 0; i < 7; i++) {
-            assertTrue(address.pause(NEVER).isPresent(), "round " + i);
-            address.announced(NOW, "eth0");
+            assertTrue(address.nextDelay(NEVER).isPresent(), "round " + i);
+            address.recordAnnouncement(NOW, "eth0");
         }
 
-        assertEquals(NEVER, address.pause(NEVER));
+        assertEquals(NEVER, address.nextDelay(NEVER));
         Optional<Duration> minute = Optional.of(Duration.ofSeconds(60));
-        assertEquals(minute, address.pause(minute));
+        assertEquals(minute, address.nextDelay(minute));
         address.restart();
-        assertEquals(Optional.of(Duration.ZERO), address.pause(NEVER));
+        assertEquals(Optional.of(Duration.ZERO), address.nextDelay(NEVER));
     }
 
     @Test
-    void aRivalIsNewsOnce() {
-        address.announced(NOW, "eth0");
+    void conflictingHostIsReportedOnce() {
+        address.recordAnnouncement(NOW, "eth0");
 
-        assertTrue(address.conflict("02:00:5e:00:53:01"));
-        assertFalse(address.conflict("02:00:5e:00:53:01"));
-        assertEquals("02:00:5e:00:53:01 also answers for it", says());
-        assertFalse(address.conflict(""));
+        assertTrue(address.recordConflict("02:00:5e:00:53:01"));
+        assertFalse(address.recordConflict("02:00:5e:00:53:01"));
+        assertEquals("02:00:5e:00:53:01 also answers for it", statusReason());
+        assertFalse(address.recordConflict(""));
         assertEquals(VipStatus.ANNOUNCED, address.view().state());
     }
 }

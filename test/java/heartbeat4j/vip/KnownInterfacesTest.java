@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** Which interfaces stay down because somebody wants it so. */
+/** Tests which interfaces count as deliberately set down by an operator. */
 class KnownInterfacesTest {
     private static final InterfaceState UP = state(true);
     private static final InterfaceState DOWN = state(false);
@@ -29,29 +29,30 @@ class KnownInterfacesTest {
     }
 
     @Test
-    void oneThatWasUpWasSetDown() {
+    void interfaceThatWasUpCountsAsDeliberatelyDown() {
         interfaces.replaceAll(List.of(UP));
-        assertEquals(Optional.empty(), interfaces.setDown(WEB));
+        assertEquals(Optional.empty(), interfaces.adminDownReason(WEB));
 
         interfaces.update(DOWN);
 
-        Optional<String> why = Optional.of("eth1 was set down (ip link set eth1 up)");
-        assertEquals(why, interfaces.setDown(WEB));
-        assertEquals(why, interfaces.setDown(address("198.51.100.10/24/enp3s0:1")));
-        assertEquals(Optional.empty(), interfaces.setDown(address("198.51.100.10/24/eth0")));
-        assertEquals(Optional.empty(), interfaces.setDown(address("198.51.100.10")));
+        Optional<String> reason = Optional.of("eth1 was set down (ip link set eth1 up)");
+        assertEquals(reason, interfaces.adminDownReason(WEB));
+        assertEquals(reason, interfaces.adminDownReason(address("198.51.100.10/24/enp3s0:1")));
+        assertEquals(
+                Optional.empty(), interfaces.adminDownReason(address("198.51.100.10/24/eth0")));
+        assertEquals(Optional.empty(), interfaces.adminDownReason(address("198.51.100.10")));
         interfaces.update(UP);
-        assertEquals(Optional.empty(), interfaces.setDown(WEB));
+        assertEquals(Optional.empty(), interfaces.adminDownReason(WEB));
     }
 
     @Test
-    void oneThatNobodyHasSetUpYetIsForTheScriptToSetUp() {
+    void interfaceThatWasNeverUpDoesNotCountAsDeliberatelyDown() {
         interfaces.replaceAll(List.of(DOWN));
-        assertEquals(Optional.empty(), interfaces.setDown(WEB));
+        assertEquals(Optional.empty(), interfaces.adminDownReason(WEB));
 
         interfaces.update(UP);
         interfaces.remove(UP);
         interfaces.update(DOWN);
-        assertEquals(Optional.empty(), interfaces.setDown(WEB));
+        assertEquals(Optional.empty(), interfaces.adminDownReason(WEB));
     }
 }

@@ -24,17 +24,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 class LeaseRenewerTest {
-    /** An answer takes microseconds. */
+    /** A generous timeout; a reply normally takes microseconds. */
     private static final int SECONDS_MAX = 60;
 
     private static final AddressResource ADDRESS =
             AddressResource.of(Resource.parse("192.0.2.77")).orElseThrow();
 
-    private final BlockingQueue<LeaseRenewer.Result> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<LeaseRenewer.Result> results = new LinkedBlockingQueue<>();
     private final AtomicInteger opened = new AtomicInteger();
-    private final LeaseRenewer keeper = new LeaseRenewer(heard::add, this::open, () -> {});
+    private final LeaseRenewer renewer = new LeaseRenewer(results::add, this::open, () -> {});
 
-    /** The first two times it goes wrong, in both ways that there are. */
+    /** Fails first with an I/O error, then with a runtime exception, and succeeds afterwards. */
     private Netlink open() throws IOException {
         switch (opened.incrementAndGet()) {
             case 1 -> throw new IOException("no room for a socket");
@@ -45,26 +45,26 @@ class LeaseRenewerTest {
     }
 
     @AfterEach
-    void end() {
-        keeper.close();
+    void tearDown() {
+        renewer.close();
     }
 
     private LeaseRenewer.Result refresh() throws InterruptedException {
         return refresh(BootClock.now(), Set.of());
     }
 
-    private LeaseRenewer.Result refresh(Moment heartbeat, Set<AddressResource> there)
+    private LeaseRenewer.Result refresh(Moment heartbeat, Set<AddressResource> present)
             throws InterruptedException {
-        keeper.request(
+        renewer.submit(
                 new LeaseRenewer.Request.Refresh(
-                        heartbeat, Lifetime.ofSeconds(5), List.of(ADDRESS), there));
-        LeaseRenewer.Result kept = heard.poll(SECONDS_MAX, TimeUnit.SECONDS);
-        assertNotNull(kept, "the keeper has ended");
-        return kept;
+                        heartbeat, Lifetime.ofSeconds(5), List.of(ADDRESS), present));
+        LeaseRenewer.Result result = results.poll(SECONDS_MAX, TimeUnit.SECONDS);
+        assertNotNull(result, "the keeper has ended");
+        return result;
     }
 
     @Test
-    void whatWentWrongIsToldAndTheNextOrderIsCarriedOut() throws Exception {
+    void failureIsReportedAndTheNextRequestIsProcessed() throws Exception {
         assertEquals(Map.of(ADDRESS, "no room for a socket"), refresh().refused());
         assertEquals(Map.of(ADDRESS, "a mistake of ours"), refresh().refused());
 
@@ -75,7 +75,7 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void addressThatWentBeforeItsFirstRefreshIsMissed() throws Exception {
+    void addressRemovedBeforeItsFirstRenewalIsReportedMissing() throws Exception {
         refresh();
         refresh();
 
@@ -85,10 +85,10 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void whoeverWaitsForAnOrderThatFailsIsAnswered() throws Exception {
+    void failedRequestCompletesItsFuture() throws Exception {
         CompletableFuture<LeaseRenewer.Result> done = new CompletableFuture<>();
 
-        keeper.request(new LeaseRenewer.Request.Extend(BootClock.now(), List.of(ADDRESS), done));
+        renewer.submit(new LeaseRenewer.Request.Extend(BootClock.now(), List.of(ADDRESS), done));
 
         assertEquals(
                 List.of("cannot renew the leases of virtual IPs: no room for a socket"),

@@ -53,7 +53,7 @@ final class DatabaseCluster {
 
     static void install() throws IOException {
         VmLab.up();
-        Path built = GuestPackage.built();
+        Path built = GuestPackage.builtPackage();
         copyToBoth(built);
         ManualPage page = ManualPage.read(PAGE);
         follow(page.section("Install"));

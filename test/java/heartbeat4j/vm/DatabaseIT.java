@@ -103,7 +103,7 @@ class DatabaseIT {
     @Order(2)
     void switchoverLosesNoRow() {
         String owner = owner();
-        withstands(
+        assertLosesNoRow(
                 "Switchover",
                 List.of(),
                 () -> {
@@ -117,7 +117,7 @@ class DatabaseIT {
     void rebootOfTheOwnerLosesNoRow() {
         String owner = owner();
         String boot = bootId(owner);
-        withstands(
+        assertLosesNoRow(
                 "Reboot of the owner",
                 List.of(),
                 () -> {
@@ -132,7 +132,7 @@ class DatabaseIT {
     void powerCutOfTheOwnerLosesNoRow() {
         String owner = owner();
         // Its BMC finds it off already, and only powers it on.
-        withstands(
+        assertLosesNoRow(
                 "Power cut of the owner",
                 List.of(),
                 () -> {
@@ -145,14 +145,14 @@ class DatabaseIT {
     @Order(4)
     void powerCutOfTheStandbyLosesNoRow() {
         String standby = peerOf(owner());
-        withstands("Power cut of the standby", List.of(), () -> control("off", standby));
+        assertLosesNoRow("Power cut of the standby", List.of(), () -> control("off", standby));
     }
 
     @Test
     @Order(5)
     void pausedOwnerIsFencedAndLosesNoRow() {
         String owner = owner();
-        withstands(
+        assertLosesNoRow(
                 "Owner paused, then fenced",
                 List.of(owner),
                 () -> {
@@ -167,7 +167,7 @@ class DatabaseIT {
     void ownerWhoseUnitFailsToStopIsFencedAndLosesNoRow() {
         String owner = owner();
         String boot = bootId(owner);
-        withstands(
+        assertLosesNoRow(
                 "Switchover with a failing ExecStop",
                 List.of(owner),
                 () -> {
@@ -182,7 +182,7 @@ class DatabaseIT {
     void outdatedCopyIsNotPromoted() {
         String owner = owner();
         String standby = peerOf(owner);
-        withstands(
+        assertLosesNoRow(
                 "Replication link cut, then power cut of the owner",
                 List.of(),
                 () -> {
@@ -211,7 +211,7 @@ class DatabaseIT {
             DatabaseCluster.start();
             awaitRedundancy();
             String boot = bootId(ALICE);
-            withstands(
+            assertLosesNoRow(
                     "Daemon of the owner hung, with self_fence watchdog",
                     List.of(),
                     () -> {
@@ -231,7 +231,7 @@ class DatabaseIT {
         DatabaseCluster.installRelease();
         DatabaseCluster.start();
         awaitRedundancy();
-        withstands(
+        assertLosesNoRow(
                 "Upgrade from 8a47d4b, with two switchovers",
                 List.of(),
                 () -> {
@@ -262,32 +262,33 @@ class DatabaseIT {
     }
 
     /** Injects the fault under load, waits until both nodes are healthy, and checks the rows. */
-    private static void withstands(String name, List<String> fenced, Runnable fault) {
+    private static void assertLosesNoRow(String name, List<String> fenced, Runnable fault) {
         damaged = true;
         VmLab.log(name);
         awaitRows();
         writer.takeLongestGap();
-        int rowsBefore = writer.acknowledged();
-        int fencedBefore = VmLab.fenced().size();
+        int rowsBefore = writer.acknowledgedCount();
+        int fencedBefore = VmLab.fencedHosts().size();
 
         fault.run();
 
         awaitRows();
-        List<Integer> lost = writer.lost();
+        List<Integer> lost = writer.lostRows();
         if (lost.isEmpty()) {
             awaitRedundancy();
-            lost = writer.lost();
+            lost = writer.lostRows();
         }
-        int rows = writer.acknowledged() - rowsBefore;
+        int rows = writer.acknowledgedCount() - rowsBefore;
         REPORT.add(ROW.formatted(name, rows, lost.size(), writer.takeLongestGap().toSeconds()));
         assertEquals(List.of(), lost, "acknowledged rows that are lost");
-        assertEquals(fenced, VmLab.fenced().stream().skip(fencedBefore).toList(), "fenced nodes");
+        assertEquals(
+                fenced, VmLab.fencedHosts().stream().skip(fencedBefore).toList(), "fenced nodes");
         damaged = false;
     }
 
     private static void awaitRows() {
-        int goal = writer.acknowledged() + ROWS_AROUND_A_FAULT;
-        await("the client commits rows", () -> writer.acknowledged() >= goal);
+        int goal = writer.acknowledgedCount() + ROWS_AROUND_A_FAULT;
+        await("the client commits rows", () -> writer.acknowledgedCount() >= goal);
     }
 
     private static void awaitReboot(String host, String oldBootId) {

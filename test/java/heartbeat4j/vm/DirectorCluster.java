@@ -68,7 +68,7 @@ final class DirectorCluster {
                     "client",
                     "test/lab/vm.sh in %s sh -e <<'END'\n%sEND".formatted(server, DIRECT_SERVER));
         }
-        Path built = GuestPackage.built();
+        Path built = GuestPackage.builtPackage();
         copyToBoth(built);
         copyToBoth(Path.of(Traffic.SCRIPT));
         onBoth(SETUP);

@@ -19,7 +19,7 @@ final class GuestPackage {
 
     private GuestPackage() {}
 
-    static Path built() {
+    static Path builtPackage() {
         return Path.of(run("client", "ls -t target/heartbeat4j_*.deb | head -n 1"));
     }
 

@@ -13,9 +13,9 @@ import static heartbeat4j.vm.DirectorCluster.service;
 import static heartbeat4j.vm.DirectorCluster.setHealthy;
 import static heartbeat4j.vm.DirectorCluster.table;
 import static heartbeat4j.vm.DirectorCluster.write;
-import static heartbeat4j.vm.Traffic.ask;
+import static heartbeat4j.vm.Traffic.countByServer;
 import static heartbeat4j.vm.Traffic.hold;
-import static heartbeat4j.vm.Traffic.seats;
+import static heartbeat4j.vm.Traffic.serversByClient;
 import static heartbeat4j.vm.Traffic.tally;
 import static heartbeat4j.vm.VmLab.ALICE;
 import static heartbeat4j.vm.VmLab.BOB;
@@ -81,7 +81,7 @@ class IpvsIT {
     }
 
     /** Loads services, and waits until both nodes have exactly their servers. */
-    private static void use(int servers, String... services) {
+    private static void loadServices(int servers, String... services) {
         write(file("ipvs"));
         awaitServers(0);
         write(file("ipvs", services));
@@ -100,13 +100,13 @@ class IpvsIT {
     @Order(1)
     void autoLoadsIpvsAndForwardsByNatWithoutNftables() throws IOException {
         awaitServers(2);
-        assertEquals(EVEN, ask(NAT, 7000, 8));
+        assertEquals(EVEN, countByServer(NAT, 7000, 8));
         assertEquals("", run(ALICE, "nft list tables"));
 
         setHealthy("w1", false);
         awaitServers(1);
 
-        assertEquals(Map.of("w2", 8L), ask(NAT, 7000, 8));
+        assertEquals(Map.of("w2", 8L), countByServer(NAT, 7000, 8));
     }
 
     @Test
@@ -119,7 +119,11 @@ class IpvsIT {
                     real6=[2001:db8::8] gate
                     checktype=connect
                 """;
-        use(6, direct(7000), ipv6, service("7", List.of("198.51.100.7 gate", "198.51.100.8 gate")));
+        loadServices(
+                6,
+                direct(7000),
+                ipv6,
+                service("7", List.of("198.51.100.7 gate", "198.51.100.8 gate")));
         run(
                 ALICE,
                 """
@@ -128,8 +132,8 @@ class IpvsIT {
                 nft 'add rule ip lab mark7 tcp dport 7001 meta mark set 7'
                 """);
 
-        assertEquals(EVEN, ask(DIRECT, 7000, 8));
-        assertEquals(EVEN, ask(DIRECT, 7001, 8));
+        assertEquals(EVEN, countByServer(DIRECT, 7000, 8));
+        assertEquals(EVEN, countByServer(DIRECT, 7001, 8));
         String answers =
                 run("client", "python3 %s ask %s 7000 8".formatted(Traffic.SCRIPT, DIRECT6));
         assertEquals(EVEN, tally(List.of(answers.split(" "))));
@@ -164,9 +168,10 @@ class IpvsIT {
             await("bob has its three local servers", () -> countLines(BOB, ready) == 3);
             awaitLines(BOB, "-a -t 198.51.100.101:7004 -r 198.51.100.5:7004 -g -w 0");
 
-            assertEquals(Map.of(ALICE, 4L, BOB, 4L), ask(DIRECT, 7002, 8));
-            assertEquals(Map.of("w1", 4L, BOB, 4L), ask(DIRECT, 7003, 8));
-            assertEquals(Set.of(ALICE, BOB), Set.copyOf(seats(DIRECT, 7004, false).values()));
+            assertEquals(Map.of(ALICE, 4L, BOB, 4L), countByServer(DIRECT, 7002, 8));
+            assertEquals(Map.of("w1", 4L, BOB, 4L), countByServer(DIRECT, 7003, 8));
+            assertEquals(
+                    Set.of(ALICE, BOB), Set.copyOf(serversByClient(DIRECT, 7004, false).values()));
             assertTrue(
                     Long.parseLong(run(BOB, "cat /sys/class/net/tunl0/statistics/rx_packets")) > 0);
             String sentBack =
@@ -181,7 +186,7 @@ class IpvsIT {
     @Order(4)
     void openConnectionsCountUnderDirectRouting() throws IOException {
         List<String> limited = List.of("198.51.100.7 gate 1 u:10", "198.51.100.8 gate");
-        use(4, direct(7005, "scheduler=wlc"), service(DIRECT + ":7006", limited));
+        loadServices(4, direct(7005, "scheduler=wlc"), service(DIRECT + ":7006", limited));
         run(ALICE, "ha director drain 198.51.100.8");
         awaitLines(ALICE, "-a -t 198.51.100.101:7006 -r 198.51.100.8:7006 -g -w 0");
 
@@ -192,8 +197,8 @@ class IpvsIT {
             run(ALICE, "ha director ready 198.51.100.8");
             awaitServers(4);
 
-            assertEquals(Map.of("w2", 8L), ask(DIRECT, 7005, 8));
-            assertEquals(Map.of("w2", 8L), ask(DIRECT, 7006, 8));
+            assertEquals(Map.of("w2", 8L), countByServer(DIRECT, 7005, 8));
+            assertEquals(Map.of("w2", 8L), countByServer(DIRECT, 7006, 8));
             await(
                     "w1 is shown as full",
                     () -> succeeds(ALICE, "ha director | grep '7006 .* full'"));
@@ -203,7 +208,7 @@ class IpvsIT {
     @Test
     @Order(5)
     void largeRepliesPassASmallMtu() {
-        use(4, nat(7000), direct(7000));
+        loadServices(4, nat(7000), direct(7000));
         run(
                 "client",
                 "for n in 28 29; do ip route replace 192.0.2.$n dev eth3 mtu lock 1300; done");
@@ -215,7 +220,7 @@ class IpvsIT {
     @Test
     @Order(6)
     void passiveFtpWorksWithNatAndDirectRouting() {
-        use(4, nat(21), direct(21, "persistent=600"));
+        loadServices(4, nat(21), direct(21, "persistent=600"));
         await("the helper is loaded", () -> succeeds(ALICE, "test -e /sys/module/ip_vs_ftp"));
 
         List<String> nat = List.of(Traffic.run("ftp " + NAT), Traffic.run("ftp " + NAT));
@@ -228,7 +233,7 @@ class IpvsIT {
     @Order(7)
     void udpFlowLeavesARemovedServerAndTheFallback() throws IOException {
         List<String> w1 = List.of("203.0.113.7 masq");
-        use(
+        loadServices(
                 2,
                 service(NAT + ":5000", w1, "protocol=udp", "fallback=203.0.113.8 masq"),
                 service(NAT + ":7007", w1, "fallback=127.0.0.1"));
@@ -238,7 +243,7 @@ class IpvsIT {
             setHealthy("w1", false);
             await("the flow goes to the fallback", () -> flow.servers().equals(List.of("w2")));
             awaitLines(ALICE, "-a -t 198.51.100.100:7007 -r 127.0.0.1:7007 -g -w 1");
-            assertEquals(Map.of(ALICE, 2L), ask(NAT, 7007, 2));
+            assertEquals(Map.of(ALICE, 2L), countByServer(NAT, 7007, 2));
 
             setHealthy("w1", true);
             await("the flow is back at w1", () -> flow.servers().equals(List.of("w1")));
@@ -248,7 +253,7 @@ class IpvsIT {
     @Test
     @Order(8)
     void failedQuiescentServerKeepsItsConnectionsAndLosesItsPersistentClients() throws IOException {
-        use(2, nat(7001, "persistent=600", "quiescent=yes"));
+        loadServices(2, nat(7001, "persistent=600", "quiescent=yes"));
 
         try (Traffic.Held open = hold("tcp", NAT, 7001, 1)) {
             String server = open.servers().getFirst();
@@ -256,7 +261,7 @@ class IpvsIT {
             setHealthy(server, false);
             awaitLines(ALICE, natServer(7001, first ? 7 : 8, 0));
 
-            assertEquals(Map.of(first ? "w2" : "w1", 4L), ask(NAT, 7001, 4));
+            assertEquals(Map.of(first ? "w2" : "w1", 4L), countByServer(NAT, 7001, 4));
             assertEquals(List.of(server), open.servers());
         }
     }
@@ -264,7 +269,7 @@ class IpvsIT {
     @Test
     @Order(9)
     void clearedAndAlteredStateIsRestored() {
-        use(2, nat(7000));
+        loadServices(2, nat(7000));
         String state =
                 "ipvsadm -Sn; ipvsadm -L --daemon; sysctl net.ipv4.ip_forward"
                         + " net.ipv4.vs.expire_nodest_conn";
@@ -281,31 +286,31 @@ class IpvsIT {
             await("restored after " + damage, () -> run(ALICE, state).equals(before));
         }
 
-        assertEquals(EVEN, ask(NAT, 7000, 8));
+        assertEquals(EVEN, countByServer(NAT, 7000, 8));
         run(ALICE, "journalctl -t heartbeat | grep 'changed by another program'");
     }
 
     @Test
     @Order(10)
     void anotherProgramsServiceWorksWithBothDataPlanes() throws IOException {
-        use(2, nat(7000));
+        loadServices(2, nat(7000));
         run(ALICE, "ipvsadm -R <<END\n" + FOREIGN + "END");
         try (Traffic.Held foreign = hold("tcp", NAT, 7009, 2)) {
             assertEquals(List.of("w1", "w1"), foreign.servers());
-            assertEquals(EVEN, ask(NAT, 7000, 8));
+            assertEquals(EVEN, countByServer(NAT, 7000, 8));
 
             write(file("nftables", nat(7000)));
             await(
                     "only the other service is left",
                     () -> table(ALICE).strip().equals(FOREIGN.strip()));
-            await("nftables forwards", () -> ask(NAT, 7000, 8).equals(EVEN));
+            await("nftables forwards", () -> countByServer(NAT, 7000, 8).equals(EVEN));
             assertEquals(List.of("w1", "w1"), foreign.servers());
-            assertEquals(Map.of("w1", 4L), ask(NAT, 7009, 4));
+            assertEquals(Map.of("w1", 4L), countByServer(NAT, 7009, 4));
 
             write(file("ipvs", nat(7000)));
             awaitLines(ALICE, natServer(7000, 7, 1), natServer(7000, 8, 1));
             assertEquals("", run(ALICE, "nft list tables"));
-            assertEquals(EVEN, ask(NAT, 7000, 8));
+            assertEquals(EVEN, countByServer(NAT, 7000, 8));
             assertEquals(List.of("w1", "w1"), foreign.servers());
         } finally {
             run(ALICE, "ipvsadm -D -t 198.51.100.100:7009");
@@ -344,12 +349,12 @@ class IpvsIT {
     @Order(12)
     void restartKeepsConnectionsAndPersistenceAndDropsARemovedService() throws IOException {
         String[] staying = {nat(7002, "persistent=600"), nat(7000), direct(7000)};
-        use(8, String.join("", staying), nat(7003));
+        loadServices(8, String.join("", staying), nat(7003));
         write(file("ipvs", String.join("", staying), nat(7004)).replace("autoreload=yes\n", ""));
         awaitLines(ALICE, natServer(7004, 7, 1));
         awaitLines(BOB, natServer(7004, 7, 1));
-        Map<String, String> seats = seats(NAT, 7002, false);
-        assertEquals(Set.of("w1", "w2"), Set.copyOf(seats.values()));
+        Map<String, String> assignments = serversByClient(NAT, 7002, false);
+        assertEquals(Set.of("w1", "w2"), Set.copyOf(assignments.values()));
 
         try (Traffic.Held nat = hold("tcp", NAT, 7000, 8);
                 Traffic.Held direct = hold("tcp", DIRECT, 7000, 8)) {
@@ -363,7 +368,7 @@ class IpvsIT {
 
             assertEquals(
                     List.of(EVEN, EVEN), List.of(tally(nat.servers()), tally(direct.servers())));
-            assertEquals(seats, seats(NAT, 7002, true));
+            assertEquals(assignments, serversByClient(NAT, 7002, true));
             assertFalse(table(ALICE).contains(":7004"));
         }
     }
@@ -371,16 +376,16 @@ class IpvsIT {
     @Test
     @Order(13)
     void powerOffTakeoverKeepsConnectionsAndPersistence() throws IOException {
-        use(
+        loadServices(
                 8,
                 nat(7003, "persistent=600"),
                 direct(7003, "persistent=600"),
                 nat(7008),
                 direct(7008));
-        Map<String, String> natSeats = seats(NAT, 7003, false);
-        Map<String, String> directSeats = seats(DIRECT, 7003, false);
-        assertEquals(Set.of("w1", "w2"), Set.copyOf(natSeats.values()));
-        assertEquals(Set.of("w1", "w2"), Set.copyOf(directSeats.values()));
+        Map<String, String> natAssignments = serversByClient(NAT, 7003, false);
+        Map<String, String> directAssignments = serversByClient(DIRECT, 7003, false);
+        assertEquals(Set.of("w1", "w2"), Set.copyOf(natAssignments.values()));
+        assertEquals(Set.of("w1", "w2"), Set.copyOf(directAssignments.values()));
 
         try (Traffic.Held nat = hold("tcp", NAT, 7008, 8);
                 Traffic.Held direct = hold("tcp", DIRECT, 7008, 8)) {
@@ -394,8 +399,8 @@ class IpvsIT {
 
             assertEquals(
                     List.of(EVEN, EVEN), List.of(tally(nat.servers()), tally(direct.servers())));
-            assertEquals(natSeats, seats(NAT, 7003, true));
-            assertEquals(directSeats, seats(DIRECT, 7003, true));
+            assertEquals(natAssignments, serversByClient(NAT, 7003, true));
+            assertEquals(directAssignments, serversByClient(DIRECT, 7003, true));
         }
     }
 

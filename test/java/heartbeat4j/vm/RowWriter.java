@@ -46,12 +46,12 @@ final class RowWriter implements AutoCloseable {
         return VmLab.run("client", PSQL + " -c '" + sql + "'");
     }
 
-    int acknowledged() {
+    int acknowledgedCount() {
         return acknowledged.size();
     }
 
     /** The acknowledged rows that the database at the virtual IP does not have. */
-    List<Integer> lost() {
+    List<Integer> lostRows() {
         List<Integer> expected = List.copyOf(acknowledged);
         Set<String> stored = query("SELECT n FROM entries").lines().collect(Collectors.toSet());
         return expected.stream().filter(row -> !stored.contains(row.toString())).toList();

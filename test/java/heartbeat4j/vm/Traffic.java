@@ -33,7 +33,7 @@ final class Traffic {
     }
 
     /** How many new connections each server answered; failures appear under the error's name. */
-    static Map<String, Long> ask(String address, int port, int count) {
+    static Map<String, Long> countByServer(String address, int port, int count) {
         return tally(List.of(run("ask %s %d %d".formatted(address, port, count)).split(" ")));
     }
 
@@ -47,17 +47,17 @@ final class Traffic {
      *
      * @param reordered even addresses connect first, so that round robin gives another result
      */
-    static Map<String, String> seats(String address, int port, boolean reordered) {
+    static Map<String, String> serversByClient(String address, int port, boolean reordered) {
         String sources =
                 IntStream.range(0, 20)
                         .map(i -> reordered ? i * 2 % 20 + i / 10 : i)
                         .mapToObj(i -> "192.0.2." + (10 + i))
                         .collect(Collectors.joining(" "));
-        Map<String, String> seats = new TreeMap<>();
+        Map<String, String> assignments = new TreeMap<>();
         Arrays.stream(run("seats %s %d %s".formatted(address, port, sources)).split(" "))
-                .map(seat -> seat.split("=", 2))
-                .forEach(seat -> seats.put(seat[0], seat[1]));
-        return seats;
+                .map(assignment -> assignment.split("=", 2))
+                .forEach(assignment -> assignments.put(assignment[0], assignment[1]));
+        return assignments;
     }
 
     static Held hold(String protocol, String address, int port, int count) throws IOException {

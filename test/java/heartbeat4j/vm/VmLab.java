@@ -96,7 +96,7 @@ final class VmLab {
             } else {
                 await(
                         step.command() + " prints " + step.answer(),
-                        () -> step.answeredBy(attempt(step.machine(), step.command()).text()));
+                        () -> step.matchesOutput(attempt(step.machine(), step.command()).text()));
             }
         }
     }
@@ -110,7 +110,7 @@ final class VmLab {
     }
 
     /** The hosts that a BMC has powered off, oldest first. */
-    static List<String> fenced() {
+    static List<String> fencedHosts() {
         try {
             return Files.readAllLines(DIRECTORY.resolve("fenced"));
         } catch (IOException e) {

@@ -22,9 +22,9 @@ class ConfigDigestFieldsTest {
     private static final TreeMap<String, String> SUMS =
             new TreeMap<>(Map.of(ConfigDigest.GROUPS, "Zk3x0P", "times", "a-_9bc"));
 
-    private static ConfigDigest carried(ConfigDigest files) {
+    private static ConfigDigest roundTrip(ConfigDigest digest) {
         List<Field> fields = new ArrayList<>();
-        ConfigDigestFields.write(files, fields);
+        ConfigDigestFields.write(digest, fields);
         FieldMap map = new FieldMap(fields);
         ConfigDigest read = ConfigDigestFields.read(map);
         assertEquals(Optional.empty(), map.problem());
@@ -32,33 +32,33 @@ class ConfigDigestFieldsTest {
     }
 
     @Test
-    void whatIsSaidIsUnderstood() {
+    void digestSurvivesARoundTrip() {
         ConfigDigest.Held held =
                 new ConfigDigest.Held(
                         new TreeSet<>(List.of("abcdef", "ABCDEF")),
                         new TreeSet<>(),
                         new TreeSet<>(List.of("123456")));
-        ConfigDigest files = new ConfigDigest(SUMS, Optional.of(held));
-        assertEquals(files, carried(files));
-        assertEquals(ConfigDigest.NONE, carried(ConfigDigest.NONE));
+        ConfigDigest digest = new ConfigDigest(SUMS, Optional.of(held));
+        assertEquals(digest, roundTrip(digest));
+        assertEquals(ConfigDigest.NONE, roundTrip(ConfigDigest.NONE));
     }
 
     @Test
-    void moreThanCanBeSaidMeansAnything() {
+    void tooManyChecksumsAreEncodedAsAWildcard() {
         TreeSet<String> many =
                 IntStream.rangeClosed(0, ConfigDigest.Held.SUMS_MAX)
                         .mapToObj(i -> "n" + i)
                         .collect(Collectors.toCollection(TreeSet::new));
-        ConfigDigest files =
+        ConfigDigest digest =
                 new ConfigDigest(
                         SUMS,
                         Optional.of(new ConfigDigest.Held(many, new TreeSet<>(), new TreeSet<>())));
-        assertEquals("[*]", carried(files).held().orElseThrow().runs().toString());
+        assertEquals("[*]", roundTrip(digest).held().orElseThrow().runs().toString());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "times=abc", "haresources", "haresources=a=b", "HARESOURCES=abc"})
-    void whatIsNoSumIsRefused(String text) {
+    void malformedChecksumsAreRejected(String text) {
         FieldMap map = new FieldMap(List.of(Field.text("h4j_files", text)));
         assertEquals(ConfigDigest.NONE, ConfigDigestFields.read(map));
         assertTrue(map.problem().isPresent());

@@ -25,7 +25,7 @@ class EnvelopeTest {
                 ">>>\na=b\nc=d\nauth=3 f00\nauth=4 bad\n<<<\nrest",
                 ">>>\na=b\nc=d\nauth= 3\t f00 \n<<<\n"
             })
-    void theClassicSignatureCoversAllOtherLinesWhereverItStands(String packet) {
+    void classicSignatureCoversAllOtherLinesAtAnyPosition(String packet) {
         Envelope.Opened opened = open(packet);
 
         assertEquals("a=b\nc=d\n", new String(opened.signed(), ISO_8859_1));
@@ -53,9 +53,9 @@ class EnvelopeTest {
         assertEquals("###\n6:(0)a=b,%%%\n", new String(opened.body(), ISO_8859_1));
     }
 
-    /** Fields are looked at only after the signature was verified. */
+    /** Fields are parsed only after the signature has been verified. */
     @Test
-    void whatIsWrongInsideAFieldIsNotTheEnvelopesMatter() {
+    void envelopeDoesNotValidateFieldContents() {
         assertEquals("f00", open("###\n9:(7)=\0\n)(x,%%%\n5:1 f00,").token());
     }
 

@@ -22,8 +22,8 @@ class FenceFieldsTest {
     }
 
     @Test
-    void whatIsWrittenIsReadAgain() {
-        FencingState words =
+    void fencingStateSurvivesARoundTrip() {
+        FencingState state =
                 new FencingState(
                         true,
                         true,
@@ -32,14 +32,14 @@ class FenceFieldsTest {
                                 new Silent(NodeName.of("carol"), Generation.UNKNOWN, false)));
         List<Field> fields = new ArrayList<>();
 
-        FenceFields.write(words, fields);
+        FenceFields.write(state, fields);
 
         assertEquals(List.of(Field.text("h4j_fence", "1 1 bob 5f off carol 0 wanted")), fields);
-        assertEquals(words, FenceFields.read(new FieldMap(fields)));
+        assertEquals(state, FenceFields.read(new FieldMap(fields)));
     }
 
     @Test
-    void whoHasNothingToSayOfResetsSaysNothing() {
+    void emptyFencingStateWritesNoField() {
         List<Field> fields = new ArrayList<>();
 
         FenceFields.write(FencingState.NONE, fields);
@@ -60,7 +60,7 @@ class FenceFieldsTest {
                 "1 0 b=b 5f off",
                 "1 0 bob 1111111111111111 off"
             })
-    void whatCannotBeUnderstoodIsNamed(String text) {
+    void malformedFieldIsReported(String text) {
         FieldMap map = field(text);
 
         assertEquals(FencingState.NONE, FenceFields.read(map));
@@ -68,7 +68,7 @@ class FenceFieldsTest {
     }
 
     @Test
-    void aNodeThatKnowsNothingOfOthersCanStillSayThatItWantsToBeReset() {
+    void requestToBeFencedIsReadWithoutPeerEntries() {
         FieldMap map = field("0 1");
 
         assertEquals(new FencingState(false, true, List.of()), FenceFields.read(map));

@@ -15,10 +15,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 
-/** Throws damaged packets at all that reads them; fixed seeds, so that a failure comes again. */
+/** Feeds damaged packets to the decoders, with fixed seeds so that failures are reproducible. */
 @Tag("slow")
 class FuzzTest {
-    /** Far above what a packet of these sizes needs, far below what its lengths may promise. */
+    /**
+     * This is far above what such a packet needs, and far below what a forged length could claim.
+     */
     private static final long ALLOCATED_BYTES_MAX = 4 << 20;
 
     private static final com.sun.management.ThreadMXBean THREADS =
@@ -77,7 +79,7 @@ class FuzzTest {
             byte[] packet = seeds.get(random.nextInt(seeds.size())).clone();
             int changes = 1 + random.nextInt(3);
             for (int k = 0; k < changes; k++) {
-                packet = mutated(random, packet);
+                packet = mutate(random, packet);
             }
             feedBounded(packet);
         }
@@ -85,7 +87,7 @@ class FuzzTest {
         assertTrue(rejected > 1000, "only " + rejected + " rejected");
     }
 
-    private static byte[] mutated(Random random, byte[] packet) {
+    private static byte[] mutate(Random random, byte[] packet) {
         if (packet.length == 0) {
             return packet;
         }
@@ -122,7 +124,7 @@ class FuzzTest {
     }
 
     @Test
-    void noiseBehindAGoodBeginningIsReadOrRejected() {
+    void noiseAfterAValidPrefixIsReadOrRejected() {
         Random random = new Random(2);
         for (int i = 0; i < 80_000; i++) {
             byte[] packet = Samples.noise(random, random.nextInt(120));
@@ -140,7 +142,8 @@ class FuzzTest {
         Random random = new Random(3);
         for (Compression compression : Compression.values()) {
             EncodingOptions sending = new EncodingOptions(true, compression, 0, true);
-            Encoded encoded = PacketCodec.encode(Samples.lengthy(40), sending, text -> "1 00");
+            Encoded encoded =
+                    PacketCodec.encode(Samples.compressibleMessage(40), sending, text -> "1 00");
             byte[] body = ((Encoded.Body) encoded).bytes();
             for (int i = 0; i < 2_000; i++) {
                 byte[] damaged = body.clone();

@@ -31,7 +31,7 @@ class HealthFieldsTest {
                                     50)));
 
     @Test
-    void whatIsWellIsNotSaid() {
+    void healthyReportWritesNoFields() {
         List<Field> fields = new ArrayList<>();
         HealthFields.write(HealthReport.HEALTHY, fields);
 
@@ -40,16 +40,16 @@ class HealthFieldsTest {
     }
 
     @Test
-    void whatIsSaidIsUnderstood() {
+    void reportSurvivesARoundTrip() {
         List<Field> fields = new ArrayList<>();
-        HealthReport said =
+        HealthReport report =
                 new HealthReport(
                         3, Holdings.FOREIGN, Optional.of(Duration.ofMillis(8000)), POINTS, true);
-        HealthFields.write(said, fields);
+        HealthFields.write(report, fields);
         FieldMap map = new FieldMap(fields);
 
         assertEquals("30 192.0.2.10 50 web unfit", map.required("h4j_points"));
-        assertEquals(said, HealthFields.read(map));
+        assertEquals(report, HealthFields.read(map));
         assertEquals(Optional.empty(), map.problem());
     }
 
@@ -67,7 +67,7 @@ class HealthFieldsTest {
         "h4j_points, 0 web 3 web 4",
         "h4j_points, 0  3"
     })
-    void whatCannotBeUnderstoodIsNamed(String name, String value) {
+    void malformedFieldIsReported(String name, String value) {
         FieldMap map = new FieldMap(List.of(Field.text(name, value)));
 
         HealthFields.read(map);

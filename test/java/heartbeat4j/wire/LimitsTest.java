@@ -16,13 +16,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** What exceeds a bound, or would hurt a C node, ends with a reason. */
+/** Tests that input that exceeds a limit or would crash Heartbeat 3 is rejected with a reason. */
 class LimitsTest {
-    private static String rejected(String bytes) {
-        return rejected(PacketCodec.decode(bytes.getBytes(ISO_8859_1)));
+    private static String rejectionReason(String bytes) {
+        return rejectionReason(PacketCodec.decode(bytes.getBytes(ISO_8859_1)));
     }
 
-    private static String rejected(Decoded<Packet> decoded) {
+    private static String rejectionReason(Decoded<Packet> decoded) {
         return switch (decoded) {
             case Decoded.Accepted<Packet>(Packet packet) ->
                     throw new AssertionError("accepted " + packet);
@@ -30,11 +30,11 @@ class LimitsTest {
         };
     }
 
-    private static String refused(Encoding encoding, Field... fields) {
-        return refused(PacketCodec.write(List.of(fields), encoding));
+    private static String refusalReason(Encoding encoding, Field... fields) {
+        return refusalReason(PacketCodec.write(List.of(fields), encoding));
     }
 
-    private static String refused(Encoded encoded) {
+    private static String refusalReason(Encoded encoded) {
         return assertInstanceOf(Encoded.Refused.class, encoded).reason();
     }
 
@@ -76,7 +76,7 @@ class LimitsTest {
                 "hello world"
             })
     void malformedBodiesAreRejectedWithAReason(String bytes) {
-        assertTrue(!rejected(bytes).isEmpty());
+        assertTrue(!rejectionReason(bytes).isEmpty());
     }
 
     @Test
@@ -113,7 +113,7 @@ class LimitsTest {
     }
 
     @Test
-    void whatFollowsTheSignatureIsIgnored() {
+    void bytesAfterTheSignatureAreIgnored() {
         byte[] packet = "###\n6:(0)a=b,%%%\n4:1 ab,\0garbage".getBytes(ISO_8859_1);
 
         var opened = assertInstanceOf(Envelope.Opened.class, Envelope.open(packet));
@@ -129,16 +129,18 @@ class LimitsTest {
 
     @ParameterizedTest
     @EnumSource(Encoding.class)
-    void fieldsThatWouldCrashACNodeAreRefused(Encoding encoding) {
-        assertTrue(refused(encoding, Field.text("a", "x\0y")).contains("field a"));
-        assertTrue(refused(encoding, Field.text("", "x")).contains("name"));
-        assertTrue(refused(encoding, Field.text("a=b", "x")).contains("name"));
-        assertTrue(refused(encoding, Field.text("a\n", "x")).contains("name"));
-        assertTrue(refused(encoding, Field.text("(0)a", "x")).contains("name"));
-        assertTrue(refused(encoding, Field.text("a", "\uD800")).contains("field a"));
-        assertTrue(refused(encoding, list(List.of())).contains("empty list"));
-        assertTrue(refused(encoding, list(List.of("ab", ""))).contains("field l"));
-        assertTrue(refused(encoding, list(Collections.nCopies(205, "ab"))).contains("1023 bytes"));
+    void fieldsThatWouldCrashHeartbeat3AreRefused(Encoding encoding) {
+        assertTrue(refusalReason(encoding, Field.text("a", "x\0y")).contains("field a"));
+        assertTrue(refusalReason(encoding, Field.text("", "x")).contains("name"));
+        assertTrue(refusalReason(encoding, Field.text("a=b", "x")).contains("name"));
+        assertTrue(refusalReason(encoding, Field.text("a\n", "x")).contains("name"));
+        assertTrue(refusalReason(encoding, Field.text("(0)a", "x")).contains("name"));
+        assertTrue(refusalReason(encoding, Field.text("a", "\uD800")).contains("field a"));
+        assertTrue(refusalReason(encoding, list(List.of())).contains("empty list"));
+        assertTrue(refusalReason(encoding, list(List.of("ab", ""))).contains("field l"));
+        assertTrue(
+                refusalReason(encoding, list(Collections.nCopies(205, "ab")))
+                        .contains("1023 bytes"));
     }
 
     private static Field list(List<String> texts) {
@@ -147,9 +149,9 @@ class LimitsTest {
 
     @Test
     void theClassicFormRefusesItsOwnLineEndsInTexts() {
-        assertTrue(refused(Encoding.CLASSIC, Field.text("a", "\u0013")).contains("field a"));
+        assertTrue(refusalReason(Encoding.CLASSIC, Field.text("a", "\u0013")).contains("field a"));
         Field nested = new Field("s", new Field.Struct(List.of(Field.text("b", "\u0016"))));
-        assertTrue(refused(Encoding.CLASSIC, nested).contains("field b"));
+        assertTrue(refusalReason(Encoding.CLASSIC, nested).contains("field b"));
         assertInstanceOf(
                 Encoded.Body.class, PacketCodec.write(List.of(nested), Encoding.NETSTRING));
     }
@@ -168,7 +170,7 @@ class LimitsTest {
 
     @ParameterizedTest
     @EnumSource(Encoding.class)
-    void sixteenLevelsOfStructsAreTheMost(Encoding encoding) {
+    void structsNestAtMostSixteenLevels(Encoding encoding) {
         Field deep = Field.text("x", "y");
         for (int i = 0; i < Limits.DEPTH_MAX; i++) {
             deep = new Field("s", new Field.Struct(List.of(deep)));
@@ -178,7 +180,7 @@ class LimitsTest {
 
         Field deeper = new Field("s", new Field.Struct(List.of(deep)));
 
-        assertTrue(refused(encoding, deeper).contains("deeper than 16"));
+        assertTrue(refusalReason(encoding, deeper).contains("deeper than 16"));
     }
 
     @Test
@@ -187,7 +189,7 @@ class LimitsTest {
         for (int i = 0; i < 2000; i++) {
             text = "###\n" + (text.length() + 5) + ":(2)s=" + text + ",%%%\n";
         }
-        assertTrue(rejected(text).contains("deeper than 16"));
+        assertTrue(rejectionReason(text).contains("deeper than 16"));
     }
 
     @Test
@@ -196,25 +198,25 @@ class LimitsTest {
         text.repeat("a=\n", Limits.FIELDS_MAX).append("<<<\n");
         assertInstanceOf(
                 Decoded.Accepted.class, PacketCodec.decode(text.toString().getBytes(ISO_8859_1)));
-        assertTrue(rejected(text.insert(4, "b=\n").toString()).contains("more than 16384"));
+        assertTrue(rejectionReason(text.insert(4, "b=\n").toString()).contains("more than 16384"));
 
         List<Field> fields = Collections.nCopies(Limits.FIELDS_MAX + 1, Field.text("a", ""));
-        assertTrue(refused(PacketCodec.write(fields, Encoding.CLASSIC)).contains("16384"));
+        assertTrue(refusalReason(PacketCodec.write(fields, Encoding.CLASSIC)).contains("16384"));
     }
 
     @Test
-    void whatFitsIntoNoUdpPacketIsRefused() {
+    void messageTooLargeForUdpIsRefused() {
         byte[] noise = Samples.noise(new Random(4), 70_000);
         Encoded encoded =
                 PacketCodec.encode(
                         List.of(Field.binary("b", noise)), EncodingOptions.DEFAULT, text -> "1 ab");
 
-        assertTrue(refused(encoded).contains("does not fit into a UDP packet"));
+        assertTrue(refusalReason(encoded).contains("does not fit into a UDP packet"));
     }
 
     @Test
     void aHugeMessageIsCompressedWhateverTheConfigurationSays() {
-        List<Field> fields = Samples.lengthy(3000);
+        List<Field> fields = Samples.compressibleMessage(3000);
 
         var body =
                 (Encoded.Body) PacketCodec.encode(fields, EncodingOptions.DEFAULT, text -> "1 ab");
@@ -226,10 +228,10 @@ class LimitsTest {
 
     @Test
     void messagesUpToTheThresholdAreNotCompressed() {
-        EncodingOptions sending = new EncodingOptions(true, Compression.ZLIB, 2048, true);
+        EncodingOptions options = new EncodingOptions(true, Compression.ZLIB, 2048, true);
         for (int fields : List.of(5, 40)) {
-            List<Field> message = Samples.lengthy(fields);
-            var body = (Encoded.Body) PacketCodec.encode(message, sending, text -> "1 ab");
+            List<Field> message = Samples.compressibleMessage(fields);
+            var body = (Encoded.Body) PacketCodec.encode(message, options, text -> "1 ab");
             var packet = (Decoded.Accepted<Packet>) PacketCodec.decode(body.bytes());
             assertEquals(fields == 40, packet.value().compression().isPresent());
         }
@@ -237,14 +239,16 @@ class LimitsTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
-    void aBombIsDefusedAtTheLimit(Compression compression) {
+    void decompressionBombIsRejectedAtTheLimit(Compression compression) {
         byte[] bomb = compression.compress(new byte[50_000_000]);
         List<Field> fields = new ArrayList<>();
         fields.add(Field.binary("_compressed_payload", bomb));
         fields.add(Field.text("_compression_algorithm", compression.word()));
         var body = (Encoded.Body) PacketCodec.write(fields, Encoding.NETSTRING);
 
-        assertTrue(rejected(PacketCodec.decode(body.bytes())).contains("inflates to more than"));
+        assertTrue(
+                rejectionReason(PacketCodec.decode(body.bytes()))
+                        .contains("inflates to more than"));
     }
 
     @Test
@@ -255,7 +259,8 @@ class LimitsTest {
             var body =
                     (Encoded.Body) PacketCodec.write(List.of(payload, other), Encoding.NETSTRING);
             assertTrue(
-                    rejected(PacketCodec.decode(body.bytes())).contains("_compression_algorithm"));
+                    rejectionReason(PacketCodec.decode(body.bytes()))
+                            .contains("_compression_algorithm"));
         }
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import java.util.Random;
 
 class LosslessUtf8Test {
-    /** A packet must go out again as it came in, or its signature would no longer fit. */
+    /** Re-encoding must reproduce the received bytes, or the signature would no longer match. */
     @Test
     void allBytesSurviveAsText() {
         Random random = new Random(5);
@@ -29,7 +29,7 @@ class LosslessUtf8Test {
     }
 
     @Test
-    void halvesOfPairsThatStandForNoByteCannotBeSent() {
+    void unpairedSurrogatesThatEncodeNoByteAreNotEncodable() {
         for (String text : new String[] {"\uD800", "a\uDC7F", "\uDD00", "\uD800x"}) {
             assertFalse(LosslessUtf8.isEncodable(text));
         }

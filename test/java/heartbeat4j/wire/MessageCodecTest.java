@@ -37,7 +37,7 @@ class MessageCodecTest {
     private static final NodeUuid ALICE_UUID = new NodeUuid(0x0102030405060708L, -1);
     private static final Optional<Body.Claim> CLAIM =
             Optional.of(new Body.Claim(Holdings.ALL, true, new Generation(0x6b024a02), 26));
-    private static final Optional<OwnershipReport> VOICE =
+    private static final Optional<OwnershipReport> OWNERSHIP_REPORT =
             Optional.of(
                     new OwnershipReport(
                             true,
@@ -66,9 +66,10 @@ class MessageCodecTest {
                         OptionalLong.empty(),
                         false,
                         CLAIM,
-                        VOICE,
+                        OWNERSHIP_REPORT,
                         new AddressReport(OptionalInt.of(3), true)),
-                new Body.Status("active", OptionalLong.of(6000), true, Optional.empty(), VOICE),
+                new Body.Status(
+                        "active", OptionalLong.of(6000), true, Optional.empty(), OWNERSHIP_REPORT),
                 new Body.MoveRequest(
                         new GroupName("10.0.0.1"), BOB, Duration.ofSeconds(90), "a new kernel"),
                 new Body.Ack(0x1f),
@@ -101,7 +102,7 @@ class MessageCodecTest {
     }
 
     private static Message message(Body body, Optional<NodeName> to, List<Text> extra) {
-        long sequence = body.numbered() ? 0x10 : 0;
+        long sequence = body.isSequenced() ? 0x10 : 0;
         String load = sequence == 0 ? "" : "0.32 0.29 0.13 1/140 15957";
         Header header =
                 new Header(
@@ -169,10 +170,10 @@ class MessageCodecTest {
         assertEquals(
                 "t=ask_resources dest=bob rsc_hold=local info=other x=1 src=alice seq=10"
                         + " hg=6b024a02 ts=6b024a01 ld=0.32 0.29 0.13 1/140 15957 ttl=3",
-                written(message));
+                format(message));
     }
 
-    private static String written(Message message) {
+    private static String format(Message message) {
         return MessageCodec.texts(message).stream()
                 .map(text -> text.name() + "=" + text.value())
                 .collect(Collectors.joining(" "));
@@ -186,17 +187,17 @@ class MessageCodecTest {
         assertEquals(
                 "t=NS_rexmit dest=bob firstseq=26 lastseq=27 src=alice hg=6b024a02 ts=6b024a01"
                         + " ttl=3",
-                written(message(request, Optional.of(BOB), List.of())));
+                format(message(request, Optional.of(BOB), List.of())));
         assertEquals(
                 "t=NS_nak_rexmit firstseq=1a dest=bob info=seqno not found src=alice hg=6b024a02"
                         + " ts=6b024a01 ttl=3",
-                written(message(refusal, Optional.of(BOB), List.of())));
+                format(message(refusal, Optional.of(BOB), List.of())));
     }
 
     @Test
     void theNodeListFollowsItsDestination() {
         Body reply = new Body.ReplyNodes(List.of("alice", "bob"), List.of());
-        String text = written(message(reply, Optional.of(BOB), List.of()));
+        String text = format(message(reply, Optional.of(BOB), List.of()));
 
         assertEquals(
                 "dest=bob t=repnodes nodelist=alice bob  delnodelist=  src=alice",
@@ -204,9 +205,9 @@ class MessageCodecTest {
     }
 
     @Test
-    void theClaimStandsBehindWhatHeartbeatReads() {
+    void claimFieldsFollowTheHeartbeat3Fields() {
         Body status = new Body.Status("active", OptionalLong.of(6000), true, CLAIM);
-        String text = written(message(status, Optional.empty(), List.of()));
+        String text = format(message(status, Optional.empty(), List.of()));
 
         assertEquals(
                 "t=status st=active dt=1770 protocol=1 h4j_hold=all h4j_stable=1"
@@ -220,11 +221,11 @@ class MessageCodecTest {
         for (Field field : MessageCodec.encode(message(body, Optional.empty(), List.of()))) {
             fields.add(field);
         }
-        return changed(fields, changes);
+        return applyChanges(fields, changes);
     }
 
     /** Each change is {@code name=value}, or {@code name} to take the field away. */
-    private static List<Field> changed(List<Field> fields, String... changes) {
+    private static List<Field> applyChanges(List<Field> fields, String... changes) {
         for (String change : changes) {
             int equals = change.indexOf('=');
             String name = equals < 0 ? change : change.substring(0, equals);
@@ -256,11 +257,11 @@ class MessageCodecTest {
                 "srcuuid=abc, srcuuid is not 16 bytes of binary",
                 "destuuid=abc, destuuid is not 16 bytes of binary",
             })
-    void whatIsWrongInTheHeaderIsNamed(String change, String reason) {
+    void malformedHeaderIsRejectedWithAReason(String change, String reason) {
         assertEquals(new Decoded.Rejected<>(reason), MessageCodec.decode(status(change)));
     }
 
-    /** A message that were rejected as a whole would be asked for again and again. */
+    /** If the whole message were rejected, its retransmission would be requested repeatedly. */
     @ParameterizedTest
     @CsvSource(
             quoteCharacter = '"',
@@ -275,7 +276,7 @@ class MessageCodecTest {
                 "t=repnodes, nodelist is missing",
                 "t=query-cstatus, cn is missing",
             })
-    void whatTheTypeCannotReadIsNamedButItsNumberCounts(String change, String reason) {
+    void malformedBodyIsUnreadableButKeepsItsSequenceNumber(String change, String reason) {
         Message message = accepted(MessageCodec.decode(status(change)));
 
         assertEquals(new Body.Unreadable(typeIn(change), reason), message.body());
@@ -288,23 +289,24 @@ class MessageCodecTest {
 
     @Test
     void moreMalformedBodiesAreNamed() {
-        unreadable("lastseq=8 is below firstseq=9", "t=NS_rexmit", "firstseq=9", "lastseq=8");
-        unreadable(
+        assertUnreadable("lastseq=8 is below firstseq=9", "t=NS_rexmit", "firstseq=9", "lastseq=8");
+        assertUnreadable(
                 "info=you is not one of me, other, done, not",
                 "t=ask_resources",
                 "rsc_hold=all",
                 "info=you");
-        unreadable("isstable=yes is not 0 or 1", "t=resource", "rsc_hold=all", "isstable=yes");
+        assertUnreadable(
+                "isstable=yes is not 0 or 1", "t=resource", "rsc_hold=all", "isstable=yes");
     }
 
-    private static void unreadable(String reason, String... changes) {
+    private static void assertUnreadable(String reason, String... changes) {
         assertEquals(
                 new Body.Unreadable(typeIn(changes[0]), reason),
                 accepted(MessageCodec.decode(status(changes))).body());
     }
 
     @Test
-    void whatCNodesLeaveOutIsTolerated() {
+    void fieldsThatHeartbeat3OmitsAreOptional() {
         Message message =
                 accepted(
                         MessageCodec.decode(
@@ -357,7 +359,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void aPingNodeSpeaksWithoutUuidGenerationAndTtl() {
+    void pingMessageHasNoUuidGenerationOrTtl() {
         Header header =
                 new Header(
                         new NodeName("router"),
@@ -371,7 +373,7 @@ class MessageCodecTest {
                         NodeUuid.UNKNOWN);
         Message message = new Message(header, new Body.PingStatus("ping", "ping"), List.of());
 
-        assertEquals("t=NS_st st=ping info=ping src=router ts=6b024b9d", written(message));
+        assertEquals("t=NS_st st=ping info=ping src=router ts=6b024b9d", format(message));
         assertEquals(message, accepted(MessageCodec.decode(MessageCodec.encode(message))));
     }
 
@@ -390,14 +392,14 @@ class MessageCodecTest {
                                 Optional.empty(),
                                 new Body.AskResources(Holdings.ALL, Body.AskResources.Step.ME),
                                 List.of(new Text("note", "hb_standby")))),
-                MessageCodec.draft(fields));
+                MessageCodec.decodeDraft(fields));
         assertEquals(
                 new Decoded.Rejected<>("t is missing"),
-                MessageCodec.draft(fields.subList(1, fields.size())));
+                MessageCodec.decodeDraft(fields.subList(1, fields.size())));
     }
 
     @Test
-    void aNodeNameThatWouldSplitTheListIsOurOwnMistake() {
+    void encodingANodeNameWithASpaceThrows() {
         Body reply = new Body.ReplyNodes(List.of("alice smith"), List.of());
 
         assertThrows(

@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Optional;
 
 class OwnershipFieldsTest {
-    private static FieldMap fields(String patience, String echoes, String groups) {
+    private static FieldMap fields(String voteTimeout, String echoes, String groups) {
         List<Field> fields = new ArrayList<>();
         fields.add(Field.text("h4j_ready", "1"));
         fields.add(Field.text("h4j_quorate", "0"));
-        fields.add(Field.text("h4j_patience", patience));
+        fields.add(Field.text("h4j_patience", voteTimeout));
         fields.add(Field.text("h4j_echo", echoes));
         fields.add(Field.text("h4j_groups", groups));
         return new FieldMap(fields);
     }
 
     @Test
-    void aHeartbeatWithoutTheFieldsHasNoVoice() {
+    void heartbeatWithoutTheFieldsHasNoOwnershipReport() {
         FieldMap map = new FieldMap(List.of(Field.text("st", "active")));
 
         assertEquals(Optional.empty(), OwnershipFields.read(map));
@@ -34,14 +34,14 @@ class OwnershipFieldsTest {
     }
 
     @Test
-    void nodeNamesAreFoldedAndADashIsNobody() {
+    void nodeNamesAreLowerCasedAndADashMeansNone() {
         FieldMap map = fields("bb8", "BOB 6b 1f", "web owning Alice - -");
-        OwnershipReport voice = OwnershipFields.read(map).orElseThrow();
+        OwnershipReport report = OwnershipFields.read(map).orElseThrow();
 
         assertEquals(Optional.empty(), map.problem());
-        assertEquals(NodeName.of("bob"), voice.echoes().getFirst().node());
-        assertEquals(Optional.of(NodeName.of("alice")), voice.entries().getFirst().vote());
-        assertEquals(Optional.empty(), voice.entries().getFirst().handover());
+        assertEquals(NodeName.of("bob"), report.echoes().getFirst().node());
+        assertEquals(Optional.of(NodeName.of("alice")), report.entries().getFirst().vote());
+        assertEquals(Optional.empty(), report.entries().getFirst().handover());
     }
 
     @ParameterizedTest
@@ -55,8 +55,8 @@ class OwnershipFieldsTest {
         "bb8, bob 6b 1f, web releasing b=b carol -",
         "bb8, bob 6b 11111111111111, web idle - - -"
     })
-    void whatCannotBeUnderstoodIsNamed(String patience, String echoes, String groups) {
-        FieldMap map = fields(patience, echoes, groups);
+    void malformedFieldIsReported(String voteTimeout, String echoes, String groups) {
+        FieldMap map = fields(voteTimeout, echoes, groups);
 
         assertEquals(Optional.empty(), OwnershipFields.read(map));
         assertTrue(map.problem().orElseThrow().contains("h4j_"), map.problem()::toString);

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Whatever we send, we read again, in every form of the wire. */
+/** Tests that random messages survive a round trip in every wire format. */
 @Tag("slow")
 class RoundTripTest {
     private static final String SIGNATURE = "1 0123456789abcdef";
@@ -48,7 +48,7 @@ class RoundTripTest {
     }
 
     @Property(tries = 500, seed = "1")
-    void whatIsWrittenIsReadAndWrittenAgainAlike(
+    void fieldsSurviveARoundTripWithIdenticalBytes(
             @ForAll("messages") List<Field> fields, @ForAll Encoding encoding) {
         byte[] bytes = bytes(PacketCodec.write(fields, encoding));
 
@@ -59,9 +59,9 @@ class RoundTripTest {
     }
 
     @Property(tries = 500, seed = "1")
-    void whatIsSentIsFoundInTheEnvelopeAndRead(
-            @ForAll("messages") List<Field> fields, @ForAll("sendings") EncodingOptions sending) {
-        byte[] body = bytes(PacketCodec.encode(fields, sending, text -> SIGNATURE));
+    void sealedPacketSurvivesARoundTrip(
+            @ForAll("messages") List<Field> fields, @ForAll("sendings") EncodingOptions options) {
+        byte[] body = bytes(PacketCodec.encode(fields, options, text -> SIGNATURE));
         byte[] packet = Envelope.seal(body, "7 ffff");
 
         var opened = assertInstanceOf(Envelope.Opened.class, Envelope.open(packet));
@@ -70,13 +70,13 @@ class RoundTripTest {
         assertArrayEquals(body, opened.signed());
         assertEquals(7, opened.keyNumber());
         assertEquals("ffff", opened.token());
-        assertEquals(expected(fields, sending), read.fields());
+        assertEquals(expected(fields, options), read.fields());
         assertEquals(
-                sending.compressAll() ? Optional.of(sending.compression()) : Optional.empty(),
+                options.compressAll() ? Optional.of(options.compression()) : Optional.empty(),
                 read.compression());
     }
 
-    private static List<Field> expected(List<Field> fields, EncodingOptions sending) {
+    private static List<Field> expected(List<Field> fields, EncodingOptions options) {
         boolean nested =
                 fields.stream()
                         .anyMatch(
@@ -84,7 +84,7 @@ class RoundTripTest {
                                         f.value() instanceof Field.Struct
                                                 || f.value() instanceof Field.Compressed);
         List<Field> expected = new ArrayList<>(fields);
-        if (sending.innerSignature() && !nested) {
+        if (options.innerSignature() && !nested) {
             expected.add(Field.text("auth", SIGNATURE));
         }
         return expected;

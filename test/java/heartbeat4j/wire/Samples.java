@@ -62,14 +62,14 @@ final class Samples {
                         .array(byte[].class)
                         .ofMaxSize(20)
                         .map(bytes -> LosslessUtf8.decode(bytes, 0, bytes.length));
-        return Arbitraries.oneOf(plain, raw).map(text -> without(text, depth));
+        return Arbitraries.oneOf(plain, raw).map(text -> withoutReservedCharacters(text, depth));
     }
 
     private static Arbitrary<String> listTexts(int depth) {
         return texts(depth).map(t -> canonical(t.replace("\n", "") + "x"));
     }
 
-    private static String without(String text, int depth) {
+    private static String withoutReservedCharacters(String text, int depth) {
         StringBuilder kept = new StringBuilder();
         text.codePoints()
                 .filter(c -> c != 0 && c != ClassicDelimiters.TEXT_NEWLINE)
@@ -78,14 +78,14 @@ final class Samples {
         return LosslessUtf8.isEncodable(kept.toString()) ? canonical(kept.toString()) : "replaced";
     }
 
-    /** As the text would arrive: characters for raw bytes can happen to form UTF-8 together. */
+    /** Returns the text as it would be decoded, because adjacent raw bytes may form valid UTF-8. */
     private static String canonical(String text) {
         byte[] bytes = LosslessUtf8.encode(text);
         return LosslessUtf8.decode(bytes, 0, bytes.length);
     }
 
     /** A message that shrinks well and is larger than a threshold. */
-    static List<Field> lengthy(int fields) {
+    static List<Field> compressibleMessage(int fields) {
         List<Field> all = new ArrayList<>();
         all.add(Field.text("t", "status"));
         for (int i = 0; i < fields; i++) {

@@ -93,7 +93,8 @@ class SegmentTest {
         List<Field> fields = new ArrayList<>(accepted(PacketCodec.decode(segment)).fields());
         fields.replaceAll(field -> field.name().equals(name) ? Field.text(name, value) : field);
 
-        assertInstanceOf(Decoded.Rejected.class, reassembler.decode(FieldWriter.netstring(fields)));
+        assertInstanceOf(
+                Decoded.Rejected.class, reassembler.decode(FieldWriter.encodeNetstring(fields)));
     }
 
     private Message heartbeat(long sequence, int randomBytes) {
@@ -113,19 +114,20 @@ class SegmentTest {
                         Optional.empty(),
                         NodeUuid.UNKNOWN),
                 new Body.Status("active", OptionalLong.empty(), true, Optional.empty())
-                        .with(new ReceptionReport(List.of(absent)), Optional.empty()),
+                        .withReceptionAndAdmin(
+                                new ReceptionReport(List.of(absent)), Optional.empty()),
                 List.of(new Message.Text("noise", Base64.getEncoder().encodeToString(noise))));
     }
 
     private static List<byte[]> split(Message message) {
-        byte[] body = FieldWriter.netstring(MessageCodec.encode(message));
+        byte[] body = FieldWriter.encodeNetstring(MessageCodec.encode(message));
         return new ArrayList<>(Segment.split(message.header(), body));
     }
 
     private List<Message> receive(List<byte[]> segments) {
         return segments.stream()
                 .map(segment -> accepted(reassembler.decode(segment)))
-                .filter(message -> message.body().numbered())
+                .filter(message -> message.body().isSequenced())
                 .toList();
     }
 

@@ -39,7 +39,7 @@ public final class Vectors {
             return HexFormat.of().parseHex(hex);
         }
 
-        boolean classic() {
+        boolean isClassic() {
             return encoding.equals("classic");
         }
 

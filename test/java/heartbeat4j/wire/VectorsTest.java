@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Holds our encodings against packets of running Heartbeat 3.0.6 nodes, byte for byte. */
+/** Compares our encodings with packets captured from Heartbeat 3.0.6, byte for byte. */
 class VectorsTest {
     private static final int COUNT = 38;
 
@@ -37,7 +37,7 @@ class VectorsTest {
     }
 
     @Test
-    void noneIsMissing() throws IOException {
+    void allVectorsAreLoaded() throws IOException {
         assertEquals(COUNT, all().count());
         assertEquals(COUNT - 2, signed().count());
     }
@@ -48,12 +48,12 @@ class VectorsTest {
         return Keyring.of(number, List.of(Key.of(number, method, vector.key())));
     }
 
-    private static Envelope.Opened opened(Vector vector) {
+    private static Envelope.Opened openEnvelope(Vector vector) {
         return assertInstanceOf(Envelope.Opened.class, Envelope.open(vector.bytes()));
     }
 
     private static byte[] body(Vector vector) {
-        return vector.keyNumber() == null ? vector.bytes() : opened(vector).body();
+        return vector.keyNumber() == null ? vector.bytes() : openEnvelope(vector).body();
     }
 
     private static Packet packet(Decoded<Packet> decoded) {
@@ -74,13 +74,13 @@ class VectorsTest {
         Packet packet = packet(PacketCodec.read(body(vector)));
 
         assertEquals(vector.expected(), packet.fields());
-        assertEquals(vector.classic() ? Encoding.CLASSIC : Encoding.NETSTRING, packet.encoding());
+        assertEquals(vector.isClassic() ? Encoding.CLASSIC : Encoding.NETSTRING, packet.encoding());
     }
 
     @ParameterizedTest
     @MethodSource("signed")
     void outerSignatureIsFoundAndVerifies(Vector vector) {
-        Envelope.Opened opened = opened(vector);
+        Envelope.Opened opened = openEnvelope(vector);
 
         Verdict verdict =
                 ring(vector)
@@ -88,10 +88,10 @@ class VectorsTest {
                                 opened.keyNumber(),
                                 opened.token(),
                                 opened.signed(),
-                                vector.classic() ? Form.CLASSIC : Form.NETSTRING);
+                                vector.isClassic() ? Form.CLASSIC : Form.NETSTRING);
 
         assertInstanceOf(Verdict.Valid.class, verdict, verdict::toString);
-        if (vector.classic()) {
+        if (vector.isClassic()) {
             assertEquals(vector.innerAuth(), opened.keyNumber() + " " + opened.token());
             assertArrayEquals(HexFormat.of().parseHex(vector.innerSignedHex()), opened.signed());
         } else {
@@ -107,7 +107,8 @@ class VectorsTest {
             return;
         }
         byte[] packet = vector.bytes();
-        int signedEnd = vector.classic() ? indexOf(packet, "auth=") : opened(vector).body().length;
+        int signedEnd =
+                vector.isClassic() ? indexOf(packet, "auth=") : openEnvelope(vector).body().length;
         for (int i = Encoding.MARK_BYTES; i < signedEnd; i++) {
             byte[] changed = packet.clone();
             changed[i] ^= 1;
@@ -118,7 +119,7 @@ class VectorsTest {
                                         opened.keyNumber(),
                                         opened.token(),
                                         opened.signed(),
-                                        vector.classic() ? Form.CLASSIC : Form.NETSTRING);
+                                        vector.isClassic() ? Form.CLASSIC : Form.NETSTRING);
                 assertInstanceOf(Verdict.Invalid.class, verdict, "byte " + i);
             }
         }
@@ -132,14 +133,14 @@ class VectorsTest {
     @MethodSource("all")
     void writingTheFieldsGivesTheSameBytes(Vector vector) {
         byte[] expected = body(vector);
-        if (vector.classic() && expected[expected.length - 1] == 0) {
+        if (vector.isClassic() && expected[expected.length - 1] == 0) {
             expected = Arrays.copyOf(expected, expected.length - 1);
         }
 
         Encoded written =
                 PacketCodec.write(
                         vector.expected(),
-                        vector.classic() ? Encoding.CLASSIC : Encoding.NETSTRING);
+                        vector.isClassic() ? Encoding.CLASSIC : Encoding.NETSTRING);
 
         assertArrayEquals(expected, bytes(written));
     }
@@ -167,11 +168,11 @@ class VectorsTest {
         boolean inner = fields.removeIf(field -> field.name().equals("auth"));
 
         byte[] packet;
-        if (vector.classic()) {
+        if (vector.isClassic()) {
             packet = bytes(PacketCodec.encodeClassic(fields, ring::sign));
         } else {
-            EncodingOptions sending = new EncodingOptions(inner, Compression.ZLIB, 2048, false);
-            byte[] body = bytes(PacketCodec.encode(fields, sending, ring::sign));
+            EncodingOptions options = new EncodingOptions(inner, Compression.ZLIB, 2048, false);
+            byte[] body = bytes(PacketCodec.encode(fields, options, ring::sign));
             packet = Envelope.seal(body, ring.sign(body));
         }
 
@@ -193,7 +194,7 @@ class VectorsTest {
                 ring(vector).sign(bytes(PacketCodec.innerSignedText(packet.fields()))));
     }
 
-    /** These are clients' or test messages whose fields stand in another order than the rules'. */
+    /** These client messages order their fields differently from the daemon's messages. */
     private static final Set<String> OTHER_ORDER =
             Set.of("hbapi-clstat-join-sha1", "num-ping-nodes-sha1", "abort-giveup-sha1");
 

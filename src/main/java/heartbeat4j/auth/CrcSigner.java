@@ -8,7 +8,7 @@ package heartbeat4j.auth;
 final class CrcSigner implements Signer {
     private static final int POLYNOMIAL = 0x04C11DB7;
 
-    private static final int[] TABLE = table();
+    private static final int[] TABLE = buildTable();
 
     @Override
     public String token(byte[] bytes) {
@@ -19,7 +19,7 @@ final class CrcSigner implements Signer {
         return Integer.toHexString(~crc);
     }
 
-    private static int[] table() {
+    private static int[] buildTable() {
         int[] table = new int[256];
         for (int i = 0; i < table.length; i++) {
             int crc = i << 24;

@@ -21,8 +21,8 @@ public final class Key {
         if (number < 0 || number > NUMBER_MAX) {
             throw new IllegalStateException("key number " + number + " is not 0 to " + NUMBER_MAX);
         }
-        if (method.keyed() == (secret.length == 0)) {
-            String fault = method.keyed() ? " needs a key" : " takes no key";
+        if (method.needsSecret() == (secret.length == 0)) {
+            String fault = method.needsSecret() ? " needs a key" : " takes no key";
             throw new IllegalStateException("key " + number + ": " + method.word() + fault);
         }
         this.number = number;
@@ -73,6 +73,6 @@ public final class Key {
 
     @Override
     public String toString() {
-        return number + " " + method.word() + (method.keyed() ? " (secret)" : "");
+        return number + " " + method.word() + (method.needsSecret() ? " (secret)" : "");
     }
 }

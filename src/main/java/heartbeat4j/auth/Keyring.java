@@ -10,26 +10,27 @@ import java.util.List;
  * ring.
  */
 public final class Keyring {
-    private final Key signing;
+    private final Key signingKey;
     private final Key[] keys = new Key[Key.NUMBER_MAX + 1];
 
     /**
-     * By key number, the signing key's secret under that number's method; null where it adds
-     * nothing.
+     * For each key number, a signer that combines that key's method with the secret of the signing
+     * key, as Heartbeat 3 does. The entry is null for the signing key itself, for an undefined key,
+     * and if either method takes no secret.
      */
-    private final Signer[] crossed = new Signer[Key.NUMBER_MAX + 1];
+    private final Signer[] mixedSigners = new Signer[Key.NUMBER_MAX + 1];
 
     private Keyring(int signingNumber, List<Key> all) {
         for (Key key : all) {
             keys[key.number()] = key;
         }
-        if (!defines(signingNumber)) {
+        if (!hasKey(signingNumber)) {
             throw new IllegalStateException("the signing key " + signingNumber + " is not defined");
         }
-        signing = keys[signingNumber];
+        signingKey = keys[signingNumber];
         for (Key key : keys) {
-            if (key != null && addsCrossed(key)) {
-                crossed[key.number()] = signing.signerWith(key.method());
+            if (key != null && needsMixedSigner(key)) {
+                mixedSigners[key.number()] = signingKey.signerWith(key.method());
             }
         }
     }
@@ -45,17 +46,19 @@ public final class Keyring {
     }
 
     /** Never mixes in an empty secret, which would let anyone sign under a keyed method. */
-    private boolean addsCrossed(Key key) {
-        return key.number() != signing.number() && signing.method().keyed() && key.method().keyed();
+    private boolean needsMixedSigner(Key key) {
+        return key.number() != signingKey.number()
+                && signingKey.method().needsSecret()
+                && key.method().needsSecret();
     }
 
-    private boolean defines(int number) {
+    private boolean hasKey(int number) {
         return number >= 0 && number < keys.length && keys[number] != null;
     }
 
     /** Returns a packet's signature: the signing key's number, a space and the token. */
     public String sign(byte[] bytes) {
-        return signing.number() + " " + signing.signer().token(bytes);
+        return signingKey.number() + " " + signingKey.signer().token(bytes);
     }
 
     /**
@@ -63,7 +66,7 @@ public final class Keyring {
      * key's method with the secret of its own signing key, so this mix is accepted too.
      */
     public Verdict verify(int keyNumber, String token, byte[] bytes, Form form) {
-        if (!defines(keyNumber)) {
+        if (!hasKey(keyNumber)) {
             return new Verdict.Invalid(
                     "signed with key "
                             + keyNumber
@@ -75,10 +78,11 @@ public final class Keyring {
             return new Verdict.Invalid("the signature is too long for " + key.method().word());
         }
         boolean valid =
-                same(key.signer().token(bytes), token)
+                equalsInConstantTime(key.signer().token(bytes), token)
                         || (form == Form.NETSTRING
-                                && crossed[keyNumber] != null
-                                && same(crossed[keyNumber].token(bytes), token));
+                                && mixedSigners[keyNumber] != null
+                                && equalsInConstantTime(
+                                        mixedSigners[keyNumber].token(bytes), token));
         return valid
                 ? new Verdict.Valid(keyNumber, key.method())
                 : new Verdict.Invalid(
@@ -90,13 +94,13 @@ public final class Keyring {
     }
 
     /** Compares in constant time. */
-    private static boolean same(String expected, String given) {
+    private static boolean equalsInConstantTime(String expected, String given) {
         return MessageDigest.isEqual(
                 expected.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
     }
 
     public int signingNumber() {
-        return signing.number();
+        return signingKey.number();
     }
 
     /** In ascending order of key number. */
@@ -112,6 +116,6 @@ public final class Keyring {
 
     @Override
     public String toString() {
-        return "auth " + signing.number() + " of " + keys();
+        return "auth " + signingKey.number() + " of " + keys();
     }
 }

@@ -34,7 +34,7 @@ public enum Method {
     }
 
     /** True when authkeys must give a key for it; false when it must not. */
-    public boolean keyed() {
+    public boolean needsSecret() {
         return this != CRC;
     }
 

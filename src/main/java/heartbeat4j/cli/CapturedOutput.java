@@ -21,8 +21,8 @@ final class CapturedOutput {
     final PrintStream err = new PrintStream(errLines, true, StandardCharsets.UTF_8);
 
     /** An auto-flushing writer: lines keep their order only if each is flushed before the next. */
-    static PrintWriter writer(PrintStream to) {
-        return new PrintWriter(to, true, StandardCharsets.UTF_8);
+    static PrintWriter writer(PrintStream stream) {
+        return new PrintWriter(stream, true, StandardCharsets.UTF_8);
     }
 
     /** Returns the exit code, then the lines, each prefixed with its stream number (1 or 2). */

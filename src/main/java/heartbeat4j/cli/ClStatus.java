@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  */
 final class ClStatus {
     /** Heartbeat's timeout, after which the daemon is considered hung. */
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final String CANNOT_CONNECT =
             "hb_api_signon: Can't initiate connection to heartbeat";
@@ -51,24 +51,24 @@ final class ClStatus {
     ExitCode run(List<String> arguments) {
         // Even connect blocks if the daemon hangs, so use a thread that ends with the process.
         CompletableFuture<ExitCode> done = new CompletableFuture<>();
-        Thread.ofPlatform().daemon().name("ask").start(() -> finish(done, arguments));
-        return done.completeOnTimeout(ExitCode.HUNG, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        Thread.ofPlatform().daemon().name("ask").start(() -> runAndComplete(done, arguments));
+        return done.completeOnTimeout(ExitCode.HUNG, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
-    private void finish(CompletableFuture<ExitCode> done, List<String> arguments) {
+    private void runAndComplete(CompletableFuture<ExitCode> done, List<String> arguments) {
         try {
-            done.complete(answer(arguments));
+            done.complete(runWithoutTimeout(arguments));
         } catch (RuntimeException | Error e) {
             done.completeExceptionally(e);
         }
     }
 
     /** Runs the command without a timeout. */
-    ExitCode answer(List<String> arguments) {
+    ExitCode runWithoutTimeout(List<String> arguments) {
         if (arguments.isEmpty()
                 || arguments.equals(List.of("-h"))
-                || Getopt.asksForHelp(arguments)) {
+                || Getopt.isHelpRequested(arguments)) {
             out.print(USAGE);
             return ExitCode.OK;
         }
@@ -77,10 +77,10 @@ final class ClStatus {
             log.error(name + ": invalid sub-command.");
             return ExitCode.BAD_ARGUMENT;
         }
-        return ask(name, arguments.subList(1, arguments.size()));
+        return runSubcommand(name, arguments.subList(1, arguments.size()));
     }
 
-    private ExitCode ask(String name, List<String> rest) {
+    private ExitCode runSubcommand(String name, List<String> rest) {
         return switch (daemon.get()) {
             case ClientConnection.SignOn.Accepted(
                             ClientConnection connection,
@@ -90,13 +90,17 @@ final class ClStatus {
                 }
             }
             case ClientConnection.SignOn.NotRunning _ ->
-                    name.equals("hbstatus") ? stopped(rest) : cannotSignOn(CANNOT_CONNECT);
+                    name.equals("hbstatus")
+                            ? reportStopped(rest)
+                            : reportSignOnFailure(CANNOT_CONNECT);
             case ClientConnection.SignOn.Refused(String reason) ->
-                    name.equals("hbstatus") ? refused(rest, reason) : cannotSignOn(reason);
+                    name.equals("hbstatus")
+                            ? reportRefused(rest, reason)
+                            : reportSignOnFailure(reason);
         };
     }
 
-    private ExitCode stopped(List<String> rest) {
+    private ExitCode reportStopped(List<String> rest) {
         out.println("Heartbeat is stopped on this machine.");
         if (hbstatusOptions(rest).has('v')) {
             out.println("(" + CANNOT_CONNECT + ")");
@@ -104,7 +108,7 @@ final class ClStatus {
         return ExitCode.FAILURE;
     }
 
-    private ExitCode refused(List<String> rest, String reason) {
+    private ExitCode reportRefused(List<String> rest, String reason) {
         out.println("Heartbeat is apparently running on this machine, but refuses my connection");
         if (hbstatusOptions(rest).has('v')) {
             out.println("(" + reason + ")");
@@ -118,7 +122,7 @@ final class ClStatus {
         return options;
     }
 
-    private ExitCode cannotSignOn(String reason) {
+    private ExitCode reportSignOnFailure(String reason) {
         log.error("Cannot signon with heartbeat");
         log.error("REASON: " + reason);
         return ExitCode.FAILURE;

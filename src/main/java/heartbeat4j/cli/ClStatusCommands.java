@@ -46,7 +46,10 @@ final class ClStatusCommands {
     private static final List<String> FALSE = List.of("false", "off", "no", "n", "0");
     private static final int CLIENT_STATUS_MILLIS = 500;
 
-    /** Caps the timeout argument; the caller has timed out by then. */
+    /**
+     * Caps the timeout argument of clientstatus. A longer one would have no effect, because
+     * cl_status itself times out earlier.
+     */
     private static final int CLIENT_STATUS_MILLIS_MAX = 10_000;
 
     private final ClientConnection daemon;
@@ -82,7 +85,7 @@ final class ClStatusCommands {
         }
         return switch (name) {
             case "listnodes" -> listnodes(options);
-            case "nodestatus", "nodetype", "nodeweight", "nodesite" -> ofNode(name, options);
+            case "nodestatus", "nodetype", "nodeweight", "nodesite" -> queryNode(name, options);
             case "listhblinks" -> listhblinks(options);
             case "hblinkstatus" -> hblinkstatus(options);
             case "clientstatus" -> clientstatus(options);
@@ -93,14 +96,14 @@ final class ClStatusCommands {
     }
 
     private ExitCode hbstatus(Getopt options) {
-        boolean sentence = options.has('m');
+        boolean humanReadable = options.has('m');
         if (!options.has('v')) {
             out.println("Heartbeat is running on this machine.");
             return ExitCode.OK;
         }
         String version = greetingField("hbversion");
         String manager = greetingField("pacemaker");
-        if (sentence) {
+        if (humanReadable) {
             out.println("Heartbeat version " + version);
             out.println(
                     "Resources controlled by "
@@ -113,7 +116,7 @@ final class ClStatusCommands {
                                     ? "\"haresources\""
                                     : "pacemaker\t(" + manager + ")"));
         }
-        return listNodes("", sentence, true);
+        return listNodes("", humanReadable, true);
     }
 
     private String greetingField(String field) {
@@ -131,24 +134,24 @@ final class ClStatusCommands {
     }
 
     /** Heartbeat lists its nodes from the last to the first. */
-    private ExitCode listNodes(String wanted, boolean sentence, boolean verbose) {
-        Optional<List<ClientMessage>> nodes = daemon.list("nodelist");
+    private ExitCode listNodes(String typeFilter, boolean humanReadable, boolean verbose) {
+        Optional<List<ClientMessage>> nodes = daemon.queryAll("nodelist");
         if (nodes.isEmpty()) {
-            return other("Cannot start node walk.", daemon.reason());
+            return reportQueryFailure("Cannot start node walk.", daemon.lastError());
         }
-        if (sentence) {
+        if (humanReadable) {
             out.println("The nodes are as follow:");
         }
         for (ClientMessage node : nodes.get().reversed()) {
             String name = field(node, "node");
             String type = field(node, "nodetype");
-            if (!wanted.isEmpty() && !type.equals(wanted)) {
+            if (!typeFilter.isEmpty() && !type.equals(typeFilter)) {
                 continue;
             }
             if (verbose) {
                 out.println();
                 out.println(name + "\t" + field(node, "st") + "\t(nodetype: " + type + ")");
-                listLinks(name, sentence, true);
+                listLinks(name, humanReadable, true);
             } else {
                 out.println(name);
             }
@@ -161,7 +164,11 @@ final class ClStatusCommands {
     }
 
     /** The reply field, output format and error texts of one of the four node queries. */
-    private record NodeQuery(String field, String sentence, String tooFew, String unknown) {
+    private record NodeQuery(
+            String field,
+            String humanReadableFormat,
+            String missingParameterError,
+            String unknownNodeError) {
         static NodeQuery of(String name) {
             return switch (name) {
                 case "nodestatus" ->
@@ -186,45 +193,46 @@ final class ClStatusCommands {
         }
     }
 
-    private ExitCode ofNode(String name, Getopt options) {
-        NodeQuery fact = NodeQuery.of(name);
+    private ExitCode queryNode(String name, Getopt options) {
+        NodeQuery query = NodeQuery.of(name);
         if (options.operands().isEmpty()) {
-            return badArgument(fact.tooFew());
+            return reportBadArgument(query.missingParameterError());
         }
         String node = options.operands().getFirst();
         Optional<String> value =
-                daemon.ask(name, "node", node).map(answer -> field(answer, fact.field()));
+                daemon.query(name, "node", node).map(answer -> field(answer, query.field()));
         if (value.isEmpty()) {
-            return badArgument(fact.unknown());
+            return reportBadArgument(query.unknownNodeError());
         }
         if (options.has('m')) {
-            out.printf(Locale.ROOT, fact.sentence(), node, value.get());
+            out.printf(Locale.ROOT, query.humanReadableFormat(), node, value.get());
         } else {
             out.println(value.get());
         }
-        boolean well =
+        boolean successful =
                 !name.equals("nodestatus")
                         || OpenEnum.parse(NodeStatus.values(), value.get()).isAnyOf(ALIVE);
-        return well ? ExitCode.OK : ExitCode.FAILURE;
+        return successful ? ExitCode.OK : ExitCode.FAILURE;
     }
 
-    private ExitCode badArgument(String text) {
+    private ExitCode reportBadArgument(String text) {
         log.err().println(text);
         return ExitCode.BAD_ARGUMENT;
     }
 
     private ExitCode listhblinks(Getopt options) {
         return options.operands().isEmpty()
-                ? badArgument(NO_ENOUGH)
+                ? reportBadArgument(NO_ENOUGH)
                 : listLinks(options.operands().getFirst(), options.has('m'), options.has('v'));
     }
 
-    private ExitCode listLinks(String node, boolean sentence, boolean verbose) {
-        Optional<List<ClientMessage>> links = daemon.list("iflist", "node", node);
+    private ExitCode listLinks(String node, boolean humanReadable, boolean verbose) {
+        Optional<List<ClientMessage>> links = daemon.queryAll("iflist", "node", node);
         if (links.isEmpty()) {
-            return other("Cannot start heartbeat link interface walk.", daemon.reason());
+            return reportQueryFailure(
+                    "Cannot start heartbeat link interface walk.", daemon.lastError());
         }
-        if (sentence) {
+        if (humanReadable) {
             out.println(LINKS_FOLLOW);
         }
         for (ClientMessage link : links.get().reversed()) {
@@ -235,14 +243,14 @@ final class ClStatusCommands {
 
     private ExitCode hblinkstatus(Getopt options) {
         if (options.operands().size() < 2) {
-            return badArgument(NO_ENOUGH);
+            return reportBadArgument(NO_ENOUGH);
         }
         String node = options.operands().getFirst();
         String link = options.operands().get(1);
         Optional<String> state =
-                daemon.ask("ifstatus", "node", node, "ifname", link).map(a -> field(a, "st"));
+                daemon.query("ifstatus", "node", node, "ifname", link).map(a -> field(a, "st"));
         if (state.isEmpty()) {
-            return other("Cannot get heartbeat link status", "");
+            return reportQueryFailure("Cannot get heartbeat link status", "");
         }
         if (options.has('m')) {
             out.println("The node " + node + "'s heartbeat link " + link + " is " + state.get());
@@ -257,19 +265,21 @@ final class ClStatusCommands {
     private ExitCode clientstatus(Getopt options) {
         List<String> operands = options.operands();
         if (operands.size() < 2) {
-            return badArgument(NO_ENOUGH);
+            return reportBadArgument(NO_ENOUGH);
         }
         int millis = operands.size() > 2 ? leadingNumber(operands.get(2)) : CLIENT_STATUS_MILLIS;
         Optional<String> state =
                 CompletableFuture.supplyAsync(
-                                () -> daemon.clientStatus(operands.getFirst(), operands.get(1)))
+                                () ->
+                                        daemon.queryClientStatus(
+                                                operands.getFirst(), operands.get(1)))
                         .completeOnTimeout(
                                 Optional.empty(),
                                 Math.min(millis, CLIENT_STATUS_MILLIS_MAX),
                                 TimeUnit.MILLISECONDS)
                         .join();
         if (state.isEmpty()) {
-            return other(
+            return reportQueryFailure(
                     "Cannot get heartbeat client " + operands.get(1) + "'s status",
                     "No timely response.");
         }
@@ -288,9 +298,9 @@ final class ClStatusCommands {
             log.error("Cannot get cluster resource status of a pacemaker cluster; try crm_mon");
             return ExitCode.FAILURE;
         }
-        Optional<String> held = resources();
+        Optional<String> held = queryHeldResources();
         if (held.isEmpty()) {
-            return other("Cannot get cluster resource status", daemon.reason());
+            return reportQueryFailure("Cannot get cluster resource status", daemon.lastError());
         }
         out.println(
                 options.has('m')
@@ -299,8 +309,8 @@ final class ClStatusCommands {
         return ExitCode.OK;
     }
 
-    private Optional<String> resources() {
-        return daemon.ask("getrsc").map(answer -> field(answer, "rsc_hold"));
+    private Optional<String> queryHeldResources() {
+        return daemon.query("getrsc").map(answer -> field(answer, "rsc_hold"));
     }
 
     private ExitCode hbparameter(Getopt options) {
@@ -312,7 +322,8 @@ final class ClStatusCommands {
         Optional<String> value =
                 name.get().equals("hbversion")
                         ? greeting.text("hbversion")
-                        : daemon.ask("getparm", "pname", name.get()).flatMap(a -> a.text("pvalue"));
+                        : daemon.query("getparm", "pname", name.get())
+                                .flatMap(a -> a.text("pvalue"));
         if (value.isEmpty()) {
             log.error("Cannot get parameter " + name.get() + "'s value");
             log.error("REASON: ");
@@ -329,11 +340,11 @@ final class ClStatusCommands {
         out.println("Dead time: " + Long.parseLong(greetingField("deadtime"), 16));
         out.println(" keeplive time: " + Long.parseLong(greetingField("keepalive"), 16));
         out.println(" mynodeid: " + greetingField("node"));
-        out.println(" rsc: " + resources().orElse("(null)"));
+        out.println(" rsc: " + queryHeldResources().orElse("(null)"));
         return ExitCode.OK;
     }
 
-    private ExitCode other(String text, String reason) {
+    private ExitCode reportQueryFailure(String text, String reason) {
         log.error(text);
         log.error("REASON: " + reason);
         return ExitCode.OTHER;

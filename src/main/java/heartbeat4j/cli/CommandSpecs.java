@@ -88,8 +88,8 @@ public final class CommandSpecs {
                 clStatus(),
                 handOver("hb_standby"),
                 handOver("hb_takeover"),
-                members("hb_addnode", "Add nodes that run no resources to the cluster."),
-                members("hb_delnode", "Remove dead nodes from the cluster permanently."));
+                membershipCommand("hb_addnode", "Add nodes that run no resources to the cluster."),
+                membershipCommand("hb_delnode", "Remove dead nodes from the cluster permanently."));
     }
 
     static CommandLine heartbeat() {
@@ -101,42 +101,43 @@ public final class CommandSpecs {
                         "       heartbeat -k | -r | -s | -V | -D",
                         "       heartbeat --observe [-d] [-f] | -k | -s")
                 .footer("", "To manage the cluster, see ha --help.");
-        HEARTBEAT.lines().map(CommandSpecs::option).forEach(spec::addOption);
+        HEARTBEAT.lines().map(CommandSpecs::parseOption).forEach(spec::addOption);
         return commandLine(spec);
     }
 
     /** The specification of hb_standby or hb_takeover, which take the same arguments. */
     static CommandLine handOver(String name) {
-        boolean give = name.equals("hb_standby");
+        boolean isStandby = name.equals("hb_standby");
         CommandSpec spec = command(name, HAND_OVER_CODES);
         spec.usageMessage()
                 .description(
-                        give
+                        isStandby
                                 ? "Hand over resource groups to the peer."
                                 : "Take over resource groups from the peer.")
                 .customSynopsis(name + " " + HandOverCommand.SCOPES);
         spec.addOption(
-                option(HandOverCommand.WAIT + " || Show each step, and exit with the result."));
-        List<String> words = List.of("all", "foreign", "local", "failback");
+                parseOption(
+                        HandOverCommand.WAIT + " || Show each step, and exit with the result."));
+        List<String> scopes = List.of("all", "foreign", "local", "failback");
         spec.addPositional(
                 PositionalParamSpec.builder()
                         .index("0")
                         .arity("0..1")
                         .paramLabel("GROUPS")
                         .hideParamSyntax(true)
-                        .completionCandidates(words)
+                        .completionCandidates(scopes)
                         .description(
                                 "all: all groups (default).",
                                 "local: the groups that prefer this node.",
                                 "foreign: the groups that prefer the peer.",
-                                give
+                                isStandby
                                         ? "failback: the same as foreign."
                                         : "failback: the same as local.")
                         .build());
         return commandLine(spec);
     }
 
-    private static CommandLine members(String name, String description) {
+    private static CommandLine membershipCommand(String name, String description) {
         CommandSpec spec = command(name, MEMBER_CODES);
         spec.usageMessage().description(description);
         spec.addPositional(
@@ -160,18 +161,18 @@ public final class CommandSpecs {
                 .customSynopsis("cl_status SUB-COMMAND [OPTION...] [PARAMETER...]");
         String list = ClStatus.USAGE.replaceFirst("(?s).*Sub-commands:\n", "");
         for (String text : list.split("\n(?=[a-z])")) {
-            CommandSpec sub = subcommand(text.replaceAll("\n\t{3}", " "));
+            CommandSpec sub = parseSubcommand(text.replaceAll("\n\t{3}", " "));
             spec.addSubcommand(sub.name(), sub);
         }
         return commandLine(spec);
     }
 
     /** Parses the usage of a subcommand: synopsis, description, and one line per option. */
-    private static CommandSpec subcommand(String text) {
+    private static CommandSpec parseSubcommand(String text) {
         List<String> lines = text.lines().toList();
-        String[] call = lines.getFirst().split(" ", 2);
-        CommandSpec spec = CommandSpec.create().name(call[0]);
-        Matcher parameter = PARAMETER.matcher(call.length > 1 ? call[1] : "");
+        String[] synopsis = lines.getFirst().split(" ", 2);
+        CommandSpec spec = CommandSpec.create().name(synopsis[0]);
+        Matcher parameter = PARAMETER.matcher(synopsis.length > 1 ? synopsis[1] : "");
         while (parameter.find()) {
             boolean optional = parameter.group(1) != null;
             String label = parameter.group(2);
@@ -188,7 +189,7 @@ public final class CommandSpecs {
         lines.stream()
                 .filter(line -> line.startsWith("\t\t-"))
                 .map(line -> line.strip().split("\t"))
-                .forEach(cells -> spec.addOption(option(cells[0] + " || " + cells[1])));
+                .forEach(cells -> spec.addOption(parseOption(cells[0] + " || " + cells[1])));
         spec.usageMessage()
                 .customSynopsis(lines.getFirst().replaceAll("[<>]", ""))
                 .description(
@@ -220,12 +221,12 @@ public final class CommandSpecs {
     /**
      * Parses a row of the form {@code names | parameter | description}; the parameter is optional.
      */
-    private static OptionSpec option(String row) {
+    private static OptionSpec parseOption(String row) {
         List<String> cells = Arrays.stream(row.split("\\|")).map(String::strip).toList();
-        boolean plain = cells.get(1).isEmpty();
+        boolean isFlag = cells.get(1).isEmpty();
         return OptionSpec.builder(cells.getFirst().split(", "))
-                .arity(plain ? "0" : "1")
-                .type(plain ? boolean.class : String.class)
+                .arity(isFlag ? "0" : "1")
+                .type(isFlag ? boolean.class : String.class)
                 .paramLabel(cells.get(1))
                 .hidden(cells.get(2).startsWith("Refused"))
                 .description(cells.get(2))
@@ -244,6 +245,6 @@ public final class CommandSpecs {
     /** Returns the output of {@code --help}. */
     static String help(CommandLine command) {
         return command.getUsageMessage(
-                Terminal.coloured() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF);
+                Terminal.isColourEnabled() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF);
     }
 }

@@ -34,67 +34,69 @@ final class DaemonCommands implements InProcessCommands {
     private final Semaphore slots = new Semaphore(CONCURRENT_MAX);
 
     @Override
-    public Optional<List<String>> run(CommandInvocation call, Daemon daemon) {
+    public Optional<List<String>> run(CommandInvocation invocation, Daemon daemon) {
         if (!slots.tryAcquire()) {
             return Optional.empty();
         }
         try {
             CapturedOutput output = new CapturedOutput();
-            return run(call, daemon, output).map(output::result);
+            return run(invocation, daemon, output).map(output::result);
         } finally {
             slots.release();
         }
     }
 
     private static Optional<ExitCode> run(
-            CommandInvocation call, Daemon daemon, CapturedOutput output) {
-        if (call.arguments().contains(HandOverCommand.WAIT)) {
-            // Its output must appear step by step.
+            CommandInvocation invocation, Daemon daemon, CapturedOutput output) {
+        if (invocation.arguments().contains(HandOverCommand.WAIT)) {
+            // With --wait the output must appear step by step, but here it is returned only at the
+            // end.
             return Optional.empty();
         }
         HandOverCommand handOver =
-                new HandOverCommand(call.program(), daemon, output.out, output.err);
-        return switch (call.name()) {
+                new HandOverCommand(invocation.program(), daemon, output.out, output.err);
+        return switch (invocation.name()) {
             case "cl_status" -> {
-                HaLog log = new HaLog("cl_status", daemon.caller().pid(), call::date, output.err);
+                HaLog log =
+                        new HaLog("cl_status", daemon.caller().pid(), invocation::date, output.err);
                 ClStatus command = new ClStatus(daemon::signOn, output.out, log);
-                yield Optional.of(command.answer(call.arguments()));
+                yield Optional.of(command.runWithoutTimeout(invocation.arguments()));
             }
             case "hb_standby" -> {
-                String date = call.dated() ? call.date() : "";
-                yield Optional.of(HbStandby.run(handOver, call.arguments(), date));
+                String date = invocation.timestamped() ? invocation.date() : "";
+                yield Optional.of(HbStandby.run(handOver, invocation.arguments(), date));
             }
-            case "hb_takeover" -> Optional.of(HbTakeover.run(handOver, call.arguments()));
+            case "hb_takeover" -> Optional.of(HbTakeover.run(handOver, invocation.arguments()));
             case "ha" -> {
                 PrintWriter out = CapturedOutput.writer(output.out);
                 PrintWriter err = CapturedOutput.writer(output.err);
-                yield ha(call, daemon, out, err);
+                yield runHa(invocation, daemon, out, err);
             }
             default -> Optional.empty();
         };
     }
 
-    private static Optional<ExitCode> ha(
-            CommandInvocation call, Daemon daemon, PrintWriter out, PrintWriter err) {
-        if (call.arguments().isEmpty()) {
+    private static Optional<ExitCode> runHa(
+            CommandInvocation invocation, Daemon daemon, PrintWriter out, PrintWriter err) {
+        if (invocation.arguments().isEmpty()) {
             return Optional.empty();
         }
-        String name = call.arguments().getFirst();
-        List<String> words = call.arguments().subList(1, call.arguments().size());
+        String name = invocation.arguments().getFirst();
+        List<String> arguments = invocation.arguments().subList(1, invocation.arguments().size());
         if (!name.equals("status")) {
-            return request(name, words)
+            return parseRequest(name, arguments)
                     .map(request -> RequestSender.send(request, daemon, out, err));
         }
-        return StatusOptions.parse(words, call.coloured())
+        return StatusOptions.parse(arguments, invocation.coloured())
                 .flatMap(
                         options ->
-                                status(daemon)
+                                queryStatus(daemon)
                                         .map(it -> StatusQuery.show(_ -> it, out, err, options)));
     }
 
     /** Empty if the status exceeds {@link #STATUS_CHARS_MAX}. */
-    private static Optional<ControlResult> status(Daemon daemon) {
-        ControlResult result = daemon.ask(new ControlRequest.Status());
+    private static Optional<ControlResult> queryStatus(Daemon daemon) {
+        ControlResult result = daemon.send(new ControlRequest.Status());
         boolean large =
                 result instanceof ControlResult.Answered(List<String> lines)
                         && lines.stream().mapToInt(String::length).sum() > STATUS_CHARS_MAX;
@@ -102,30 +104,31 @@ final class DaemonCommands implements InProcessCommands {
     }
 
     /** Empty for other subcommands, and for arguments that need picocli. */
-    private static Optional<OperatorRequest> request(String name, List<String> words) {
+    private static Optional<OperatorRequest> parseRequest(String name, List<String> arguments) {
         return switch (name) {
             case "move" ->
-                    SimpleArguments.read(words, 2, "--until=", "--reason=")
+                    SimpleArguments.parse(arguments, 2, "--until=", "--reason=")
                             .map(
-                                    given ->
+                                    parsed ->
                                             OperatorRequest.move(
-                                                    given.operand(0),
-                                                    given.operand(1),
-                                                    given.value("--until"),
-                                                    given.value("--reason")));
+                                                    parsed.operand(0),
+                                                    parsed.operand(1),
+                                                    parsed.value("--until"),
+                                                    parsed.value("--reason")));
             case "clear" ->
-                    SimpleArguments.read(words, 1)
-                            .map(given -> OperatorRequest.clear(given.operand(0)));
-            // Not --dry-run: the device may take longer than the launcher waits for this answer.
+                    SimpleArguments.parse(arguments, 1)
+                            .map(parsed -> OperatorRequest.clear(parsed.operand(0)));
+            // --dry-run is left to the caller, because the fence device may take longer to respond
+            // than the launcher waits for the daemon.
             case "fence" ->
-                    SimpleArguments.read(words, 1, "--yes")
+                    SimpleArguments.parse(arguments, 1, "--yes")
                             .map(
-                                    given ->
+                                    parsed ->
                                             OperatorRequest.fence(
-                                                    given.operand(0), false, given.has("--yes")));
+                                                    parsed.operand(0), false, parsed.has("--yes")));
             case "fence-confirm" ->
-                    SimpleArguments.read(words, 1)
-                            .map(given -> OperatorRequest.confirmFence(given.operand(0)));
+                    SimpleArguments.parse(arguments, 1)
+                            .map(parsed -> OperatorRequest.confirmFence(parsed.operand(0)));
             default -> Optional.empty();
         };
     }

@@ -23,15 +23,15 @@ final class DaemonStopper {
             log.error("Could not signal pid " + pid + "; run it as root (sudo)");
             return ExitCode.FAILURE;
         }
-        return await(pid);
+        return awaitExit(pid);
     }
 
     /** Blocks until the process has exited, and reports what delays it. */
-    static ExitCode await(long pid) {
+    static ExitCode awaitExit(long pid) {
         long remindAt = System.nanoTime() + ProgressReporter.FIRST_REMINDER.toNanos();
         while (Daemon.isAlive(pid, Heartbeat.class.getName())) {
             if (System.nanoTime() - remindAt >= 0) {
-                remind(pid);
+                printWaitReason(pid);
                 remindAt = System.nanoTime() + ProgressReporter.REMINDER_INTERVAL.toNanos();
             }
             try {
@@ -44,11 +44,13 @@ final class DaemonStopper {
         return ExitCode.OK;
     }
 
-    private static void remind(long pid) {
-        WaitReasons.query(ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket()))
+    private static void printWaitReason(long pid) {
+        WaitReasons.queryStatus(ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket()))
                 .filter(status -> status.pid() == pid)
                 .flatMap(WaitReasons::of)
                 .ifPresent(
-                        why -> System.err.println("INFO: waiting for heartbeat to exit: " + why));
+                        reason ->
+                                System.err.println(
+                                        "INFO: waiting for heartbeat to exit: " + reason));
     }
 }

@@ -70,7 +70,10 @@ public final class Ha implements Runnable {
         System.exit(execute(arguments));
     }
 
-    /** Builds the model of the named subcommand only; building all takes longer than most run. */
+    /**
+     * Builds the picocli model of the named subcommand only, because building all models takes
+     * longer than most commands take to run.
+     */
     static int execute(String... arguments) {
         String name = arguments.length == 0 ? "" : arguments[0];
         for (Class<?> subcommand : SUBCOMMANDS) {
@@ -88,7 +91,7 @@ public final class Ha implements Runnable {
     private static CommandLine commandLine(List<Class<?>> subcommands) {
         CommandLine command = new CommandLine(new Ha());
         subcommands.forEach(command::addSubcommand);
-        boolean coloured = Terminal.coloured();
+        boolean coloured = Terminal.isColourEnabled();
         command.setColorScheme(
                 CommandLine.Help.defaultColorScheme(
                         coloured ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF));

@@ -39,57 +39,58 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
     }
 
     /** Prints the help and returns true if the arguments request it. */
-    boolean printHelpIfAsked(List<String> arguments) {
-        boolean asked = Getopt.asksForHelp(arguments);
-        if (asked) {
+    boolean printHelpIfRequested(List<String> arguments) {
+        boolean requested = Getopt.isHelpRequested(arguments);
+        if (requested) {
             out.print(CommandSpecs.help(CommandSpecs.handOver(program.replaceAll(".*/", ""))));
         }
-        return asked;
+        return requested;
     }
 
     /** Parses the scope. Prints the usage and returns empty if the arguments are invalid. */
-    Optional<ResourceScope> scope(List<String> given) {
-        List<String> arguments = given.stream().filter(it -> !it.equals(WAIT)).toList();
+    Optional<ResourceScope> parseScope(List<String> allArguments) {
+        List<String> arguments = allArguments.stream().filter(it -> !it.equals(WAIT)).toList();
         if (arguments.size() > 1) {
             out.println(program + ": too many arguments");
-            usage();
+            printUsage();
             return Optional.empty();
         }
-        String word = arguments.isEmpty() ? "all" : arguments.getFirst();
-        Optional<ResourceScope> scope = ResourceScope.parse(word);
+        String scopeName = arguments.isEmpty() ? "all" : arguments.getFirst();
+        Optional<ResourceScope> scope = ResourceScope.parse(scopeName);
         if (scope.isEmpty()) {
-            out.println(program + ": wrong resources(" + word + ").");
-            usage();
+            out.println(program + ": wrong resources(" + scopeName + ").");
+            printUsage();
         }
         return scope;
     }
 
-    private void usage() {
+    private void printUsage() {
         out.println("usage:");
         err.println(program + " " + SCOPES);
     }
 
-    ExitCode ask(ControlRequest request) {
+    ExitCode send(ControlRequest request) {
         return RequestSender.send(daemon, request, this::printError);
     }
 
-    private void printError(String why) {
-        err.println(program + ": " + why);
+    private void printError(String reason) {
+        err.println(program + ": " + reason);
     }
 
     /** Runs the command and, with {@code --wait}, waits until the groups have moved. */
     ExitCode run(
             List<String> arguments,
             ResourceScope scope,
-            boolean takes,
+            boolean isTakeover,
             Supplier<ExitCode> command) {
         return arguments.contains(WAIT)
                 ? new ProgressReporter(daemon, out::println, this::printError)
-                        .run(command, it -> goal(it, scope, takes), ProgressReporter.TIMEOUT)
+                        .run(command, it -> goal(it, scope, isTakeover), ProgressReporter.TIMEOUT)
                 : command.get();
     }
 
-    private static WaitGoals.Goal goal(StatusDocument before, ResourceScope scope, boolean takes) {
+    private static WaitGoals.Goal goal(
+            StatusDocument before, ResourceScope scope, boolean isTakeover) {
         String self = before.self();
         Predicate<StatusDocument.GroupView> inScope =
                 group ->
@@ -97,11 +98,11 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
                             case ALL -> true;
                             case LOCAL -> group.preferred().equals(self);
                             case FOREIGN -> !group.preferred().equals(self);
-                            case FAILBACK -> group.preferred().equals(self) == takes;
+                            case FAILBACK -> group.preferred().equals(self) == isTakeover;
                         };
-        return WaitGoals.runOn(
-                WaitGoals.where(
-                        before, inScope.and(it -> takes || before.owners(it).contains(self))),
-                owner -> owner.equals(self) == takes);
+        return WaitGoals.allRunningOn(
+                WaitGoals.groupsMatching(
+                        before, inScope.and(it -> isTakeover || before.owners(it).contains(self))),
+                owner -> owner.equals(self) == isTakeover);
     }
 }

@@ -25,18 +25,20 @@ final class HbStandby {
      * @param date the timestamp of the output line; empty on a terminal
      */
     static ExitCode run(HandOverCommand command, List<String> arguments, String date) {
-        if (command.printHelpIfAsked(arguments)) {
+        if (command.printHelpIfRequested(arguments)) {
             return ExitCode.OK;
         }
-        Optional<ResourceScope> scope = command.scope(arguments);
+        Optional<ResourceScope> scope = command.parseScope(arguments);
         if (scope.isEmpty()) {
             return ExitCode.FAILURE;
         }
-        return command.run(arguments, scope.get(), false, () -> ask(command, scope.get(), date));
+        return command.run(
+                arguments, scope.get(), false, () -> requestStandby(command, scope.get(), date));
     }
 
-    private static ExitCode ask(HandOverCommand command, ResourceScope scope, String date) {
-        ExitCode code = command.ask(new ControlRequest.Standby(scope));
+    private static ExitCode requestStandby(
+            HandOverCommand command, ResourceScope scope, String date) {
+        ExitCode code = command.send(new ControlRequest.Standby(scope));
         if (code == ExitCode.OK) {
             String groups = scope == ResourceScope.FAILBACK ? "foreign" : scope.word();
             String line = "Going standby [" + groups + "].";

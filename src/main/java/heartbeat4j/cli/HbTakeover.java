@@ -18,16 +18,16 @@ final class HbTakeover {
     }
 
     static ExitCode run(HandOverCommand command, List<String> arguments) {
-        if (command.printHelpIfAsked(arguments)) {
+        if (command.printHelpIfRequested(arguments)) {
             return ExitCode.OK;
         }
-        Optional<ResourceScope> scope = command.scope(arguments);
+        Optional<ResourceScope> scope = command.parseScope(arguments);
         return scope.isPresent()
                 ? command.run(
                         arguments,
                         scope.get(),
                         true,
-                        () -> command.ask(new ControlRequest.Takeover(scope.get())))
+                        () -> command.send(new ControlRequest.Takeover(scope.get())))
                 : ExitCode.FAILURE;
     }
 }

@@ -55,15 +55,15 @@ final class Heartbeat {
 
     public static void main(String[] arguments) {
         RuntimePaths paths = RuntimePaths.of(System.getenv());
-        List<String> words = Arrays.asList(arguments);
-        if (words.contains(ObserveCommand.OPTION)) {
+        List<String> argumentList = Arrays.asList(arguments);
+        if (argumentList.contains(ObserveCommand.OPTION)) {
             HaLog log = new HaLog("heartbeat", System.err);
             System.exit(
                     new ObserveCommand(paths, Heartbeat::startObserver, System.out, log)
-                            .run(words));
+                            .run(argumentList));
         }
         Heartbeat command = new Heartbeat(paths, Heartbeat::startDaemon, System.out, System.err);
-        System.exit(command.run(words));
+        System.exit(command.run(argumentList));
     }
 
     /** The one place where the daemon is bound to its command. */
@@ -75,7 +75,10 @@ final class Heartbeat {
         return Daemon.run(options(arguments));
     }
 
-    /** For pgrep and killall. An observer keeps the JVM's name, so it never passes for a daemon. */
+    /**
+     * Names the process "heartbeat" for pgrep and killall. An observer keeps the JVM's name, so
+     * that it is not mistaken for a daemon.
+     */
     private static void setProcessName() {
         try {
             // Unlike prctl, this names the process's first thread instead of the calling one.
@@ -101,7 +104,7 @@ final class Heartbeat {
     }
 
     int run(List<String> arguments) {
-        if (Getopt.asksForHelp(arguments)) {
+        if (Getopt.isHelpRequested(arguments)) {
             out.print(CommandSpecs.help(CommandSpecs.heartbeat()));
             return ExitCode.OK.number();
         }
@@ -109,11 +112,11 @@ final class Heartbeat {
         Getopt options = Getopt.parse(program, OPTIONS, arguments);
         if (options.firstError().isPresent()) {
             log.err().println(options.firstError().get());
-            return usage().number();
+            return printUsage().number();
         }
         boolean restart = options.has('R');
         if ((options.has('C') && !restart) || (options.has('r') && restart)) {
-            return usage().number();
+            return printUsage().number();
         }
         if (options.has('V')) {
             out.println(Version.text());
@@ -124,7 +127,7 @@ final class Heartbeat {
             return ExitCode.OK.number();
         }
         if (options.has('s')) {
-            return status().number();
+            return printStatus().number();
         }
         if (options.has('k')) {
             return stop().number();
@@ -135,15 +138,15 @@ final class Heartbeat {
         return options.has('r') ? reload().number() : start(options);
     }
 
-    private OptionalLong running() {
-        return Daemon.running(paths, Heartbeat.class.getName());
+    private OptionalLong runningPid() {
+        return Daemon.runningPid(paths, Heartbeat.class.getName());
     }
 
-    private static boolean foreign(long pid) {
+    private static boolean isHeartbeat3(long pid) {
         return Daemon.isHeartbeat3(pid, Heartbeat.class.getName());
     }
 
-    private ExitCode usage() {
+    private ExitCode printUsage() {
         log.err().println();
         log.err().println("Usage: heartbeat [-dDkMrRsvWlVf] [-C Current-resource-state]");
         log.err().println("\t-C only valid with -R");
@@ -151,14 +154,14 @@ final class Heartbeat {
         return ExitCode.USAGE;
     }
 
-    private ExitCode status() {
-        OptionalLong pid = running();
+    private ExitCode printStatus() {
+        OptionalLong pid = runningPid();
         if (pid.isPresent()) {
             String host = HostName.read();
             out.printf(
                     "heartbeat OK [pid %d et al] is running on %s [%s]...%n",
                     pid.getAsLong(), host, host.toLowerCase(Locale.ROOT));
-            if (foreign(pid.getAsLong())) {
+            if (isHeartbeat3(pid.getAsLong())) {
                 log.err().println("INFO: it is the daemon of Heartbeat 3, not of heartbeat4j.");
             }
             return ExitCode.OK;
@@ -168,12 +171,12 @@ final class Heartbeat {
     }
 
     private ExitCode stop() {
-        OptionalLong pid = running();
+        OptionalLong pid = runningPid();
         if (pid.isEmpty()) {
             log.err().println("INFO: Heartbeat already stopped.");
             return ExitCode.OK;
         }
-        if (foreign(pid.getAsLong())) {
+        if (isHeartbeat3(pid.getAsLong())) {
             log.err().println("INFO: stopping the daemon of Heartbeat 3, not of heartbeat4j.");
         }
         return DaemonStopper.stop(pid.getAsLong(), log);
@@ -181,7 +184,7 @@ final class Heartbeat {
 
     /** Refuses -R, with which Heartbeat's daemon re-executes itself; operators must not use it. */
     private ExitCode refuseManualRestart() {
-        if (running().isEmpty()) {
+        if (runningPid().isEmpty()) {
             log.err().println("ERROR: heartbeat is not running.");
             return ExitCode.NOT_CONFIGURED;
         }
@@ -190,54 +193,55 @@ final class Heartbeat {
     }
 
     private ExitCode reload() {
-        OptionalLong running = running();
-        if (running.isEmpty()) {
+        OptionalLong runningPid = runningPid();
+        if (runningPid.isEmpty()) {
             return ExitCode.START_WANTED;
         }
-        long pid = running.getAsLong();
-        if (foreign(pid)) {
-            return notRestarted(
+        long pid = runningPid.getAsLong();
+        if (isHeartbeat3(pid)) {
+            return reportReloadFailure(
                     pid,
                     RequestFailure.failure(
                             "it is the daemon of Heartbeat 3; reload it with its own command"
                                     + " (/usr/libexec/heartbeat/heartbeat -r)"));
         }
         log.info("Signalling heartbeat pid " + pid + " to reread config files");
-        return switch (ControlClient.ask(paths.controlSocket(), new ControlRequest.Reload())) {
+        return switch (ControlClient.send(paths.controlSocket(), new ControlRequest.Reload())) {
             case ControlResult.Answered(List<String> lines) -> {
                 lines.stream().skip(1).forEach(log::info);
                 yield ExitCode.OK;
             }
             case ControlResult.Refused(String reason) ->
-                    notRestarted(pid, RequestFailure.failure(reason));
+                    reportReloadFailure(pid, RequestFailure.failure(reason));
             case ControlResult.NotRunning _ ->
-                    notRestarted(
+                    reportReloadFailure(
                             pid,
                             RequestFailure.failure(
                                     "no daemon is listening on "
                                             + paths.controlSocket()
                                             + "; check that HA_RUN_DIR matches the daemon's"));
             case ControlResult.Hung hung -> {
-                RequestFailure late = RequestFailure.of(hung);
-                log.error(late.reason());
+                RequestFailure timeout = RequestFailure.of(hung);
+                log.error(timeout.reason());
                 log.info("The reload may still succeed; see the log of heartbeat pid " + pid);
-                yield late.code();
+                yield timeout.code();
             }
-            case ControlResult.Unanswered other -> notRestarted(pid, RequestFailure.of(other));
+            case ControlResult.Unanswered other ->
+                    reportReloadFailure(pid, RequestFailure.of(other));
         };
     }
 
-    private ExitCode notRestarted(long pid, RequestFailure why) {
-        log.error(why.reason());
+    private ExitCode reportReloadFailure(long pid, RequestFailure failure) {
+        log.error(failure.reason());
         log.info("Config errors: Heartbeat pid " + pid + " NOT restarted");
-        return why.code();
+        return failure.code();
     }
 
     private int start(Getopt options) {
-        OptionalLong running = running();
+        OptionalLong runningPid = runningPid();
         // Under systemd this is an error, which the daemon itself reports with the remedy.
-        if (running.isPresent() && !SystemdUnit.startedThisProcess()) {
-            log.info("heartbeat: already running [pid " + running.getAsLong() + "].");
+        if (runningPid.isPresent() && !SystemdUnit.hasStartedThisProcess()) {
+            log.info("heartbeat: already running [pid " + runningPid.getAsLong() + "].");
             return ExitCode.OK.number();
         }
         int code =
@@ -248,7 +252,7 @@ final class Heartbeat {
                                 !options.has('M'),
                                 !options.has('l'),
                                 paths));
-        if (SystemdUnit.startedThisProcess() && NO_RESTART_CODES.contains(code)) {
+        if (SystemdUnit.hasStartedThisProcess() && NO_RESTART_CODES.contains(code)) {
             // Only an operator retries after these codes; the start limit must not block that.
             SystemdUnit.resetStartLimit();
         }

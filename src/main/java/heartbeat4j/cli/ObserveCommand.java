@@ -32,20 +32,21 @@ final class ObserveCommand {
     }
 
     int run(List<String> arguments) {
-        List<String> others = arguments.stream().filter(word -> !word.equals(OPTION)).toList();
-        if (Getopt.asksForHelp(others)) {
+        List<String> otherArguments =
+                arguments.stream().filter(argument -> !argument.equals(OPTION)).toList();
+        if (Getopt.isHelpRequested(otherArguments)) {
             out.println(USAGE);
             return ExitCode.OK.number();
         }
-        Getopt options = Getopt.parse("heartbeat " + OPTION, OPTIONS, others);
+        Getopt options = Getopt.parse("heartbeat " + OPTION, OPTIONS, otherArguments);
         if (options.firstError().isPresent() || !options.operands().isEmpty()) {
             options.firstError().ifPresent(log.err()::println);
             log.err().println(USAGE);
             return ExitCode.USAGE.number();
         }
-        OptionalLong pid = ObserverDaemon.running(paths, Heartbeat.class.getName());
+        OptionalLong pid = ObserverDaemon.runningPid(paths, Heartbeat.class.getName());
         if (options.has('s')) {
-            return status(pid).number();
+            return printStatus(pid).number();
         }
         if (options.has('k')) {
             return stop(pid).number();
@@ -57,7 +58,7 @@ final class ObserveCommand {
         return starter.run(new DaemonArguments(options.count('d'), false, false, false, paths));
     }
 
-    private ExitCode status(OptionalLong pid) {
+    private ExitCode printStatus(OptionalLong pid) {
         out.println(
                 pid.isPresent()
                         ? "an observer is running [pid %d]".formatted(pid.getAsLong())

@@ -23,14 +23,14 @@ final class Rehearsal {
         Ha.execute("status", "--verbose");
         Ha.execute("status", "--nagios");
         ClStatus status = new ClStatus(paths.clientSocket(), System.out, System.err);
-        for (String question : List.of("hbstatus", "rscstatus", "listnodes")) {
-            status.run(List.of(question));
+        for (String subcommand : List.of("hbstatus", "rscstatus", "listnodes")) {
+            status.run(List.of(subcommand));
         }
         List<String> all = List.of("all");
         HbTakeover.run(HandOverCommand.forThisProcess("hb_takeover"), all);
         HbStandby.run(HandOverCommand.forThisProcess("hb_standby"), all, HaLog.date());
-        DaemonStarter none = switches -> ExitCode.FAILURE.number();
-        Heartbeat heartbeat = new Heartbeat(paths, none, System.out, System.err);
+        DaemonStarter failingStarter = daemonArguments -> ExitCode.FAILURE.number();
+        Heartbeat heartbeat = new Heartbeat(paths, failingStarter, System.out, System.err);
         heartbeat.run(List.of("-s"));
         System.exit(heartbeat.run(List.of("-k")));
     }

@@ -51,7 +51,7 @@ final class RestartCommand implements Callable<Integer> {
             names = "--within",
             paramLabel = "TIME",
             description = "How long the other nodes wait (default: ${DEFAULT-VALUE}).")
-    private String withinText = ControlRequest.Restart.SECONDS + "s";
+    private String withinText = ControlRequest.Restart.SECONDS_DEFAULT + "s";
 
     @Option(
             names = "--stop",
@@ -73,20 +73,22 @@ final class RestartCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     private PrintWriter err;
-    private int within;
+    private int withinSeconds;
     private String lastRefusal = "";
 
     @Override
     public Integer call() throws InterruptedException {
         err = spec.commandLine().getErr();
-        int least = ControlRequest.Restart.SECONDS_MIN;
-        int most = ControlRequest.Restart.SECONDS_MAX;
-        within = (int) OperatorRequest.seconds(withinText).orElse(0);
-        if (within < least || most < within) {
-            printError("--within %s: expected %d to %d seconds".formatted(withinText, least, most));
+        int secondsMin = ControlRequest.Restart.SECONDS_MIN;
+        int secondsMax = ControlRequest.Restart.SECONDS_MAX;
+        withinSeconds = (int) OperatorRequest.parseSeconds(withinText).orElse(0);
+        if (withinSeconds < secondsMin || secondsMax < withinSeconds) {
+            printError(
+                    "--within %s: expected %d to %d seconds"
+                            .formatted(withinText, secondsMin, secondsMax));
             return ExitCode.USAGE.number();
         }
-        OptionalLong pid = Daemon.running(paths(), Heartbeat.class.getName());
+        OptionalLong pid = Daemon.runningPid(paths(), Heartbeat.class.getName());
         ExitCode code = unit.isEmpty() && !stopOnly ? restart(pid) : stop(pid);
         err.flush();
         return code.number();
@@ -108,25 +110,28 @@ final class RestartCommand implements Callable<Integer> {
                 printError("refused: " + obstacle.get());
                 return ExitCode.FAILURE;
             }
-            if (SystemdUnit.runs(pid.getAsLong())) {
+            if (SystemdUnit.isMainProcess(pid.getAsLong())) {
                 return restartUnit();
             }
-            ExitCode left = requestRestart(pid.getAsLong());
-            if (left != ExitCode.OK) {
-                return left;
+            ExitCode stopCode = requestRestart(pid.getAsLong());
+            if (stopCode != ExitCode.OK) {
+                return stopCode;
             }
         }
         Path home = Path.of(System.getProperty("heartbeat.home", "/usr"));
         return run(List.of(home.resolve("bin/heartbeat").toString()));
     }
 
-    /** The unit's ExecStop announces the restart, and gets a --within through a file. */
+    /**
+     * Restarts the daemon through systemd. The unit's ExecStop command announces the restart, and
+     * reads a non-default --within from a file.
+     */
     private ExitCode restartUnit() throws InterruptedException {
         try {
-            if (within == ControlRequest.Restart.SECONDS) {
+            if (withinSeconds == ControlRequest.Restart.SECONDS_DEFAULT) {
                 Files.deleteIfExists(withinFile());
             } else {
-                Files.writeString(withinFile(), within + "s");
+                Files.writeString(withinFile(), withinSeconds + "s");
             }
             ExitCode code = run(List.of("systemctl", "restart", SystemdUnit.NAME));
             Files.deleteIfExists(withinFile());
@@ -141,23 +146,26 @@ final class RestartCommand implements Callable<Integer> {
         return paths().controlSocket().resolveSibling("restart-within");
     }
 
-    /** Consumes the file of {@link #restartUnit}; without one, the option applies. */
-    private int requestedWithin() {
+    /**
+     * Reads and deletes the file that {@link #restartUnit} wrote. Without that file, returns the
+     * value of --within.
+     */
+    private int consumeWithinFile() {
         try {
             String requested = Files.readString(withinFile());
             Files.delete(withinFile());
             return Math.clamp(
-                    OperatorRequest.seconds(requested).orElse(within),
+                    OperatorRequest.parseSeconds(requested).orElse(withinSeconds),
                     ControlRequest.Restart.SECONDS_MIN,
                     ControlRequest.Restart.SECONDS_MAX);
         } catch (IOException e) {
-            return within;
+            return withinSeconds;
         }
     }
 
     private ExitCode stop(OptionalLong pid) throws InterruptedException {
         if (!unit.isEmpty()) {
-            within = requestedWithin();
+            withinSeconds = consumeWithinFile();
         }
         if (pid.isEmpty()) {
             return ExitCode.OK;
@@ -165,8 +173,9 @@ final class RestartCommand implements Callable<Integer> {
         if (unit.isEmpty()) {
             return stopForRestart(pid.getAsLong()).orElse(ExitCode.FAILURE);
         }
-        // systemd terminates the daemon as soon as ExecStop ends, so a refusal can only wait.
-        while (SystemdUnit.restarts(unit)) {
+        // systemd terminates the daemon as soon as ExecStop ends, so a refused restart cannot be
+        // cancelled. Retry it for as long as the restart job exists.
+        while (SystemdUnit.isRestarting(unit)) {
             Optional<ExitCode> code = stopForRestart(pid.getAsLong());
             if (code.isPresent()) {
                 return code.get();
@@ -190,10 +199,11 @@ final class RestartCommand implements Callable<Integer> {
             printError("its groups move to another node");
             return Optional.of(shutDown(pid));
         }
-        String why = verdict.obstacle().orElse("no other node could take the groups of this one");
-        if (!why.equals(lastRefusal)) {
-            lastRefusal = why;
-            printError("refused: " + why);
+        String reason =
+                verdict.obstacle().orElse("no other node could take the groups of this one");
+        if (!reason.equals(lastRefusal)) {
+            lastRefusal = reason;
+            printError("refused: " + reason);
             printError(
                     unit.isEmpty()
                             ? "the daemon keeps running; to stop it anyway, run: heartbeat -k"
@@ -208,10 +218,10 @@ final class RestartCommand implements Callable<Integer> {
 
     /** Requests the restart and blocks until the daemon has exited. */
     private ExitCode requestRestart(long pid) {
-        ControlRequest request = new ControlRequest.Restart(within);
+        ControlRequest request = new ControlRequest.Restart(withinSeconds);
         return RequestSender.handle(
-                ControlClient.ask(paths().controlSocket(), request, TIMEOUT),
-                _ -> DaemonStopper.await(pid),
+                ControlClient.send(paths().controlSocket(), request, TIMEOUT),
+                _ -> DaemonStopper.awaitExit(pid),
                 this::printError);
     }
 

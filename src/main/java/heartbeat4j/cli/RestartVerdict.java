@@ -24,7 +24,7 @@ record RestartVerdict(Optional<String> obstacle, boolean lastOwner) {
 
     /** Queries the daemon. One that does not respond raises no objection, so it can be replaced. */
     static RestartVerdict query(RuntimePaths paths) {
-        return switch (ControlClient.ask(
+        return switch (ControlClient.send(
                 paths.controlSocket(), new ControlRequest.RestartCheck())) {
             case ControlResult.Answered(List<String> lines) ->
                     new RestartVerdict(
@@ -40,14 +40,14 @@ record RestartVerdict(Optional<String> obstacle, boolean lastOwner) {
     /** Release 4.1.0 and earlier ones reject the query, and pass nothing on to the next daemon. */
     private static RestartVerdict ofEarlierRelease(RuntimePaths paths) {
         return new RestartVerdict(
-                StartRequirements.unwritable(paths)
-                        .map(why -> "heartbeat could not start again: " + why)
-                        .or(() -> status(paths).flatMap(RestartVerdict::forgottenPeer)),
+                StartRequirements.unwritableReason(paths)
+                        .map(reason -> "heartbeat could not start again: " + reason)
+                        .or(() -> queryStatus(paths).flatMap(RestartVerdict::deadPeerObstacle)),
                 false);
     }
 
-    private static Optional<StatusDocument> status(RuntimePaths paths) {
-        return ControlClient.ask(paths.controlSocket(), new ControlRequest.Status())
+    private static Optional<StatusDocument> queryStatus(RuntimePaths paths) {
+        return ControlClient.send(paths.controlSocket(), new ControlRequest.Status())
                                 instanceof ControlResult.Answered(List<String> lines)
                         && StatusJson.read(String.join("", lines))
                                 instanceof StatusJson.Read.Valid(StatusDocument document)
@@ -55,9 +55,9 @@ record RestartVerdict(Optional<String> obstacle, boolean lastOwner) {
                 : Optional.empty();
     }
 
-    private static Optional<String> forgottenPeer(StatusDocument status) {
+    private static Optional<String> deadPeerObstacle(StatusDocument status) {
         return status.nodes().stream()
-                .filter(node -> !node.ping() && node.state().is(NodeStatus.DEAD))
+                .filter(node -> !node.isPingNode() && node.state().is(NodeStatus.DEAD))
                 .findFirst()
                 .map(
                         node ->

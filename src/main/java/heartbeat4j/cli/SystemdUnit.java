@@ -15,34 +15,39 @@ final class SystemdUnit {
     static final String NAME = "heartbeat.service";
 
     /** After this timeout, systemd is assumed not to manage this host. */
-    private static final int ANSWER_SECONDS = 5;
+    private static final int TIMEOUT_SECONDS = 5;
 
-    private static final int ANSWER_BYTES_MAX = 1 << 16;
+    private static final int OUTPUT_BYTES_MAX = 1 << 16;
 
     private SystemdUnit() {}
 
     /** Whether systemd is stopping the unit as part of a restart. */
-    static boolean restarts(String unit) {
+    static boolean isRestarting(String unit) {
         return systemctl("list-jobs", "--no-legend", "--plain", "--full").stream()
                 .flatMap(String::lines)
-                .anyMatch(line -> isRestart(line, unit));
+                .anyMatch(line -> isRestartJob(line, unit));
     }
 
-    /** A line of {@code systemctl list-jobs}: number, unit, type, state. */
-    static boolean isRestart(String line, String unit) {
-        List<String> words = List.of(line.strip().split("\\s+"));
-        return words.size() >= 3 && words.get(1).equals(unit) && words.get(2).equals("restart");
+    /**
+     * Whether a line of {@code systemctl list-jobs} is a restart job of the unit. Its columns are
+     * job number, unit, type and state.
+     */
+    static boolean isRestartJob(String line, String unit) {
+        List<String> columns = List.of(line.strip().split("\\s+"));
+        return columns.size() >= 3
+                && columns.get(1).equals(unit)
+                && columns.get(2).equals("restart");
     }
 
     /** Whether that process is the unit's main process. */
-    static boolean runs(long pid) {
+    static boolean isMainProcess(long pid) {
         return systemctl("show", "--property=MainPID", NAME)
-                .filter(answer -> answer.strip().equals("MainPID=" + pid))
+                .filter(output -> output.strip().equals("MainPID=" + pid))
                 .isPresent();
     }
 
     /** Whether systemd started this process and waits for its readiness notification. */
-    static boolean startedThisProcess() {
+    static boolean hasStartedThisProcess() {
         return !System.getenv().getOrDefault("NOTIFY_SOCKET", "").isEmpty();
     }
 
@@ -52,16 +57,16 @@ final class SystemdUnit {
     }
 
     /** Returns the output of systemctl; empty if it fails or times out. */
-    private static Optional<String> systemctl(String... words) {
+    private static Optional<String> systemctl(String... arguments) {
         ProcessBuilder builder = new ProcessBuilder("systemctl");
-        builder.command().addAll(List.of(words));
+        builder.command().addAll(List.of(arguments));
         builder.environment().put("LC_ALL", "C");
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
         try {
             Process process = builder.start();
             Thread.ofPlatform().daemon().start(() -> killOnTimeout(process));
-            try (InputStream answer = process.getInputStream()) {
-                byte[] text = answer.readNBytes(ANSWER_BYTES_MAX);
+            try (InputStream output = process.getInputStream()) {
+                byte[] text = output.readNBytes(OUTPUT_BYTES_MAX);
                 return process.waitFor() == 0
                         ? Optional.of(new String(text, StandardCharsets.UTF_8))
                         : Optional.empty();
@@ -77,7 +82,7 @@ final class SystemdUnit {
     /** Kills the process after the timeout, which also unblocks the reader of its output. */
     private static void killOnTimeout(Process process) {
         try {
-            if (!process.waitFor(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }
         } catch (InterruptedException _) {

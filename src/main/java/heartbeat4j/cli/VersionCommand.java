@@ -27,15 +27,15 @@ final class VersionCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         out.println("installed: " + Version.text());
-        out.println("running:   " + running());
+        out.println("running:   " + runningVersion());
         out.println("java:      " + Runtime.version() + " in " + System.getProperty("java.home"));
         out.flush();
         return ExitCode.OK.number();
     }
 
-    private static String running() {
+    private static String runningVersion() {
         var socket = RuntimePaths.of(System.getenv()).controlSocket();
-        return switch (ControlClient.ask(socket, new ControlRequest.Version())) {
+        return switch (ControlClient.send(socket, new ControlRequest.Version())) {
             case ControlResult.Answered(List<String> lines) -> String.join(" ", lines);
             case ControlResult.NotRunning _ -> "nothing";
             case ControlResult.Denied(String reason) -> reason;

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /** Parses authkeys. Messages never quote the file, because any token may be a misplaced secret. */
 final class AuthKeysParser {
     private static final int KEY_LENGTH_SHORT = 16;
-    private static final String SCANF_WHITE = " \t\n\r\f\u000b";
+    private static final String SCANF_WHITESPACE = " \t\n\r\f\u000b";
 
     private final String file;
     private final Problems problems;
@@ -28,12 +28,12 @@ final class AuthKeysParser {
     private boolean keyLineFailed;
 
     /** The key number of the last auth line; negative before the first one. */
-    private int selected = -1;
+    private int selectedKeyNumber = -1;
 
     private Place selectedAt;
 
     /** The signing key: the last key that was defined below an auth line that selects it. */
-    private int signing = -1;
+    private int signingKeyNumber = -1;
 
     private AuthKeysParser(String file, Problems problems) {
         this.file = file;
@@ -43,13 +43,13 @@ final class AuthKeysParser {
 
     static Optional<AuthKeys> parse(String file, String text, Problems problems) {
         AuthKeysParser parser = new AuthKeysParser(file, problems);
-        ConfigText.pieces(text).forEach(parser::line);
+        ConfigText.splitLines(text).forEach(parser::parseLine);
         return parser.finish();
     }
 
-    private void line(Piece piece) {
+    private void parseLine(Piece piece) {
         Place place = problems.at(file, piece.line());
-        String line = ConfigText.withoutLeadingWhite(piece.text());
+        String line = ConfigText.withoutLeadingWhitespace(piece.text());
         if (line.isEmpty() || line.startsWith("#")) {
             return;
         }
@@ -57,15 +57,15 @@ final class AuthKeysParser {
             place.error("longer than %d bytes; shorten the line", ConfigText.PIECE_BYTES_MAX);
             keyLineFailed = true;
         } else if (line.startsWith("a")) {
-            authLine(place, line);
+            parseAuthLine(place, line);
         } else {
-            keyLine(place, line);
+            parseKeyLine(place, line);
         }
     }
 
-    private void authLine(Place place, String line) {
+    private void parseAuthLine(Place place, String line) {
         String tail = line.startsWith("auth") ? line.substring("auth".length()) : "";
-        Int number = ValueParser.integer(ConfigText.withoutLeading(SCANF_WHITE, tail));
+        Int number = ValueParser.parseInt(ConfigText.withoutLeading(SCANF_WHITESPACE, tail));
         if (!number.present()) {
             place.error(
                     "this line starts with \"a\" but is not \"auth NUMBER\"; write for example"
@@ -74,22 +74,22 @@ final class AuthKeysParser {
             keyLineFailed = true;
             return;
         }
-        if (SCANF_WHITE.indexOf(tail.charAt(0)) < 0) {
+        if (SCANF_WHITESPACE.indexOf(tail.charAt(0)) < 0) {
             place.note(
                     "\"auth%d\" is read as \"auth %d\"; add the space",
                     number.value(), number.value());
         }
-        selected = number.value();
+        selectedKeyNumber = number.value();
         selectedAt = place;
     }
 
-    private void keyLine(Place place, String line) {
-        Int number = ValueParser.integer(line);
+    private void parseKeyLine(Place place, String line) {
+        Int number = ValueParser.parseInt(line);
         if (line.contains("\u00c2\u00a0")) {
             place.warn("the line contains a non-breaking space; replace it with a plain space");
         }
-        List<String> words = split(number.tail());
-        Method method = words.isEmpty() ? null : Method.named(words.getFirst()).orElse(null);
+        List<String> tokens = split(number.tail());
+        Method method = tokens.isEmpty() ? null : Method.named(tokens.getFirst()).orElse(null);
         if (!number.present()) {
             place.error(
                     "expected \"auth NUMBER\" or \"NUMBER METHOD KEY\"; write for example \"1"
@@ -97,47 +97,47 @@ final class AuthKeysParser {
         } else if (number.value() < 0 || number.value() > AuthKeys.NUMBER_MAX) {
             place.error(
                     "key number %d is not between 0 and %d", number.value(), AuthKeys.NUMBER_MAX);
-        } else if (words.isEmpty()) {
+        } else if (tokens.isEmpty()) {
             place.error(
                     "key %d has no method; write \"%d sha1 SECRET\"",
                     number.value(), number.value());
         } else if (method == null) {
             place.error(
                     "key %d has an unknown method%s; valid methods are %s, in lower case",
-                    number.value(), suggestion(words.getFirst()), methods());
-        } else if (hasValidSecret(place, number.value(), method, words)) {
-            keep(place, number.value(), method, words);
+                    number.value(), suggestion(tokens.getFirst()), methodNames());
+        } else if (hasValidSecret(place, number.value(), method, tokens)) {
+            addKey(place, number.value(), method, tokens);
             return;
         }
         keyLineFailed = true;
     }
 
     private static List<String> split(String text) {
-        return Arrays.stream(text.split("[" + SCANF_WHITE + "]+"))
-                .filter(word -> !word.isEmpty())
+        return Arrays.stream(text.split("[" + SCANF_WHITESPACE + "]+"))
+                .filter(token -> !token.isEmpty())
                 .toList();
     }
 
-    private static String suggestion(String word) {
+    private static String suggestion(String token) {
         return ConfigText.didYouMean(
-                        word, Arrays.stream(Method.values()).map(Method::word).toList())
+                        token, Arrays.stream(Method.values()).map(Method::word).toList())
                 .replace("?", "");
     }
 
-    private static String methods() {
+    private static String methodNames() {
         return String.join(", ", Arrays.stream(Method.values()).map(Method::word).toList());
     }
 
     private static boolean hasValidSecret(
-            Place place, int number, Method method, List<String> words) {
-        if (method == Method.CRC && words.size() > 1) {
+            Place place, int number, Method method, List<String> tokens) {
+        if (method == Method.CRC && tokens.size() > 1) {
             place.error(
                     "key %d: crc takes no key, and a comment is read as one; remove what follows"
                             + " crc",
                     number);
             return false;
         }
-        if (method != Method.CRC && words.size() < 2) {
+        if (method != Method.CRC && tokens.size() < 2) {
             place.error(
                     "key %d: %s needs a key; write \"%d %s SECRET\"",
                     number, method.word(), number, method.word());
@@ -146,16 +146,16 @@ final class AuthKeysParser {
         return true;
     }
 
-    private void keep(Place place, int number, Method method, List<String> words) {
+    private void addKey(Place place, int number, Method method, List<String> tokens) {
         if (keys.containsKey(number)) {
             place.warn("key %d is defined twice; this line replaces the earlier one", number);
         }
-        String secret = method == Method.CRC ? "" : words.get(1);
+        String secret = method == Method.CRC ? "" : tokens.get(1);
         keys.put(number, new AuthKeys.Key(number, method, secret));
-        if (number == selected) {
-            signing = number;
+        if (number == selectedKeyNumber) {
+            signingKeyNumber = number;
         }
-        if (words.size() > 2 && !words.get(2).startsWith("#")) {
+        if (tokens.size() > 2 && !tokens.get(2).startsWith("#")) {
             place.warn(
                     "key %d has several words; only the first is used, including any quotation"
                             + " marks",
@@ -185,35 +185,37 @@ final class AuthKeysParser {
     }
 
     private Optional<AuthKeys> finish() {
-        if (selected < 0) {
+        if (selectedKeyNumber < 0) {
             if (!keyLineFailed) {
                 selectedAt.error("no signing key is selected; add \"auth NUMBER\" above the keys");
             }
             return Optional.empty();
         }
-        if (signing < 0) {
-            explainMissingKey();
+        if (signingKeyNumber < 0) {
+            reportMissingKey();
             return Optional.empty();
         }
-        if (signing != selected) {
+        if (signingKeyNumber != selectedKeyNumber) {
             selectedAt.warn(
                     "key %d is not defined below this line; signing with key %d",
-                    selected, signing);
+                    selectedKeyNumber, signingKeyNumber);
         }
-        AuthKeys.Key key = keys.get(signing);
+        AuthKeys.Key key = keys.get(signingKeyNumber);
         if (key.method() == Method.SHA256 || key.method() == Method.SHA512) {
             Heartbeat3Notes.add(selectedAt, key.method().word());
         }
-        return Optional.of(new AuthKeys(signing, List.copyOf(new ArrayList<>(keys.values()))));
+        return Optional.of(
+                new AuthKeys(signingKeyNumber, List.copyOf(new ArrayList<>(keys.values()))));
     }
 
-    private void explainMissingKey() {
-        if (keys.containsKey(selected)) {
-            selectedAt.error("key %d must be defined below the line that selects it", selected);
+    private void reportMissingKey() {
+        if (keys.containsKey(selectedKeyNumber)) {
+            selectedAt.error(
+                    "key %d must be defined below the line that selects it", selectedKeyNumber);
         } else if (!keyLineFailed) {
             selectedAt.error(
                     "key %d is selected but not defined; add \"%d sha1 SECRET\" below",
-                    selected, selected);
+                    selectedKeyNumber, selectedKeyNumber);
         }
     }
 }

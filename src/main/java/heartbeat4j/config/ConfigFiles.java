@@ -45,7 +45,7 @@ public record ConfigFiles(
     private static final int PERMISSIONS = 07777;
 
     /** Decodes file contents to the representation that {@link ConfigFiles} expects. */
-    public static String text(byte[] bytes) {
+    public static String decode(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
@@ -53,29 +53,29 @@ public record ConfigFiles(
     public ConfigResult check(HostFacts hostFacts) {
         Problems problems = new Problems();
         ConfigDraft draft =
-                new ConfigDraft(HA_CF, hostFacts, problems, selfOf(hostFacts, problems));
-        present(problems, HA_CF, haCf).ifPresent(text -> HaCfParser.parse(draft, text));
+                new ConfigDraft(HA_CF, hostFacts, problems, localNodeName(hostFacts, problems));
+        validateContents(problems, HA_CF, haCf).ifPresent(text -> HaCfParser.parse(draft, text));
         if (haCf.isPresent()) {
             CrossChecks.run(draft);
         }
         haCf.ifPresent(_ -> checkPermissions(problems, hostFacts, HA_CF));
         haresources.ifPresent(_ -> checkPermissions(problems, hostFacts, HARESOURCES));
-        Optional<AuthKeys> keys = keys(problems, hostFacts);
+        Optional<AuthKeys> keys = parseKeys(problems, hostFacts);
         List<Group> groups =
-                present(problems, HARESOURCES, haresources)
+                validateContents(problems, HARESOURCES, haresources)
                         .map(text -> HaResourcesParser.parse(HARESOURCES, text, draft))
                         .orElse(List.of());
-        count(draft, groups.size(), problems.at(HARESOURCES, 0));
+        checkGroupCount(draft, groups.size(), problems.at(HARESOURCES, 0));
         HealthConfig health = HealthConfig.NONE;
         List<ResourceTimeout> timeouts = List.of();
         // Names in ha.cf cannot be resolved against an invalid haresources.
-        if (!problems.failed(HARESOURCES)) {
+        if (!problems.hasErrors(HARESOURCES)) {
             HealthTargets targets = new HealthTargets(draft, groups);
             health = targets.healthConfig();
             timeouts = draft.timeouts.resolve(targets);
             MetricsDirectiveParser.validate(draft, groups);
         }
-        if (problems.failed() || keys.isEmpty()) {
+        if (problems.hasErrors() || keys.isEmpty()) {
             return new ConfigResult.Rejected(problems.sorted());
         }
         Configuration configuration =
@@ -85,7 +85,7 @@ public record ConfigFiles(
     }
 
     /** A heartbeat carries a limited number of groups; further groups get no votes. */
-    private static void count(ConfigDraft draft, int groups, Problems.Place file) {
+    private static void checkGroupCount(ConfigDraft draft, int groups, Problems.Place file) {
         if (groups <= OwnershipReport.ENTRIES_MAX) {
             return;
         }
@@ -102,7 +102,7 @@ public record ConfigFiles(
         }
     }
 
-    private static NodeName selfOf(HostFacts hostFacts, Problems problems) {
+    private static NodeName localNodeName(HostFacts hostFacts, Problems problems) {
         String name = ConfigText.lowerCase(hostFacts.nodeName());
         if (NodeName.isValid(name)) {
             return new NodeName(name);
@@ -112,24 +112,25 @@ public record ConfigFiles(
         return new NodeName("localhost");
     }
 
-    private static Optional<String> present(Problems problems, String file, Optional<String> text) {
+    private static Optional<String> validateContents(
+            Problems problems, String file, Optional<String> text) {
         if (text.isEmpty()) {
             problems.at(file, 0).error("the file is missing or cannot be read; %s", purpose(file));
         } else if (text.get().length() > BYTES_MAX) {
             problems.at(file, 0).error("the file is larger than %d bytes", BYTES_MAX);
             return Optional.empty();
-        } else if (!PlainText.of(text.get()).equals(text.get())) {
+        } else if (!PlainText.normalize(text.get()).equals(text.get())) {
             problems.at(file, 0)
                     .note(
                             "the file has a byte order mark, UTF-16 encoding or CR line ends;"
                                     + " heartbeat4j accepts that, but Heartbeat 3 does not");
         }
-        return text.map(PlainText::of);
+        return text.map(PlainText::normalize);
     }
 
     /** Checks the permissions of ha.cf or haresources, which name programs that root runs. */
     private static void checkPermissions(Problems problems, HostFacts host, String file) {
-        SafeFiles.warn(host, problems.at(file, 0), host.directory() + "/" + file, false);
+        SafeFiles.warnIfUnsafe(host, problems.at(file, 0), host.directory() + "/" + file, false);
     }
 
     private static String purpose(String file) {
@@ -141,8 +142,8 @@ public record ConfigFiles(
         };
     }
 
-    private Optional<AuthKeys> keys(Problems problems, HostFacts hostFacts) {
-        Optional<String> text = present(problems, AUTHKEYS, authkeys);
+    private Optional<AuthKeys> parseKeys(Problems problems, HostFacts hostFacts) {
+        Optional<String> text = validateContents(problems, AUTHKEYS, authkeys);
         if (text.isPresent()) {
             hostFacts
                     .authkeys()
@@ -160,12 +161,13 @@ public record ConfigFiles(
                     "other users can %s the file (mode %o); run \"chmod 600 authkeys\"",
                     readable ? "read" : "write", mode);
         }
-        boolean own = host.user(host.runsAs()).filter(u -> u.id() == file.userId()).isPresent();
-        if (file.userId() != 0 && !own) {
+        boolean ownedByDaemonUser =
+                host.user(host.daemonUser()).filter(u -> u.id() == file.userId()).isPresent();
+        if (file.userId() != 0 && !ownedByDaemonUser) {
             place.error(
                     "the file is owned by user %s, who can read and change the keys; run \"chown"
                             + " root authkeys\"",
-                    ConfigText.visible(file.owner()));
+                    ConfigText.printable(file.owner()));
         }
     }
 

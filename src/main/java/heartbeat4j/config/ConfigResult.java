@@ -14,7 +14,10 @@ import java.util.List;
 public sealed interface ConfigResult {
     List<Problem> problems();
 
-    /** The problems for a validation in advance, in which a malformed virtual IP is an error. */
+    /**
+     * The problems as {@code ha check} reports them: a malformed virtual IP, which is only a
+     * warning at startup, counts as an error.
+     */
     default List<Problem> findings() {
         List<Problem> findings = new ArrayList<>(problems());
         if (this instanceof Accepted accepted) {

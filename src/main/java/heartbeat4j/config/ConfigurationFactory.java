@@ -69,10 +69,10 @@ final class ConfigurationFactory {
             List<Group> groups,
             HealthConfig health,
             List<ResourceTimeout> timeouts) {
-        return new ConfigurationFactory(draft).configuration(keys, groups, health, timeouts);
+        return new ConfigurationFactory(draft).build(keys, groups, health, timeouts);
     }
 
-    private Configuration configuration(
+    private Configuration build(
             AuthKeys keys,
             List<Group> groups,
             HealthConfig health,
@@ -134,26 +134,24 @@ final class ConfigurationFactory {
         }
         List<PingNodes.PingNode> nodes = new ArrayList<>();
         draft.pingNodes.forEach(
-                (name, before) ->
+                (name, precedingNodes) ->
                         nodes.add(
                                 new PingNodes.PingNode(
                                         NodeName.of(name),
                                         groups.contains(name) ? PingNodes.GROUP : PingNodes.HOST,
-                                        before)));
-        boolean asked = draft.clients.stream().anyMatch(Client::ipfail);
+                                        precedingNodes)));
+        boolean ipfailRequested = draft.clients.stream().anyMatch(Client::isIpfail);
         return new PingNodes(
                 nodes,
                 scalars.duration(Directive.DEADPING).orElseThrow(),
-                asked && draft.failback != Failback.LEGACY);
+                ipfailRequested && draft.failback != Failback.LEGACY);
     }
 
     private Logging logging() {
         return new Logging(
                 scalars.text(Directive.LOGFACILITY).filter(facility -> !facility.equals("none")),
-                draft.occurred(Directive.LOGFILE)
-                        ? scalars.text(Directive.LOGFILE)
-                        : Optional.empty(),
-                draft.occurred(Directive.DEBUGFILE)
+                draft.isSet(Directive.LOGFILE) ? scalars.text(Directive.LOGFILE) : Optional.empty(),
+                draft.isSet(Directive.DEBUGFILE)
                         ? scalars.text(Directive.DEBUGFILE)
                         : Optional.empty(),
                 scalars.bool(Directive.USE_LOGD),
@@ -208,38 +206,38 @@ final class ConfigurationFactory {
 
     /** Defaults to a reboot, as in Heartbeat, if a fence device or watchdog can enforce it. */
     private StopFailure stopFailure() {
-        boolean surely = draft.fence.isPresent() || draft.occurred(Directive.WATCHDOG);
+        boolean enforceable = draft.fence.isPresent() || draft.isSet(Directive.WATCHDOG);
         return scalars.choice(Directive.ON_STOP_FAILURE, StopFailure.class)
-                .orElse(surely ? StopFailure.REBOOT : StopFailure.BLOCK);
+                .orElse(enforceable ? StopFailure.REBOOT : StopFailure.BLOCK);
     }
 
     private AddressRules addressRules() {
         boolean take = scalars.isSetTo(Directive.ADDRESS_CONFLICT, "take");
         boolean any = scalars.isSetTo(Directive.DUAL_STACK, "any");
         return new AddressRules(
-                orOff(
+                durationUnlessOff(
                         Directive.ADDRESS_PROBE,
                         AddressRules.defaultProbe(
                                 scalars.duration(Directive.DEADTIME).orElseThrow())),
                 take ? AddressRules.Conflict.TAKE : AddressRules.Conflict.REFUSE,
                 any ? AddressRules.Families.ANY : AddressRules.Families.ALL,
-                orOff(Directive.ANNOUNCE_REFRESH, AddressRules.REFRESH_DEFAULT));
+                durationUnlessOff(Directive.ANNOUNCE_REFRESH, AddressRules.REFRESH_DEFAULT));
     }
 
     /** The duration of a directive that also accepts {@code off}; empty for off. */
-    private Optional<Duration> orOff(Directive directive, Duration defaults) {
+    private Optional<Duration> durationUnlessOff(Directive directive, Duration defaultValue) {
         if (scalars.isSetTo(directive, "off")) {
             return Optional.empty();
         }
-        return Optional.of(scalars.duration(directive).orElse(defaults));
+        return Optional.of(scalars.duration(directive).orElse(defaultValue));
     }
 
-    private int stopRetries(int defaults) {
+    private int stopRetries(int defaultValue) {
         String text = draft.env.get("STOPRETRYMAX");
         if (text == null) {
-            return defaults;
+            return defaultValue;
         }
-        int retries = ValueParser.integer(text).value();
+        int retries = ValueParser.parseInt(text).value();
         return retries <= 0 ? STOP_RETRIES_MAX : Math.min(retries, STOP_RETRIES_MAX);
     }
 }

@@ -11,14 +11,14 @@ import java.util.Optional;
  * @param program the name under which it was invoked, for messages
  * @param date the caller's local time in syslog format; its time zone may differ from the daemon's
  * @param coloured standard output is a terminal, and colours are enabled
- * @param dated standard error is not a terminal, so its lines get a timestamp
+ * @param timestamped standard error is not a terminal, so its lines get a timestamp
  */
 public record CommandInvocation(
         String name,
         String program,
         String date,
         boolean coloured,
-        boolean dated,
+        boolean timestamped,
         List<String> arguments) {
     private static final String KEYWORD = "call";
 
@@ -33,16 +33,16 @@ public record CommandInvocation(
 
     /** Empty for other requests. */
     static Optional<CommandInvocation> parse(String line) {
-        List<String> words = List.of(line.split(TAB, -1));
-        return words.size() < ARGUMENTS_AT || !words.getFirst().equals(KEYWORD)
+        List<String> fields = List.of(line.split(TAB, -1));
+        return fields.size() < ARGUMENTS_AT || !fields.getFirst().equals(KEYWORD)
                 ? Optional.empty()
                 : Optional.of(
                         new CommandInvocation(
-                                words.get(1),
-                                words.get(2),
-                                words.get(3),
-                                words.get(4).equals("coloured"),
-                                words.get(5).equals("dated"),
-                                words.subList(ARGUMENTS_AT, words.size())));
+                                fields.get(1),
+                                fields.get(2),
+                                fields.get(3),
+                                fields.get(4).equals("coloured"),
+                                fields.get(5).equals("dated"),
+                                fields.subList(ARGUMENTS_AT, fields.size())));
     }
 }

@@ -21,7 +21,7 @@ public interface ConnectionSlot {
      * with the most connections, so that no user can lock others out. Root's clients are never
      * evicted.
      */
-    static <G extends ConnectionSlot> Optional<G> toEvict(Collection<G> clients) {
+    static <G extends ConnectionSlot> Optional<G> selectForEviction(Collection<G> clients) {
         Map<Integer, Integer> counts = new HashMap<>();
         clients.forEach(client -> counts.merge(client.uid(), 1, Integer::sum));
         long now = System.nanoTime();

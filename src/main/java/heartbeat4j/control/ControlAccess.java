@@ -23,8 +23,8 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
                 Path.of("/etc/group"));
     }
 
-    boolean allows(ControlRequest request, SocketChannel client) {
-        return request.readsOnly() || mayChange(request, client);
+    boolean isAllowed(ControlRequest request, SocketChannel client) {
+        return request.isReadOnly() || mayChange(request, client);
     }
 
     /** Returns the answer as this client may see it: script output is only for root. */
@@ -69,10 +69,10 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
 
     boolean mayChange(ControlRequest request, String user, String primaryGroup) {
         return users.contains(user)
-                || (openToGroup(request) && (primaryGroup.equals(group) || isMember(user)));
+                || (isAllowedForGroup(request) && (primaryGroup.equals(group) || isMember(user)));
     }
 
-    private static boolean openToGroup(ControlRequest request) {
+    private static boolean isAllowedForGroup(ControlRequest request) {
         return request instanceof ControlRequest.Standby
                 || request instanceof ControlRequest.Takeover
                 || request instanceof ControlRequest.Move
@@ -95,7 +95,7 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
     }
 
     String refusal(ControlRequest request) {
-        String others = openToGroup(request) ? " and members of group " + group : "";
+        String others = isAllowedForGroup(request) ? " and members of group " + group : "";
         return "only root" + others + " may do this; run it as root (sudo)";
     }
 }

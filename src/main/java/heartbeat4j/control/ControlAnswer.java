@@ -36,7 +36,7 @@ public sealed interface ControlAnswer {
     }
 
     /** Converts the response to the client's result type. */
-    default ControlResult result() {
+    default ControlResult toResult() {
         return switch (this) {
             case Ok(List<String> lines) -> new ControlResult.Answered(lines);
             case Refused(String reason) -> new ControlResult.Refused(reason);

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 /** Sends one request to the running daemon and waits for the response, with a timeout. */
 public final class ControlClient {
     /** The timeout of Heartbeat's tools, after which the daemon is considered hung. */
-    public static final Duration LIMIT = Duration.ofSeconds(5);
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * Bounds the client's own startup, which can take seconds on a busy machine and does not count
@@ -34,21 +34,21 @@ public final class ControlClient {
     private static final Duration PREPARATION_MAX = Duration.ofMinutes(1);
 
     /** The status grows with nodes and groups; a longer response fails the request. */
-    private static final int ANSWER_CHARS_MAX = 16 * 1024 * 1024;
+    private static final int RESPONSE_CHARS_MAX = 16 * 1024 * 1024;
 
     private ControlClient() {}
 
     /** The endpoint of the daemon or observer that listens on this socket. */
     public static DaemonEndpoint at(Path socket) {
-        return request -> ask(socket, request);
+        return request -> send(socket, request);
     }
 
-    public static ControlResult ask(Path socket, ControlRequest request) {
-        return ask(socket, request, LIMIT.plus(request.deviceTimeout()));
+    public static ControlResult send(Path socket, ControlRequest request) {
+        return send(socket, request, TIMEOUT.plus(request.deviceTimeout()));
     }
 
-    public static ControlResult ask(Path socket, ControlRequest request, Duration limit) {
-        return ask(socket, request, limit, () -> {});
+    public static ControlResult send(Path socket, ControlRequest request, Duration timeout) {
+        return send(socket, request, timeout, () -> {});
     }
 
     /**
@@ -56,13 +56,13 @@ public final class ControlClient {
      *
      * @param preparation runs before the timeout starts, like the client's class loading
      */
-    static ControlResult ask(
-            Path socket, ControlRequest request, Duration limit, Runnable preparation) {
+    static ControlResult send(
+            Path socket, ControlRequest request, Duration timeout, Runnable preparation) {
         BlockingQueue<ControlResult> result = new ArrayBlockingQueue<>(1);
         CountDownLatch prepared = new CountDownLatch(1);
         // Java's Unix sockets have no timeouts, and even connect blocks if the daemon stops
         // accepting. So use a daemon thread, which ends with the process if it stays stuck.
-        Thread asking =
+        Thread requestThread =
                 Thread.ofPlatform()
                         .daemon()
                         .name("control ask")
@@ -77,15 +77,15 @@ public final class ControlClient {
                                 });
         try {
             var _ = prepared.await(PREPARATION_MAX.toNanos(), TimeUnit.NANOSECONDS);
-            ControlResult answer = result.poll(limit.toNanos(), TimeUnit.NANOSECONDS);
+            ControlResult answer = result.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
             if (answer != null) {
                 return answer;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        asking.interrupt(); // Closes the channel.
-        return new ControlResult.Hung(limit);
+        requestThread.interrupt(); // Closes the channel.
+        return new ControlResult.Hung(timeout);
     }
 
     private static ControlResult exchange(Path socket, ControlRequest request, Runnable prepared) {
@@ -94,7 +94,7 @@ public final class ControlClient {
         }
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             ByteBuffer line = StandardCharsets.UTF_8.encode(request.line() + "\n");
-            BufferedReader answer =
+            BufferedReader reader =
                     new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8));
             UnixDomainSocketAddress daemon = UnixDomainSocketAddress.of(socket);
             prepared.run();
@@ -102,7 +102,7 @@ public final class ControlClient {
             while (line.hasRemaining()) {
                 channel.write(line);
             }
-            return readAnswer(answer);
+            return readResponse(reader);
         } catch (AccessDeniedException e) {
             return new ControlResult.Denied("permission denied on " + socket);
         } catch (ConnectException e) {
@@ -125,9 +125,9 @@ public final class ControlClient {
         return new ControlResult.Failed("I/O error on " + socket + ": " + message);
     }
 
-    private static ControlResult readAnswer(BufferedReader reader) throws IOException {
-        String first = reader.readLine();
-        if (first == null) {
+    private static ControlResult readResponse(BufferedReader reader) throws IOException {
+        String statusLine = reader.readLine();
+        if (statusLine == null) {
             return new ControlResult.Failed("the daemon closed the connection without a response");
         }
         List<String> lines = new ArrayList<>();
@@ -137,23 +137,23 @@ public final class ControlClient {
                 return new ControlResult.Failed("the daemon's response is incomplete");
             }
             if (line.isEmpty()) {
-                return toResult(first, lines);
+                return toResult(statusLine, lines);
             }
             size += line.length();
-            if (size > ANSWER_CHARS_MAX) {
+            if (size > RESPONSE_CHARS_MAX) {
                 return new ControlResult.Failed(
-                        "response over " + ANSWER_CHARS_MAX + " characters");
+                        "response over " + RESPONSE_CHARS_MAX + " characters");
             }
             lines.add(line);
         }
     }
 
-    private static ControlResult toResult(String first, List<String> lines) {
-        Optional<ReplyCode> code = ReplyCode.parse(first);
+    private static ControlResult toResult(String statusLine, List<String> lines) {
+        Optional<ReplyCode> code = ReplyCode.parse(statusLine);
         if (code.isEmpty()) {
-            return new ControlResult.Failed("invalid response from the daemon: " + first);
+            return new ControlResult.Failed("invalid response from the daemon: " + statusLine);
         }
-        String reason = first.substring(code.get().prefix().length());
+        String reason = statusLine.substring(code.get().prefix().length());
         return switch (code.get()) {
             case OK -> new ControlResult.Answered(lines);
             case REFUSED -> new ControlResult.Refused(reason);

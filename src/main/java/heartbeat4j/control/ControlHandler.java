@@ -11,8 +11,8 @@ public interface ControlHandler {
     /**
      * Handles an authorized request. Called on the client's thread.
      *
-     * @param reply must be called once, from any thread; after {@link ControlLimits#answer} the
-     *     client has already received a timeout error
+     * @param reply must be called once, from any thread; after {@link
+     *     ControlLimits#responseTimeout} the client has already received a timeout error
      */
     void handle(ControlRequest request, Consumer<ControlAnswer> reply);
 
@@ -29,7 +29,7 @@ public interface ControlHandler {
      * @param endpoint handles requests with that client's permissions
      */
     default Optional<List<String>> run(
-            CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint)
+            CommandInvocation invocation, SocketChannel client, DaemonEndpoint endpoint)
             throws IOException {
         return Optional.empty();
     }

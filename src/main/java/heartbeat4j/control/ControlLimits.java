@@ -7,15 +7,19 @@ import java.time.Duration;
 /**
  * The bounds of the control socket.
  *
- * @param clients when reached, a new client evicts another: see {@link ConnectionSlot}
- * @param lineBytes a longer line is answered with an error and the client disconnected
- * @param firstRequest a client that has sent no request by then is disconnected
- * @param idle a client that neither sends nor reads for this long is disconnected
- * @param answer how long the event loop may take before the client gets an error. It exceeds the
- *     clients' own 5 s, so that they can distinguish a hung daemon from a refusal
+ * @param clientsMax when reached, a new client evicts another: see {@link ConnectionSlot}
+ * @param lineBytesMax a longer line is answered with an error and the client disconnected
+ * @param firstRequestTimeout a client that has sent no request by then is disconnected
+ * @param idleTimeout a client that neither sends nor reads for this long is disconnected
+ * @param responseTimeout how long the event loop may take before the client gets an error. It
+ *     exceeds the clients' own 5 s, so that they can distinguish a hung daemon from a refusal
  */
 public record ControlLimits(
-        int clients, int lineBytes, Duration firstRequest, Duration idle, Duration answer) {
+        int clientsMax,
+        int lineBytesMax,
+        Duration firstRequestTimeout,
+        Duration idleTimeout,
+        Duration responseTimeout) {
     public static final ControlLimits DEFAULT =
             new ControlLimits(
                     64,
@@ -25,18 +29,20 @@ public record ControlLimits(
                     Duration.ofSeconds(10));
 
     public ControlLimits {
-        check(clients > 0, "%d clients", clients);
-        check(lineBytes > 0, "lines of %d bytes", lineBytes);
+        check(clientsMax > 0, "%d clients", clientsMax);
+        check(lineBytesMax > 0, "lines of %d bytes", lineBytesMax);
         check(
-                firstRequest.isPositive() && idle.isPositive() && answer.isPositive(),
+                firstRequestTimeout.isPositive()
+                        && idleTimeout.isPositive()
+                        && responseTimeout.isPositive(),
                 "first request %s, idle %s, answer %s",
-                firstRequest,
-                idle,
-                answer);
+                firstRequestTimeout,
+                idleTimeout,
+                responseTimeout);
     }
 
     /** The idle timeout of a client that has sent no request yet. */
-    Duration beforeFirstRequest() {
-        return firstRequest.compareTo(idle) < 0 ? firstRequest : idle;
+    Duration initialIdleTimeout() {
+        return firstRequestTimeout.compareTo(idleTimeout) < 0 ? firstRequestTimeout : idleTimeout;
     }
 }

@@ -133,7 +133,7 @@ public sealed interface ControlRequest {
     /** Exit without stopping resources, and make the peers wait for the next daemon. */
     record Restart(int seconds) implements ControlRequest {
         /** The default: the time that a daemon needs to exit and start, with a wide margin. */
-        public static final int SECONDS = AddressLease.RESTART_SECONDS;
+        public static final int SECONDS_DEFAULT = AddressLease.RESTART_SECONDS;
 
         public static final int SECONDS_MAX = AddressLease.SECONDS_MAX;
 
@@ -195,40 +195,40 @@ public sealed interface ControlRequest {
 
     /** Reads a line without its newline. */
     static Parsed parse(String line) {
-        List<String> words = List.of(line.strip().split("\\s+"));
-        String command = words.getFirst();
-        boolean bare = words.size() == 1;
+        List<String> tokens = List.of(line.strip().split("\\s+"));
+        String command = tokens.getFirst();
+        boolean noArguments = tokens.size() == 1;
         return switch (command) {
-            case "status" -> bare(bare, command, new Status());
-            case "snapshot" -> bare(bare, command, new Snapshot());
-            case "script-errors" -> bare(bare, command, new ScriptErrors());
-            case "stop" -> bare(bare, command, new Stop());
-            case "reload" -> bare(bare, command, new Reload());
-            case "accept-members" -> bare(bare, command, new AcceptMembers());
-            case "version" -> bare(bare, command, new Version());
-            case "ping" -> bare(bare, command, new Ping());
-            case "standby", "takeover" -> scoped(words);
+            case "status" -> requireNoArguments(noArguments, command, new Status());
+            case "snapshot" -> requireNoArguments(noArguments, command, new Snapshot());
+            case "script-errors" -> requireNoArguments(noArguments, command, new ScriptErrors());
+            case "stop" -> requireNoArguments(noArguments, command, new Stop());
+            case "reload" -> requireNoArguments(noArguments, command, new Reload());
+            case "accept-members" -> requireNoArguments(noArguments, command, new AcceptMembers());
+            case "version" -> requireNoArguments(noArguments, command, new Version());
+            case "ping" -> requireNoArguments(noArguments, command, new Ping());
+            case "standby", "takeover" -> parseScoped(tokens);
             case "parameter" ->
-                    words.size() == 2
-                            ? new Parsed.Valid(new Parameter(words.get(1)))
+                    tokens.size() == 2
+                            ? new Parsed.Valid(new Parameter(tokens.get(1)))
                             : new Parsed.Invalid("usage: parameter NAME");
             case "fence-confirm" ->
-                    words.size() == 2 && NodeName.isValid(words.get(1))
-                            ? new Parsed.Valid(new ConfirmFence(words.get(1)))
+                    tokens.size() == 2 && NodeName.isValid(tokens.get(1))
+                            ? new Parsed.Valid(new ConfirmFence(tokens.get(1)))
                             : new Parsed.Invalid("usage: fence-confirm NODE");
             case "clear" ->
-                    words.size() == 2
-                            ? new Parsed.Valid(new Clear(words.get(1)))
+                    tokens.size() == 2
+                            ? new Parsed.Valid(new Clear(tokens.get(1)))
                             : new Parsed.Invalid("usage: clear GROUP");
-            case "restart" -> restart(words);
-            case "restart-check" -> bare(bare, command, new RestartCheck());
-            case "fence" -> fence(words);
-            case "debug" -> debug(words);
-            case "move" -> move(line);
-            case "set" -> set(words);
-            case "balancer" -> bare(bare, command, new Balancer());
-            case "weigh" -> weigh(words);
-            case "history" -> history(words);
+            case "restart" -> parseRestart(tokens);
+            case "restart-check" -> requireNoArguments(noArguments, command, new RestartCheck());
+            case "fence" -> parseFence(tokens);
+            case "debug" -> parseDebug(tokens);
+            case "move" -> parseMove(line);
+            case "set" -> parseSet(tokens);
+            case "balancer" -> requireNoArguments(noArguments, command, new Balancer());
+            case "weigh" -> parseWeigh(tokens);
+            case "history" -> parseHistory(tokens);
             default ->
                     new Parsed.Invalid(
                             ReplyCode.UNKNOWN_COMMAND_MARKER
@@ -240,124 +240,125 @@ public sealed interface ControlRequest {
         };
     }
 
-    private static Parsed bare(boolean bare, String command, ControlRequest request) {
-        return bare
+    private static Parsed requireNoArguments(
+            boolean noArguments, String command, ControlRequest request) {
+        return noArguments
                 ? new Parsed.Valid(request)
                 : new Parsed.Invalid(command + " takes no argument");
     }
 
-    private static Parsed scoped(List<String> words) {
-        if (words.size() == 2) {
-            var scope = ResourceScope.parse(words.get(1));
+    private static Parsed parseScoped(List<String> tokens) {
+        if (tokens.size() == 2) {
+            var scope = ResourceScope.parse(tokens.get(1));
             if (scope.isPresent()) {
                 return new Parsed.Valid(
-                        words.getFirst().equals("standby")
+                        tokens.getFirst().equals("standby")
                                 ? new Standby(scope.get())
                                 : new Takeover(scope.get()));
             }
         }
-        return new Parsed.Invalid("usage: " + words.getFirst() + " all|local|foreign|failback");
+        return new Parsed.Invalid("usage: " + tokens.getFirst() + " all|local|foreign|failback");
     }
 
-    private static Parsed restart(List<String> words) {
-        String seconds = words.size() == 2 ? words.get(1) : "";
-        boolean number =
+    private static Parsed parseRestart(List<String> tokens) {
+        String seconds = tokens.size() == 2 ? tokens.get(1) : "";
+        boolean inRange =
                 seconds.matches("[0-9]{1,4}")
                         && Restart.SECONDS_MIN <= Integer.parseInt(seconds)
                         && Integer.parseInt(seconds) <= Restart.SECONDS_MAX;
-        return number
+        return inRange
                 ? new Parsed.Valid(new Restart(Integer.parseInt(seconds)))
                 : new Parsed.Invalid(
                         "usage: restart SECONDS (%d to %d)"
                                 .formatted(Restart.SECONDS_MIN, Restart.SECONDS_MAX));
     }
 
-    private static Parsed fence(List<String> words) {
-        boolean whole =
-                words.size() == 3
-                        && NodeName.isValid(words.get(1))
-                        && List.of("yes", "dry-run").contains(words.get(2));
-        return whole
-                ? new Parsed.Valid(new Fence(words.get(1), words.get(2).equals("dry-run")))
+    private static Parsed parseFence(List<String> tokens) {
+        boolean valid =
+                tokens.size() == 3
+                        && NodeName.isValid(tokens.get(1))
+                        && List.of("yes", "dry-run").contains(tokens.get(2));
+        return valid
+                ? new Parsed.Valid(new Fence(tokens.get(1), tokens.get(2).equals("dry-run")))
                 : new Parsed.Invalid("usage: fence NODE yes|dry-run");
     }
 
-    private static Parsed history(List<String> words) {
+    private static Parsed parseHistory(List<String> tokens) {
         try {
-            if (words.size() == 4 && isToken(words.get(1))) {
+            if (tokens.size() == 4 && isToken(tokens.get(1))) {
                 return new Parsed.Valid(
                         new History(
-                                words.get(1),
-                                Long.parseLong(words.get(2)),
-                                Long.parseLong(words.get(3))));
+                                tokens.get(1),
+                                Long.parseLong(tokens.get(2)),
+                                Long.parseLong(tokens.get(3))));
             }
         } catch (NumberFormatException _) {
             // Reported below.
         }
-        return words.size() == 1
+        return tokens.size() == 1
                 ? new Parsed.Valid(History.INDEX)
                 : new Parsed.Invalid("usage: history [NODE SECONDS BEFORE]");
     }
 
-    private static Parsed debug(List<String> words) {
-        return switch (words.size() == 2 ? words.get(1) : "") {
+    private static Parsed parseDebug(List<String> tokens) {
+        return switch (tokens.size() == 2 ? tokens.get(1) : "") {
             case "+1" -> new Parsed.Valid(new Debug(1));
             case "-1" -> new Parsed.Valid(new Debug(-1));
             default -> new Parsed.Invalid("usage: debug +1|-1");
         };
     }
 
-    private static Parsed weigh(List<String> words) {
-        boolean whole =
-                words.size() == 4
-                        && words.get(2).matches("-1|[0-9]{1,5}")
-                        && Integer.parseInt(words.get(2)) <= Weigh.WEIGHT_MAX
-                        && words.get(3).matches("[0-9]{1,9}")
-                        && Long.parseLong(words.get(3)) <= Move.SECONDS_MAX;
-        return whole
+    private static Parsed parseWeigh(List<String> tokens) {
+        boolean valid =
+                tokens.size() == 4
+                        && tokens.get(2).matches("-1|[0-9]{1,5}")
+                        && Integer.parseInt(tokens.get(2)) <= Weigh.WEIGHT_MAX
+                        && tokens.get(3).matches("[0-9]{1,9}")
+                        && Long.parseLong(tokens.get(3)) <= Move.SECONDS_MAX;
+        return valid
                 ? new Parsed.Valid(
                         new Weigh(
-                                words.get(1),
-                                Integer.parseInt(words.get(2)),
-                                Long.parseLong(words.get(3))))
+                                tokens.get(1),
+                                Integer.parseInt(tokens.get(2)),
+                                Long.parseLong(tokens.get(3))))
                 : new Parsed.Invalid("usage: weigh SERVER WEIGHT SECONDS");
     }
 
-    private static Parsed set(List<String> words) {
-        boolean whole =
-                (words.size() == 5 || words.size() == 6)
-                        && words.stream().allMatch(ControlRequest::isToken)
-                        && AdminSetting.Kind.parse(words.get(1)).isPresent()
-                        && words.get(2).matches("on|off")
-                        && words.get(3).matches("[0-9]{1,9}")
-                        && Long.parseLong(words.get(3)) <= Move.SECONDS_MAX
-                        && words.get(4).length() <= Administer.USER_MAX;
-        return whole
+    private static Parsed parseSet(List<String> tokens) {
+        boolean valid =
+                (tokens.size() == 5 || tokens.size() == 6)
+                        && tokens.stream().allMatch(ControlRequest::isToken)
+                        && AdminSetting.Kind.parse(tokens.get(1)).isPresent()
+                        && tokens.get(2).matches("on|off")
+                        && tokens.get(3).matches("[0-9]{1,9}")
+                        && Long.parseLong(tokens.get(3)) <= Move.SECONDS_MAX
+                        && tokens.get(4).length() <= Administer.USER_MAX;
+        return valid
                 ? new Parsed.Valid(
                         new Administer(
-                                words.get(1),
-                                words.get(2).equals("on"),
-                                Long.parseLong(words.get(3)),
-                                words.get(4),
-                                words.size() == 6 ? words.get(5) : ""))
+                                tokens.get(1),
+                                tokens.get(2).equals("on"),
+                                Long.parseLong(tokens.get(3)),
+                                tokens.get(4),
+                                tokens.size() == 6 ? tokens.get(5) : ""))
                 : new Parsed.Invalid(
                         "usage: set maintenance|standby|disabled on|off SECONDS USER [TARGET]");
     }
 
-    private static Parsed move(String line) {
-        List<String> words = List.of(line.strip().split("\\s+", 5));
-        boolean whole =
-                words.size() >= 4
-                        && NodeName.isValid(words.get(2))
-                        && words.get(3).matches("[0-9]{1,9}")
-                        && Long.parseLong(words.get(3)) <= Move.SECONDS_MAX;
-        return whole
+    private static Parsed parseMove(String line) {
+        List<String> tokens = List.of(line.strip().split("\\s+", 5));
+        boolean valid =
+                tokens.size() >= 4
+                        && NodeName.isValid(tokens.get(2))
+                        && tokens.get(3).matches("[0-9]{1,9}")
+                        && Long.parseLong(tokens.get(3)) <= Move.SECONDS_MAX;
+        return valid
                 ? new Parsed.Valid(
                         new Move(
-                                words.get(1),
-                                words.get(2),
-                                Long.parseLong(words.get(3)),
-                                words.size() == 5 ? words.get(4) : ""))
+                                tokens.get(1),
+                                tokens.get(2),
+                                Long.parseLong(tokens.get(3)),
+                                tokens.size() == 5 ? tokens.get(4) : ""))
                 : new Parsed.Invalid("usage: move GROUP NODE SECONDS [REASON]");
     }
 
@@ -396,7 +397,7 @@ public sealed interface ControlRequest {
     }
 
     /** True for the queries that any local user may send. */
-    default boolean readsOnly() {
+    default boolean isReadOnly() {
         return switch (this) {
             case Status _, Snapshot _, Balancer _, Parameter _, History _, Version _, Ping _ ->
                     true;

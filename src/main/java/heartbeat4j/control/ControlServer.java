@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Listens on the control socket: a thread for each client, and one that disconnects the idle ones.
  */
 public final class ControlServer implements AutoCloseable {
-    private static final Duration OTHER_DAEMON_LIMIT = Duration.ofSeconds(2);
+    private static final Duration OTHER_DAEMON_TIMEOUT = Duration.ofSeconds(2);
 
     /** At shutdown, how long to wait for a pending response to be written to a client. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
@@ -25,7 +25,7 @@ public final class ControlServer implements AutoCloseable {
     private final ControlHandler handler;
     private final ControlLimits limits;
     private final ControlAccess access;
-    private final PeerUser users;
+    private final PeerUser uidReader;
     private final ResponseQuota quota = new ResponseQuota();
     private final Set<ControlSession> sessions = ConcurrentHashMap.newKeySet();
 
@@ -34,18 +34,18 @@ public final class ControlServer implements AutoCloseable {
             ControlHandler handler,
             ControlLimits limits,
             ControlAccess access,
-            PeerUser users) {
+            PeerUser uidReader) {
         this.listener = listener;
         this.handler = handler;
         this.limits = limits;
         this.access = access;
-        this.users = users;
+        this.uidReader = uidReader;
     }
 
     /** Opens the socket, replacing a stale socket file, and starts serving. */
     public static OpenResult<ControlServer> open(
-            Path path, ControlHandler handler, PeerUser users) {
-        return open(path, handler, ControlLimits.DEFAULT, ControlAccess.standard(), users);
+            Path path, ControlHandler handler, PeerUser uidReader) {
+        return open(path, handler, ControlLimits.DEFAULT, ControlAccess.standard(), uidReader);
     }
 
     static OpenResult<ControlServer> open(
@@ -53,11 +53,11 @@ public final class ControlServer implements AutoCloseable {
             ControlHandler handler,
             ControlLimits limits,
             ControlAccess access,
-            PeerUser users) {
+            PeerUser uidReader) {
         try {
             createDirectory(path);
             if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-                switch (ControlClient.ask(path, new ControlRequest.Ping(), OTHER_DAEMON_LIMIT)) {
+                switch (ControlClient.send(path, new ControlRequest.Ping(), OTHER_DAEMON_TIMEOUT)) {
                     case ControlResult.NotRunning _ -> Files.delete(path);
                     case ControlResult.Answered _, ControlResult.Unanswered _ -> {
                         return new OpenResult.Failed<>(
@@ -69,7 +69,7 @@ public final class ControlServer implements AutoCloseable {
             }
             // Everybody may connect; ControlAccess decides on each request.
             UnixListener listener = UnixListener.bind(path, "rw-rw-rw-");
-            ControlServer server = new ControlServer(listener, handler, limits, access, users);
+            ControlServer server = new ControlServer(listener, handler, limits, access, uidReader);
             server.start();
             return new OpenResult.Ready<>(server);
         } catch (IOException | UnsupportedOperationException e) {
@@ -84,33 +84,33 @@ public final class ControlServer implements AutoCloseable {
 
     /** Uses mode 0755, so that unprivileged users can query the status. */
     private static void createDirectory(Path path) throws IOException {
-        Path folder = path.toAbsolutePath().getParent();
-        if (!Files.isDirectory(folder)) {
-            Files.createDirectories(folder);
-            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path directory = path.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
     }
 
     private void start() {
-        listener.start("control accept", this::receive);
+        listener.start("control accept", this::onClientConnected);
         Thread.ofPlatform().daemon().name("control idle").start(this::disconnectIdleClients);
     }
 
-    private void receive(SocketChannel client) throws IOException {
+    private void onClientConnected(SocketChannel client) throws IOException {
         int uid;
         try {
-            uid = users.of(client);
+            uid = uidReader.uidOf(client);
         } catch (IOException e) {
             client.close(); // The client has already disconnected.
             return;
         }
-        if (sessions.size() >= limits.clients()) {
-            ConnectionSlot.toEvict(sessions).ifPresent(this::evict);
+        if (sessions.size() >= limits.clientsMax()) {
+            ConnectionSlot.selectForEviction(sessions).ifPresent(this::evict);
         }
         ControlSession session =
                 new ControlSession(client, uid, handler, limits, access, quota, sessions::remove);
         sessions.add(session);
-        boolean full = sessions.size() > limits.clients();
+        boolean full = sessions.size() > limits.clientsMax();
         Thread.ofPlatform()
                 .daemon()
                 .name("control client")
@@ -123,9 +123,9 @@ public final class ControlServer implements AutoCloseable {
     }
 
     private void disconnectIdleClients() {
-        Duration step = Durations.part(limits.beforeFirstRequest(), 4);
+        Duration interval = Durations.divide(limits.initialIdleTimeout(), 4);
         while (listener.isOpen()) {
-            UnixListener.pause(step);
+            UnixListener.pause(interval);
             sessions.forEach(ControlSession::closeIfIdle);
         }
     }
@@ -134,6 +134,6 @@ public final class ControlServer implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
-        sessions.forEach(session -> session.finish(FLUSH_TIMEOUT));
+        sessions.forEach(session -> session.flushAndClose(FLUSH_TIMEOUT));
     }
 }

@@ -22,10 +22,10 @@ final class ControlSession implements ConnectionSlot {
     private final ControlLimits limits;
     private final ControlAccess access;
     private final ResponseQuota quota;
-    private final Consumer<ControlSession> ended;
+    private final Consumer<ControlSession> onEnded;
     private final AtomicLong lastActive = new AtomicLong(System.nanoTime());
     private final LineBuffer lines;
-    private volatile boolean asked;
+    private volatile boolean requestReceived;
 
     /** A response is ready but has not been written to the client yet. */
     private volatile boolean responsePending;
@@ -37,15 +37,15 @@ final class ControlSession implements ConnectionSlot {
             ControlLimits limits,
             ControlAccess access,
             ResponseQuota quota,
-            Consumer<ControlSession> ended) {
+            Consumer<ControlSession> onEnded) {
         this.client = client;
         this.uid = uid;
         this.handler = handler;
         this.limits = limits;
         this.access = access;
         this.quota = quota;
-        this.ended = ended;
-        lines = new LineBuffer(limits.lineBytes());
+        this.onEnded = onEnded;
+        lines = new LineBuffer(limits.lineBytesMax());
     }
 
     @Override
@@ -61,28 +61,30 @@ final class ControlSession implements ConnectionSlot {
     /** Answers requests in order until the connection ends. */
     void serve() {
         try (client) {
-            ByteBuffer bytes = ByteBuffer.allocate(limits.lineBytes());
+            ByteBuffer bytes = ByteBuffer.allocate(limits.lineBytesMax());
             while (client.read(bytes.clear()) >= 0) {
                 lastActive.set(System.nanoTime());
                 lines.add(bytes.flip());
-                String line = lines.next();
+                String line = lines.pollLine();
                 while (line != null) {
-                    asked = true;
-                    if (!writeWithinQuota(answer(line))) {
+                    requestReceived = true;
+                    if (!writeWithinQuota(handleLine(line))) {
                         write(new ControlAnswer.Refused("too many unread responses; try again"));
                     }
                     responsePending = false;
-                    line = lines.next();
+                    line = lines.pollLine();
                 }
-                if (lines.overflowed()) {
-                    write(new ControlAnswer.Failed("line over " + limits.lineBytes() + " bytes"));
+                if (lines.hasOverflowed()) {
+                    write(
+                            new ControlAnswer.Failed(
+                                    "line over " + limits.lineBytesMax() + " bytes"));
                     return;
                 }
             }
         } catch (IOException e) {
             // The client or close() ended the connection, so no error can be sent.
         } finally {
-            ended.accept(this);
+            onEnded.accept(this);
         }
     }
 
@@ -91,45 +93,45 @@ final class ControlSession implements ConnectionSlot {
         try (client) {
             write(
                     new ControlAnswer.Failed(
-                            "more than " + limits.clients() + " clients; try again"));
+                            "more than " + limits.clientsMax() + " clients; try again"));
         } catch (IOException e) {
             // As in serve().
         } finally {
-            ended.accept(this);
+            onEnded.accept(this);
         }
     }
 
-    private ControlAnswer answer(String line) throws IOException {
-        Optional<CommandInvocation> call = CommandInvocation.parse(line);
-        if (call.isPresent()) {
-            return handler.run(call.get(), client, request -> ask(request).result())
+    private ControlAnswer handleLine(String line) throws IOException {
+        Optional<CommandInvocation> invocation = CommandInvocation.parse(line);
+        if (invocation.isPresent()) {
+            return handler.run(invocation.get(), client, request -> dispatch(request).toResult())
                     .<ControlAnswer>map(ControlAnswer.Ok::new)
                     .orElseGet(() -> new ControlAnswer.Refused("cannot run inside the daemon"));
         }
         return switch (ControlRequest.parse(line)) {
             case ControlRequest.Parsed.Invalid(String reason) -> new ControlAnswer.Failed(reason);
-            case ControlRequest.Parsed.Valid(ControlRequest request) -> ask(request);
+            case ControlRequest.Parsed.Valid(ControlRequest request) -> dispatch(request);
         };
     }
 
-    private ControlAnswer ask(ControlRequest request) {
-        if (!access.allows(request, client)) {
+    private ControlAnswer dispatch(ControlRequest request) {
+        if (!access.isAllowed(request, client)) {
             return new ControlAnswer.Refused(access.refusal(request));
         }
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
         handler.handle(
                 request,
                 client,
-                given -> {
+                response -> {
                     responsePending = true;
-                    answer.complete(given);
+                    answer.complete(response);
                 });
-        Duration limit = limits.answer().plus(request.deviceTimeout());
+        Duration timeout = limits.responseTimeout().plus(request.deviceTimeout());
         try {
-            return access.filter(answer.get(limit.toNanos(), TimeUnit.NANOSECONDS), client);
+            return access.filter(answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS), client);
         } catch (TimeoutException e) {
             return new ControlAnswer.Failed(
-                    "the daemon did not respond within " + limit.toSeconds() + " s");
+                    "the daemon did not respond within " + timeout.toSeconds() + " s");
         } catch (ExecutionException | InterruptedException e) {
             throw new IllegalStateException("answers are only completed, never failed", e);
         }
@@ -141,7 +143,7 @@ final class ControlSession implements ConnectionSlot {
                 answer instanceof ControlAnswer.Ok(List<String> text)
                         ? text.stream().mapToLong(String::length).sum()
                         : 0;
-        if (!quota.reserve(uid, chars)) {
+        if (!quota.tryReserve(uid, chars)) {
             return false;
         }
         try {
@@ -161,16 +163,16 @@ final class ControlSession implements ConnectionSlot {
     }
 
     void closeIfIdle() {
-        Duration limit = asked ? limits.idle() : limits.beforeFirstRequest();
-        if (System.nanoTime() - lastActive.get() > limit.toNanos()) {
+        Duration timeout = requestReceived ? limits.idleTimeout() : limits.initialIdleTimeout();
+        if (System.nanoTime() - lastActive.get() > timeout.toNanos()) {
             close();
         }
     }
 
     /** Closes the connection at shutdown, after waiting briefly for a pending response. */
-    void finish(Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
-        while (responsePending && System.nanoTime() - end < 0) {
+    void flushAndClose(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (responsePending && System.nanoTime() - deadline < 0) {
             UnixListener.pause(Duration.ofMillis(1));
         }
         close();

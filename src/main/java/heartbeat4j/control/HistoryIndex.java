@@ -32,11 +32,11 @@ public record HistoryIndex(List<String> nodes, List<Group> groups) {
         List<String> nodes = new ArrayList<>();
         List<Group> groups = new ArrayList<>();
         for (String line : lines) {
-            String[] words = line.split(" +", 3);
-            if (line.startsWith(NODE) && ControlRequest.isToken(words[1])) {
-                nodes.add(words[1]);
-            } else if (line.startsWith(GROUP) && words.length == 3) {
-                Group.parse(new GroupName(words[1]), words[2]).ifPresent(groups::add);
+            String[] tokens = line.split(" +", 3);
+            if (line.startsWith(NODE) && ControlRequest.isToken(tokens[1])) {
+                nodes.add(tokens[1]);
+            } else if (line.startsWith(GROUP) && tokens.length == 3) {
+                Group.parse(new GroupName(tokens[1]), tokens[2]).ifPresent(groups::add);
             }
         }
         return new HistoryIndex(nodes, groups);

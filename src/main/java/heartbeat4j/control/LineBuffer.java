@@ -43,18 +43,18 @@ public final class LineBuffer {
     }
 
     /** The next whole line without its newline; null when there is none. */
-    public String next() {
+    public String pollLine() {
         return lines.poll();
     }
 
     /** Removes and returns the incomplete last line. */
-    public String rest() {
+    public String takePartialLine() {
         String rest = partial.toString(charset);
         partial.reset();
         return rest;
     }
 
-    public boolean overflowed() {
+    public boolean hasOverflowed() {
         return overflowed;
     }
 }

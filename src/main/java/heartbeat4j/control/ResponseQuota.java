@@ -17,8 +17,8 @@ final class ResponseQuota {
     private final Map<Integer, Long> unreadByUid = new HashMap<>();
 
     /** If it returns true, {@link #release} must follow when the response has been written. */
-    synchronized boolean reserve(int uid, long chars) {
-        if (exempt(uid, chars)) {
+    synchronized boolean tryReserve(int uid, long chars) {
+        if (isExempt(uid, chars)) {
             return true;
         }
         if (unreadByUid.getOrDefault(uid, 0L) >= UNREAD_CHARS_MAX) {
@@ -29,13 +29,13 @@ final class ResponseQuota {
     }
 
     synchronized void release(int uid, long chars) {
-        if (!exempt(uid, chars)) {
+        if (!isExempt(uid, chars)) {
             unreadByUid.computeIfPresent(
                     uid, (_, unread) -> unread > chars ? unread - chars : null);
         }
     }
 
-    private static boolean exempt(int uid, long chars) {
+    private static boolean isExempt(int uid, long chars) {
         return uid == ConnectionSlot.ROOT || chars <= SMALL_CHARS_MAX;
     }
 }

@@ -24,7 +24,8 @@ public record RuntimePaths(
                 directory(environment, "HA_DIR", "/etc/ha.d"),
                 runDirectory.resolve("control"),
                 runDirectory.resolve("register"),
-                // Heartbeat's pid file is outside its run directory; a custom one contains it.
+                // By default the pid file is outside the run directory, as in Heartbeat. If
+                // HA_RUN_DIR is set, it is inside.
                 run.isEmpty() ? Path.of("/run/heartbeat.pid") : Path.of(run, "heartbeat.pid"),
                 state,
                 state.resolve("fifo"));
@@ -40,8 +41,9 @@ public record RuntimePaths(
     }
 
     /** An empty variable counts as unset, as in shell scripts. */
-    private static Path directory(Map<String, String> environment, String name, String standard) {
+    private static Path directory(
+            Map<String, String> environment, String name, String defaultPath) {
         String value = environment.getOrDefault(name, "");
-        return Path.of(value.isEmpty() ? standard : value);
+        return Path.of(value.isEmpty() ? defaultPath : value);
     }
 }

@@ -29,7 +29,7 @@ public final class UnixListener implements AutoCloseable {
     /** Takes ownership of an accepted connection; called on the accepting thread. */
     @FunctionalInterface
     public interface Clients {
-        void receive(SocketChannel client) throws IOException;
+        void onConnected(SocketChannel client) throws IOException;
     }
 
     /**
@@ -50,13 +50,13 @@ public final class UnixListener implements AutoCloseable {
     }
 
     public void start(String threadName, Clients clients) {
-        Thread.ofPlatform().daemon().name(threadName).start(() -> accept(clients));
+        Thread.ofPlatform().daemon().name(threadName).start(() -> acceptLoop(clients));
     }
 
-    private void accept(Clients clients) {
+    private void acceptLoop(Clients clients) {
         while (channel.isOpen()) {
             try {
-                clients.receive(channel.accept());
+                clients.onConnected(channel.accept());
             } catch (IOException e) {
                 pause(ACCEPT_RETRY);
             }

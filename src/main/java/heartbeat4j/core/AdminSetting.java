@@ -44,10 +44,13 @@ public record AdminSetting(
                     .thenComparing(it -> !it.on)
                     .thenComparing(AdminSetting::key);
 
-    /** Further resources are not followed. All settings of one heartbeat share this number. */
+    /**
+     * The most resources that a setting tracks across reloads; further ones are dropped. All
+     * settings in one heartbeat share this limit.
+     */
     public static final int RESOURCES_MAX = 4096;
 
-    private static final Pattern SUM = Pattern.compile("[A-Za-z0-9_-]{6}");
+    private static final Pattern CHECKSUM = Pattern.compile("[A-Za-z0-9_-]{6}");
     private static final Pattern TOKEN = Pattern.compile("[^\\x00-\\x20\\x7f]+");
 
     private static final Pattern ROW =
@@ -86,7 +89,7 @@ public record AdminSetting(
         }
 
         /** Whether the target is a single group. */
-        public boolean ofGroup() {
+        public boolean isForGroup() {
             return kind != Kind.STANDBY && !target.equals(CLUSTER);
         }
 
@@ -127,24 +130,28 @@ public record AdminSetting(
     }
 
     /** The expired form, which is identical on all nodes, whichever sees the timeout first. */
-    public AdminSetting expired() {
+    public AdminSetting asExpired() {
         return new AdminSetting(
                 key, /* on= */ false, version, node, user, setAt, Optional.empty(), resources);
     }
 
-    /** The resources as one word. It is not in the {@link #row}, whose format is fixed. */
-    public String resourcesWord() {
+    /**
+     * Formats the resources as one token. They are not part of {@link #formatRow}, whose format is
+     * fixed.
+     */
+    public String formatResources() {
         return resources.isEmpty() ? "-" : String.join(",", resources);
     }
 
-    /** Empty unless {@link #resourcesWord} could have written it. */
+    /** Empty unless {@link #formatResources} could have written it. */
     public static Optional<List<String>> parseResources(String word) {
-        List<String> sums = word.equals("-") ? List.of() : List.of(word.split(",", -1));
-        return Optional.of(sums).filter(it -> it.stream().allMatch(SUM.asMatchPredicate()));
+        List<String> checksums = word.equals("-") ? List.of() : List.of(word.split(",", -1));
+        return Optional.of(checksums)
+                .filter(it -> it.stream().allMatch(CHECKSUM.asMatchPredicate()));
     }
 
     /** The eight fields used in heartbeats and on disk; the time left is in milliseconds. */
-    public String row() {
+    public String formatRow() {
         return String.join(
                 " ",
                 key.kind().word(),
@@ -157,7 +164,7 @@ public record AdminSetting(
                 left.map(it -> Long.toString(it.toMillis())).orElse("-"));
     }
 
-    /** Empty unless {@link #row} could have written it. */
+    /** Empty unless {@link #formatRow} could have written it. */
     public static Optional<AdminSetting> parse(String row) {
         Matcher cells = ROW.matcher(row);
         if (!cells.matches() || !NodeName.isValid(cells.group(5))) {

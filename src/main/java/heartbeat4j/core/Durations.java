@@ -17,13 +17,13 @@ public final class Durations {
         return one.compareTo(other) <= 0 ? one : other;
     }
 
-    public static Duration times(Duration one, long factor) {
+    public static Duration multiply(Duration one, long factor) {
         return Duration.ofSeconds(
                 Math.multiplyExact(one.toSeconds(), factor),
                 Math.multiplyExact(factor, one.toNanosPart()));
     }
 
-    public static Duration part(Duration whole, long divisor) {
+    public static Duration divide(Duration whole, long divisor) {
         Duration rest = Duration.ofSeconds(whole.toSeconds() % divisor, whole.toNanosPart());
         return Duration.ofSeconds(whole.toSeconds() / divisor, rest.toNanos() / divisor);
     }

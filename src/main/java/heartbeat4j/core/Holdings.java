@@ -34,34 +34,39 @@ public enum Holdings {
         return Optional.empty();
     }
 
-    public boolean local() {
+    public boolean includesLocal() {
         return this == LOCAL || this == ALL;
     }
 
-    public boolean foreign() {
+    public boolean includesForeign() {
         return this == FOREIGN || this == ALL;
     }
 
     public Holdings plus(Holdings other) {
-        return of(local() || other.local(), foreign() || other.foreign());
+        return of(
+                includesLocal() || other.includesLocal(),
+                includesForeign() || other.includesForeign());
     }
 
     public Holdings minus(Holdings other) {
-        return of(local() && !other.local(), foreign() && !other.foreign());
+        return of(
+                includesLocal() && !other.includesLocal(),
+                includesForeign() && !other.includesForeign());
     }
 
-    public Holdings common(Holdings other) {
+    public Holdings intersect(Holdings other) {
         return minus(minus(other));
     }
 
     /** True when there is nothing in common. */
-    public boolean disjoint(Holdings other) {
-        return !(local() && other.local()) && !(foreign() && other.foreign());
+    public boolean isDisjointFrom(Holdings other) {
+        return !(includesLocal() && other.includesLocal())
+                && !(includesForeign() && other.includesForeign());
     }
 
     /** The same groups from the peer's viewpoint: local and foreign are exchanged. */
     public Holdings swapped() {
-        return of(foreign(), local());
+        return of(includesForeign(), includesLocal());
     }
 
     public String word() {

@@ -7,10 +7,10 @@ public final class Invariants {
     /**
      * Throws when a condition that our own code guarantees does not hold.
      *
-     * @throws IllegalStateException with the formatted text, when {@code holds} is false
+     * @throws IllegalStateException with the formatted text, when {@code condition} is false
      */
-    public static void check(boolean holds, String format, Object... values) {
-        if (!holds) {
+    public static void check(boolean condition, String format, Object... values) {
+        if (!condition) {
             throw new IllegalStateException(String.format(format, values));
         }
     }

@@ -22,7 +22,7 @@ public record Moment(long nanos) implements Comparable<Moment> {
     }
 
     /** True at the moment itself too: a deadline that is reached has passed. */
-    public boolean reached(Moment deadline) {
+    public boolean hasReached(Moment deadline) {
         return nanos >= deadline.nanos;
     }
 

@@ -31,7 +31,7 @@ public record NodeUuid(long high, long low) {
         return bytes;
     }
 
-    public boolean known() {
+    public boolean isKnown() {
         return high != 0 || low != 0;
     }
 

@@ -4,9 +4,9 @@ package heartbeat4j.core;
  * A log message for operators.
  *
  * @param line Heartbeat's wording where Heartbeat has the line, since monitoring matches it
- * @param because the reason, appended to the line; may be empty
+ * @param reason the reason, appended to the line; may be empty
  */
-public record Notice(Level level, String line, String because) {
+public record Notice(Level level, String line, String reason) {
     /** As in Heartbeat's log lines. */
     public enum Level {
         DEBUG("debug"),

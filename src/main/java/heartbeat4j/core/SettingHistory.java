@@ -31,7 +31,10 @@ public record SettingHistory(long forgottenUpTo, SortedMap<NodeName, Long> seen)
         seen = Collections.unmodifiableSortedMap(kept);
     }
 
-    /** Whether the setting was known once, so that a store which lacks it has seen it end. */
+    /**
+     * Whether this history covers the setting. If it does and the store no longer contains the
+     * setting, then the setting has ended.
+     */
     public boolean includes(AdminSetting setting) {
         return setting.version() <= Math.min(forgottenUpTo, seen.getOrDefault(setting.node(), -1L));
     }
@@ -53,18 +56,18 @@ public record SettingHistory(long forgottenUpTo, SortedMap<NodeName, Long> seen)
     }
 
     /** The highest version that it mentions. */
-    public long newest() {
+    public long highestVersion() {
         return seen.values().stream().reduce(forgottenUpTo, Math::max);
     }
 
     /** The form used in heartbeats and on disk: {@code FORGOTTEN NODE VERSION ...}. */
-    public String row() {
+    public String formatRow() {
         StringBuilder row = new StringBuilder().append(forgottenUpTo);
         seen.forEach((node, version) -> row.append(' ').append(node).append(' ').append(version));
         return row.toString();
     }
 
-    /** Empty unless {@link #row} could have written it. */
+    /** Empty unless {@link #formatRow} could have written it. */
     public static Optional<SettingHistory> parse(String row) {
         String[] words = row.split(" ", -1);
         if (words.length % 2 == 0

@@ -38,35 +38,42 @@ final class AuxiliaryServices {
     private final RespawnedPrograms programs;
     private final Reboot reboot;
     private final RouteBackups routes;
-    private final TakeoverCheck takeover;
+    private final TakeoverCheck takeoverCheck;
     private boolean joined;
 
-    AuxiliaryServices(DaemonContext context, SystemdNotifier systemd, Path run, Path state) {
+    AuxiliaryServices(
+            DaemonContext context,
+            SystemdNotifier systemd,
+            Path runDirectory,
+            Path stateDirectory) {
         this.context = context;
         this.systemd = systemd;
         this.watchdog = new WatchdogManager(context, systemd);
-        this.fencer = new Fencer(context, state, run, AgentMetadata::readFile);
+        this.fencer = new Fencer(context, stateDirectory, runDirectory, AgentMetadata::readFile);
         this.reboot = new Reboot(System.getenv().getOrDefault("HA_REBOOT", ""));
         this.programs =
                 new RespawnedPrograms(
-                        run.resolve("respawn"), state.resolve("cores"), context::log, this::reboot);
+                        runDirectory.resolve("respawn"),
+                        stateDirectory.resolve("cores"),
+                        context::log,
+                        this::reboot);
         this.routes = RouteBackups.start(context::isVirtualIp, context::log);
-        this.takeover = new TakeoverCheck(context);
-        programs.endedAtStart().forEach(this::ended);
+        this.takeoverCheck = new TakeoverCheck(context);
+        programs.reapedOrphans().forEach(this::logOrphan);
     }
 
-    private void ended(ScriptRunner.Ended left) {
+    private void logOrphan(ScriptRunner.ReapedOrphan orphan) {
         context.log(
-                left.gone() ? Level.WARN : Level.CRIT,
+                orphan.gone() ? Level.WARN : Level.CRIT,
                 "program %s (pid %d) was left running by a killed heartbeat daemon; it %s"
                         .formatted(
-                                left.script(),
-                                left.pid(),
-                                left.gone() ? "has been terminated" : "cannot be killed"));
+                                orphan.script(),
+                                orphan.pid(),
+                                orphan.gone() ? "has been terminated" : "cannot be killed"));
     }
 
-    private boolean reboot(String why) {
-        if (reboot.now(why) instanceof Outcome.Failed(String reason)) {
+    private boolean reboot(String cause) {
+        if (reboot.rebootNow(cause) instanceof Outcome.Failed(String reason)) {
             context.log(Level.CRIT, "Unable to force reboot: " + reason);
             return false;
         }
@@ -78,13 +85,13 @@ final class AuxiliaryServices {
      * the reboot fails, the watchdog expires. Without a watchdog the daemon keeps running, because
      * peers would otherwise take over resources that it cannot stop.
      */
-    void rebootAndHalt(String why) {
+    void rebootAndHalt(String reason) {
         watchdog.stopFeeding();
         Thread.ofPlatform()
                 .daemon()
                 .start(
                         () -> {
-                            if (reboot(why)) {
+                            if (reboot(reason)) {
                                 Runtime.getRuntime().halt(REBOOTING);
                             }
                         });
@@ -94,8 +101,8 @@ final class AuxiliaryServices {
         return watchdog;
     }
 
-    TakeoverCheck takeover() {
-        return takeover;
+    TakeoverCheck takeoverCheck() {
+        return takeoverCheck;
     }
 
     Fencer fencer() {
@@ -103,48 +110,49 @@ final class AuxiliaryServices {
     }
 
     /** Called when this node joins the cluster, and again with each later generation. */
-    void joined() {
+    void onJoined() {
         if (!joined) {
             joined = true;
-            fencer.watch();
+            fencer.startMonitoring();
             updatePrograms();
-            takeover.start();
+            takeoverCheck.start();
         }
     }
 
     private void updatePrograms() {
-        programs.keep(
+        programs.configure(
                 ConfigMapper.programs(context.configuration()),
                 context.environment().forResources());
     }
 
     /** Applies a reloaded configuration. */
-    void changed(Configuration old) {
-        Configuration now = context.configuration();
-        watchdog.changed();
-        systemd.limit(context.configuration().timing().deadtime());
+    void applyConfiguration(Configuration old) {
+        Configuration current = context.configuration();
+        watchdog.onConfigurationChanged();
+        systemd.setDeadtime(context.configuration().timing().deadtime());
         if (joined) {
-            if (!now.fencing().equals(old.fencing())) {
-                fencer.watch();
+            if (!current.fencing().equals(old.fencing())) {
+                fencer.startMonitoring();
             }
             updatePrograms();
-            takeover.start();
+            takeoverCheck.start();
         }
     }
 
     /** Called when the daemon begins to shut down. */
-    void leave() {
+    void beginShutdown() {
         Configuration configuration = context.configuration();
-        systemd.extendStop(configuration.limits().raisedShutdownTime(configuration.groups()));
+        systemd.extendStopTimeout(
+                configuration.limits().raisedShutdownTime(configuration.groups()));
         programs.beginShutdown();
     }
 
     List<StatusDocument.Helper> view(List<Status.Fence> pendingFences, Engine engine) {
         List<StatusDocument.Helper> all = new ArrayList<>();
-        watchdog.view(engine.unarmed()).ifPresent(all::add);
+        watchdog.view(engine.unarmedReason()).ifPresent(all::add);
         fencer.view(pendingFences, engine.peers()).ifPresent(all::add);
         programs.view().forEach(program -> all.add(view(program)));
-        all.addAll(takeover.view());
+        all.addAll(takeoverCheck.view());
         return all;
     }
 
@@ -174,7 +182,7 @@ final class AuxiliaryServices {
 
     /** Stops the services, and the respawned programs in reverse order; blocks until they exit. */
     void close() {
-        takeover.close();
+        takeoverCheck.close();
         programs.close();
         fencer.close();
         routes.close();

@@ -70,7 +70,7 @@ final class ClassPreloader {
 
     private void load() {
         try {
-            load(ClassPreloader::wanted);
+            load(ClassPreloader::shouldPreload);
         } finally {
             loaded.countDown();
         }
@@ -101,7 +101,7 @@ final class ClassPreloader {
         }
     }
 
-    static boolean wanted(String entry) {
+    static boolean shouldPreload(String entry) {
         return isClass(entry)
                 && startsWithAny(entry, WANTED)
                 && !startsWithAny(entry, UNWANTED)

@@ -71,16 +71,16 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
                         context.log(Notice.Level.ERROR, reason);
             }
         }
-        later(service::republishClients);
+        enqueue(service::republishClients);
     }
 
-    void publish(Supplier<List<Field>> message, boolean news) {
-        service.publish(message, news);
+    void publish(Supplier<List<Field>> message, boolean changed) {
+        service.publish(message, changed);
     }
 
     static ClientCredentials credentials(SocketChannel client) throws IOException {
         PeerCredentials peer = PeerCredentials.of(client);
-        return ClientCredentials.named(client, peer.pid(), peer.uid(), peer.gid());
+        return ClientCredentials.withNames(client, peer.pid(), peer.uid(), peer.gid());
     }
 
     @Override
@@ -93,22 +93,22 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     // ---- calls from the clients, on their threads ----
 
     @Override
-    public void connected(ClientChannel line) {
-        onLoop(d -> d.connected(line));
+    public void onConnected(ClientChannel channel) {
+        runOnLoop(d -> d.onConnected(channel));
     }
 
     @Override
-    public void received(ClientChannel line, ClientMessage message, Runnable heard) {
-        onLoop(
+    public void onMessage(ClientChannel channel, ClientMessage message, Runnable onProcessed) {
+        runOnLoop(
                 d -> {
-                    d.received(line, message, heard);
+                    d.onMessage(channel, message, onProcessed);
                     resumeLater();
                 });
     }
 
     @Override
-    public void disconnected(ClientChannel line, String why) {
-        onLoop(d -> d.disconnected(line, why));
+    public void onDisconnected(ClientChannel channel, String reason) {
+        runOnLoop(d -> d.onDisconnected(channel, reason));
     }
 
     @Override
@@ -117,35 +117,35 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     }
 
     /** Signs on a command that runs inside the daemon; blocks until the event loop responds. */
-    ClientConnection.SignOn signOn(ClientCredentials program) {
+    ClientConnection.SignOn signOn(ClientCredentials credentials) {
         CompletableFuture<Optional<ClientSocket>> opened = new CompletableFuture<>();
-        onLoop(_ -> opened.complete(socket));
+        runOnLoop(_ -> opened.complete(socket));
         try {
-            Optional<ClientSocket> entrance = opened.join();
-            return entrance.isPresent()
-                    ? entrance.get().signOn(program)
+            Optional<ClientSocket> clientSocket = opened.join();
+            return clientSocket.isPresent()
+                    ? clientSocket.get().signOn(credentials)
                     : new ClientConnection.SignOn.NotRunning();
         } catch (IOException _) {
             return new ClientConnection.SignOn.NotRunning();
         }
     }
 
-    private void onLoop(Consumer<ClientApiService> work) {
-        context.loop().post(e -> onLoop(e, work));
+    private void runOnLoop(Consumer<ClientApiService> work) {
+        context.loop().post(e -> runOnLoop(e, work));
     }
 
-    private void onLoop(Engine present, Consumer<ClientApiService> work) {
-        engine = present;
+    private void runOnLoop(Engine currentEngine, Consumer<ClientApiService> work) {
+        engine = currentEngine;
         work.accept(service);
     }
 
     private void resumeLater() {
-        if (service.waiting()) {
+        if (service.hasDeferredMessages()) {
             context.loop()
-                    .later(
+                    .schedule(
                             RESUME_DELAY,
-                            present -> {
-                                onLoop(present, ClientApiService::resume);
+                            currentEngine -> {
+                                runOnLoop(currentEngine, ClientApiService::resume);
                                 resumeLater();
                             });
         }
@@ -174,14 +174,19 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
 
     @Override
     public Greeting greeting() {
-        Configuration now = context.configuration();
+        Configuration configuration = context.configuration();
         int facility =
-                now.logging().facility().flatMap(SyslogFacility::code).map(n -> n << 3).orElse(-1);
+                configuration
+                        .logging()
+                        .facility()
+                        .flatMap(SyslogFacility::code)
+                        .map(n -> n << 3)
+                        .orElse(-1);
         return new Greeting(
-                now.self().text(),
+                configuration.self().text(),
                 Version.text(),
-                now.timing().deadtime().toMillis(),
-                now.timing().keepalive().toMillis(),
+                configuration.timing().deadtime().toMillis(),
+                configuration.timing().keepalive().toMillis(),
                 context.configuration().parameter(Directive.PACEMAKER).orElse("false"),
                 facility);
     }
@@ -214,7 +219,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     }
 
     @Override
-    public List<String> builtIn() {
+    public List<String> builtInClients() {
         boolean ipfail = context.configuration().ipfail() == Configuration.Ipfail.BUILT_IN;
         return ipfail ? List.of("ipfail") : List.of();
     }
@@ -225,23 +230,23 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     }
 
     @Override
-    public boolean congested() {
-        return engine.congested();
+    public boolean isCongested() {
+        return engine.isCongested();
     }
 
     @Override
     public void send(List<Message.Text> texts) {
-        engine.scriptMessage(context.now(), texts);
+        engine.onScriptMessage(context.now(), texts);
     }
 
     @Override
     public void queryClientStatus(NodeName node, String client, String asker) {
-        engine.clientWanted(context.now(), node, client, asker);
+        engine.queryClientStatus(context.now(), node, client, asker);
     }
 
     @Override
-    public void signedOn(List<String> names) {
-        engine.clientsChanged(context.now(), names);
+    public void publishClientNames(List<String> names) {
+        engine.onClientsChanged(context.now(), names);
     }
 
     @Override
@@ -250,8 +255,8 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     }
 
     @Override
-    public void later(Runnable work) {
-        context.loop().later(e -> onLoop(e, _ -> work.run()));
+    public void enqueue(Runnable work) {
+        context.loop().postAsync(e -> runOnLoop(e, _ -> work.run()));
     }
 
     @Override

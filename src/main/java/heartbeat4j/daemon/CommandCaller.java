@@ -8,11 +8,11 @@ import heartbeat4j.control.clientapi.ClientCredentials;
 import heartbeat4j.control.clientapi.InProcessCommands;
 
 /** Gives a command that runs inside the daemon access to the daemon, on behalf of its caller. */
-record CommandCaller(ClientCredentials caller, DaemonEndpoint asked, ClientApiAdapter clients)
+record CommandCaller(ClientCredentials caller, DaemonEndpoint endpoint, ClientApiAdapter clients)
         implements InProcessCommands.Daemon {
     @Override
-    public ControlResult ask(ControlRequest request) {
-        return asked.ask(request);
+    public ControlResult send(ControlRequest request) {
+        return endpoint.send(request);
     }
 
     @Override

@@ -18,7 +18,7 @@ final class CommandEvents {
     /** Empty for a request that changes nothing. */
     static Optional<HistoryEvent> of(ControlRequest request, List<Group> groups) {
         boolean dryRun = request instanceof ControlRequest.Fence fence && fence.dryRun();
-        return request.readsOnly() || dryRun
+        return request.isReadOnly() || dryRun
                 ? Optional.empty()
                 : Optional.of(event(request, groups));
     }
@@ -74,7 +74,7 @@ final class CommandEvents {
     }
 
     private static String group(List<Group> groups, String typed) {
-        List<Group> found = GroupFinder.matches(groups, typed);
+        List<Group> found = GroupFinder.findMatches(groups, typed);
         return found.size() == 1 ? found.getFirst().name().text() : typed;
     }
 

@@ -25,7 +25,7 @@ record ConfigOnDisk(ConfigResult files, Optional<Problem> error) {
     }
 
     /** Empty if there is an error. */
-    Optional<Configuration> usable() {
+    Optional<Configuration> usableConfiguration() {
         return error.isEmpty() && files instanceof ConfigResult.Accepted accepted
                 ? Optional.of(accepted.configuration())
                 : Optional.empty();

@@ -54,15 +54,15 @@ final class ConfigReloader {
                 engine.peers().stream()
                         .anyMatch(it -> Heartbeat3Notes.areRelevantTo(it.version())));
         ControlAnswer answer =
-                disk.usable()
+                disk.usableConfiguration()
                         .map(changed -> activate(engine, changed))
-                        .orElseGet(() -> keepOld(disk.error().orElseThrow().toString()));
+                        .orElseGet(() -> refuse(disk.error().orElseThrow().toString()));
         components.diskCheck().recordReload(disk, answer);
-        return answer instanceof ControlAnswer.Ok ? accepted(problems) : answer;
+        return answer instanceof ControlAnswer.Ok ? successReply(problems) : answer;
     }
 
     /** The success reply, with the warnings that {@code ha check} would print. */
-    private static ControlAnswer accepted(List<Problem> problems) {
+    private static ControlAnswer successReply(List<Problem> problems) {
         return new ControlAnswer.Ok(
                 Stream.concat(
                                 Stream.of("configuration reloaded"),
@@ -72,7 +72,7 @@ final class ConfigReloader {
                         .toList());
     }
 
-    private ControlAnswer keepOld(String reason) {
+    private ControlAnswer refuse(String reason) {
         Log.write(
                 new Notice(
                         Notice.Level.ERROR,
@@ -84,22 +84,23 @@ final class ConfigReloader {
     private ControlAnswer activate(Engine engine, Configuration changed) {
         Configuration old = context.configuration();
         StartupSettings startup = StartupSettings.of(old);
-        EngineConfig setup = ConfigMapper.setup(changed, uuid, context.options().manageResources());
+        EngineConfig engineConfig =
+                ConfigMapper.engineConfig(changed, uuid, context.options().manageResources());
         CommandResult prepared =
                 CommandResult.runUnless(
-                        startup.refusal(changed, components.services().watchdog().isOpen()),
-                        () -> engine.prepareReload(context.now(), setup.policy()));
+                        startup.reloadRefusal(changed, components.services().watchdog().isOpen()),
+                        () -> engine.prepareReload(context.now(), engineConfig.policy()));
         if (prepared instanceof CommandResult.Refused(String reason)) {
-            return keepOld(reason);
+            return refuse(reason);
         }
         LinkSet links = components.links();
         PingLinks pings = components.pings();
         if (!changed.media().equals(old.media())) {
             LinkSet before = links;
-            LinkSet after = components.linksOf(changed);
+            LinkSet after = components.createLinks(changed);
             links = after;
             PingLinks pingsBefore = pings;
-            PingLinks pingsAfter = components.pingsOf(changed);
+            PingLinks pingsAfter = components.createPingLinks(changed);
             pings = pingsAfter;
             // Closing first sends the queued packets; the event loop must not wait for that.
             Thread.ofPlatform()
@@ -117,14 +118,15 @@ final class ConfigReloader {
                                 pingsBefore.close();
                             });
         }
-        startup.deferred(changed).forEach(warning -> context.log(Notice.Level.WARN, warning));
-        components.change(changed, links, pings);
-        components.services().changed(old);
-        components.addresses().changed();
-        components.health().changed();
-        components.director().changed();
-        components.metrics().changed();
-        engine.reload(context.now(), setup);
+        startup.deferredChanges(changed)
+                .forEach(warning -> context.log(Notice.Level.WARN, warning));
+        components.applyConfiguration(changed, links, pings);
+        components.services().applyConfiguration(old);
+        components.addresses().onConfigurationChanged();
+        components.health().onConfigurationChanged();
+        components.director().applyConfiguration();
+        components.metrics().applyConfiguration();
+        engine.reload(context.now(), engineConfig);
         return ControlAnswer.Ok.of("configuration reloaded");
     }
 }

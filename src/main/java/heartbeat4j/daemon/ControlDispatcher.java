@@ -34,19 +34,19 @@ final class ControlDispatcher implements ControlHandler {
             DaemonContext context,
             DaemonComponents components,
             RealEffects effects,
-            ConfigReloader reload) {
+            ConfigReloader reloader) {
         this.context = context;
         this.components = components;
         this.effects = effects;
         this.snapshots = new SnapshotHandler(context, components);
-        this.reloadHandler = new ReloadCommandHandler(context, reload);
+        this.reloadHandler = new ReloadCommandHandler(context, reloader);
     }
 
     @Override
     public void handle(
             ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
         if (request instanceof ControlRequest.History query) {
-            reply.accept(components.history().answer(query, SocketUser.privileged(client)));
+            reply.accept(components.history().answer(query, SocketUser.isPrivileged(client)));
         } else if (request instanceof ControlRequest.RestartCheck) {
             // It changes nothing, so the history does not record it.
             handle(request, reply);
@@ -60,10 +60,10 @@ final class ControlDispatcher implements ControlHandler {
         switch (request) {
             case ControlRequest.Status _ -> requestStatus(reply);
             case ControlRequest.Standby standby ->
-                    operatorCommand(
+                    submitCommand(
                             new Event.OperatorCommand.Standby(standby.scope().holdings()), reply);
             case ControlRequest.Takeover takeover ->
-                    operatorCommand(
+                    submitCommand(
                             new Event.OperatorCommand.Takeover(takeover.scope().word()), reply);
             case ControlRequest.Stop _ ->
                     context.loop()
@@ -79,14 +79,13 @@ final class ControlDispatcher implements ControlHandler {
                     reply.accept(new ControlAnswer.Ok(effects.resources().errorOutput()));
             case ControlRequest.Reload _ -> reloadHandler.handle(reply);
             case ControlRequest.AcceptMembers _ ->
-                    operatorCommand(new Event.OperatorCommand.AcceptMembers(), reply);
+                    submitCommand(new Event.OperatorCommand.AcceptMembers(), reply);
             case ControlRequest.ConfirmFence(String node) ->
-                    operatorCommand(
-                            new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), reply);
+                    submitCommand(new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), reply);
             case ControlRequest.Fence(String node, boolean dryRun) ->
                     fence(NodeName.of(node), dryRun, reply);
             case ControlRequest.Move(String group, String node, long seconds, String reason) ->
-                    operatorCommand(
+                    submitCommand(
                             new Event.OperatorCommand.Move(
                                     new GroupName(group),
                                     NodeName.of(node),
@@ -94,16 +93,17 @@ final class ControlDispatcher implements ControlHandler {
                                     reason),
                             reply);
             case ControlRequest.Clear(String group) ->
-                    operatorCommand(new Event.OperatorCommand.Clear(new GroupName(group)), reply);
-            case ControlRequest.Administer command -> operatorCommand(administer(command), reply);
+                    submitCommand(new Event.OperatorCommand.Clear(new GroupName(group)), reply);
+            case ControlRequest.Administer command ->
+                    submitCommand(toAdministerCommand(command), reply);
             case ControlRequest.Balancer _ -> components.director().view(reply);
             case ControlRequest.Weigh operatorCommand ->
-                    components.director().weigh(operatorCommand, reply);
+                    components.director().overrideWeight(operatorCommand, reply);
             case ControlRequest.Parameter(String name) ->
                     context.loop().post(_ -> reply.accept(parameter(name)));
             case ControlRequest.History query ->
                     reply.accept(components.history().answer(query, false));
-            case ControlRequest.Debug(int step) -> reply.accept(debug(step));
+            case ControlRequest.Debug(int step) -> reply.accept(adjustDebugLevel(step));
             case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
             case ControlRequest.Ping _ ->
                     context.loop().post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
@@ -112,13 +112,15 @@ final class ControlDispatcher implements ControlHandler {
 
     @Override
     public Optional<List<String>> run(
-            CommandInvocation call, SocketChannel client, DaemonEndpoint asked) throws IOException {
+            CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint)
+            throws IOException {
         CommandCaller caller =
-                new CommandCaller(ClientApiAdapter.credentials(client), asked, effects.clients());
+                new CommandCaller(
+                        ClientApiAdapter.credentials(client), endpoint, effects.clients());
         return context.options().commands().run(call, caller);
     }
 
-    private Event.OperatorCommand administer(ControlRequest.Administer command) {
+    private Event.OperatorCommand toAdministerCommand(ControlRequest.Administer command) {
         return new Event.OperatorCommand.Administer(
                 AdminSetting.Kind.parse(command.kind()).orElseThrow(),
                 command.target(),
@@ -141,22 +143,23 @@ final class ControlDispatcher implements ControlHandler {
                                                     engine.fenceAdvice(context.now(), node),
                                                     reply));
         } else {
-            operatorCommand(new Event.OperatorCommand.Fence(node), reply);
+            submitCommand(new Event.OperatorCommand.Fence(node), reply);
         }
     }
 
-    private void operatorCommand(
+    private void submitCommand(
             Event.OperatorCommand operatorCommand, Consumer<ControlAnswer> reply) {
         context.loop()
                 .post(
                         engine ->
-                                engine.operatorCommand(
+                                engine.onOperatorCommand(
                                         context.now(), effects.register(reply), operatorCommand));
     }
 
     private void restart(int seconds, Consumer<ControlAnswer> reply) {
         Optional<String> obstacle =
-                RestartPrecheck.hostObstacle(context).or(() -> RestartPrecheck.obstacle(context));
+                RestartPrecheck.hostObstacle(context)
+                        .or(() -> RestartPrecheck.configObstacle(context));
         if (obstacle.isPresent()) {
             reply.accept(new ControlAnswer.Refused(obstacle.get()));
         } else {
@@ -167,18 +170,20 @@ final class ControlDispatcher implements ControlHandler {
 
     /** The files are examined here, so that a slow disk does not delay the event loop. */
     private void checkRestart(Consumer<ControlAnswer> reply) {
-        Optional<String> host = RestartPrecheck.hostObstacle(context);
-        Optional<String> files = RestartPrecheck.obstacle(context);
-        context.loop().post(engine -> reply.accept(restartVerdict(engine, host, files)));
+        Optional<String> hostObstacle = RestartPrecheck.hostObstacle(context);
+        Optional<String> configObstacle = RestartPrecheck.configObstacle(context);
+        context.loop()
+                .post(engine -> reply.accept(restartVerdict(engine, hostObstacle, configObstacle)));
     }
 
     /** Changed or invalid files only require a failover first, if another node can take over. */
     private ControlAnswer restartVerdict(
-            Engine engine, Optional<String> host, Optional<String> files) {
-        boolean lastOwner = engine.restartRules().lastOwner(context.now());
+            Engine engine, Optional<String> hostObstacle, Optional<String> configObstacle) {
+        boolean lastOwner = engine.restartRules().isLastPossibleOwner(context.now());
         Optional<String> obstacle =
-                host.or(() -> engine.restartRules().obstacle(context.now()))
-                        .or(() -> files.filter(_ -> lastOwner));
+                hostObstacle
+                        .or(() -> engine.restartRules().obstacle(context.now()))
+                        .or(() -> configObstacle.filter(_ -> lastOwner));
         if (obstacle.isPresent()) {
             return new ControlAnswer.Refused(obstacle.get());
         }
@@ -187,8 +192,9 @@ final class ControlDispatcher implements ControlHandler {
 
     private void requestStatus(Consumer<ControlAnswer> reply) {
         if (statusRequests.add(reply)) {
-            // Not post: an interrupt would lose the event, and all later requests wait for it.
-            context.loop().later(engine -> statusRequests.answerAll(() -> status(engine)));
+            // This must not use post(): an interrupt would lose the event, and all later requests
+            // wait for it.
+            context.loop().postAsync(engine -> statusRequests.answerAll(() -> status(engine)));
         }
     }
 
@@ -202,8 +208,8 @@ final class ControlDispatcher implements ControlHandler {
                 .orElseGet(() -> new ControlAnswer.Refused("parameter " + name + " is not set"));
     }
 
-    private ControlAnswer debug(int step) {
-        int level = context.journal().debugLevel(context.journal().debugLevel() + step);
+    private ControlAnswer adjustDebugLevel(int step) {
+        int level = context.journal().setDebugLevel(context.journal().debugLevel() + step);
         return ControlAnswer.Ok.of("debug now set to " + level);
     }
 }

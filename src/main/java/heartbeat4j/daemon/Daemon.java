@@ -69,8 +69,8 @@ public final class Daemon {
     }
 
     /** The pid of the running daemon, whether heartbeat4j or Heartbeat 3. */
-    public static OptionalLong running(RuntimePaths paths, String mainClass) {
-        return PidFile.running(paths.pidFile(), mainClass);
+    public static OptionalLong runningPid(RuntimePaths paths, String mainClass) {
+        return PidFile.runningPid(paths.pidFile(), mainClass);
     }
 
     /** Whether that process is still a daemon; it exits shortly after removing its pid file. */
@@ -80,30 +80,31 @@ public final class Daemon {
 
     /** Whether that process is Heartbeat 3, which accepts signals but no control requests. */
     public static boolean isHeartbeat3(long pid, String mainClass) {
-        return PidFile.isForeign(pid, mainClass);
+        return PidFile.isHeartbeat3(pid, mainClass);
     }
 
     private int start() throws StartRefusal, InterruptedException {
         ConfigResult.Accepted files = readConfiguration();
         Configuration configuration = files.configuration();
-        process.claim(options.paths().pidFile(), "heartbeat: already running", "ha restart --stop");
+        process.claimPidFile(
+                options.paths().pidFile(), "heartbeat: already running", "ha restart --stop");
         process.logTo(LogSetup.asConfigured(options, configuration));
         logStart(files);
         createDirectories();
-        NodeUuid uuid = uuid(configuration);
+        NodeUuid uuid = loadUuid(configuration);
         DaemonContext context = new DaemonContext(options, configuration, process.journal());
         DaemonComponents components = new DaemonComponents(context, process.systemd());
         RealEffects effects = new RealEffects(context, components);
         Generation generation =
                 effects.nextGeneration(Generation.UNKNOWN).orElseThrow(StartRefusal::alreadyLogged);
         process.log(INFO, "Heartbeat generation: " + generation);
-        components.history().recorder().started(generation.number(), Version.text());
+        components.history().recorder().onDaemonStarted(generation.number(), Version.text());
         closeAtEnd(components, effects);
-        components.addresses().changed();
+        components.addresses().onConfigurationChanged();
         startLinks(components);
-        ConfigReloader reload = new ConfigReloader(context, components, uuid);
-        serve(context, components, effects, reload);
-        listenToSignals(context, components, reload);
+        ConfigReloader reloader = new ConfigReloader(context, components, uuid);
+        openControlChannels(context, components, effects, reloader);
+        listenToSignals(context, components, reloader);
         process.closeAtEnd(components.metrics());
         components.metrics().start();
         process.closeAtEnd(components.diskCheck());
@@ -120,24 +121,24 @@ public final class Daemon {
                         components.health());
         process.closeAtEnd(network);
         network.start();
-        components.health().changed();
-        components.director().changed();
-        List<Group> leftRunning = components.markers().all(configuration.groups());
+        components.health().onConfigurationChanged();
+        components.director().applyConfiguration();
+        List<Group> leftRunning = components.markers().readAll(configuration.groups());
         List<AddressEvent> adopted = components.leases().adopt(leftRunning);
-        process.ready();
-        if (process.systemd().ready() instanceof Outcome.Failed(String reason)) {
+        process.reportReady();
+        if (process.systemd().notifyReady() instanceof Outcome.Failed(String reason)) {
             process.log(WARN, reason);
         }
-        process.systemd().limit(configuration.timing().deadtime());
+        process.systemd().setDeadtime(configuration.timing().deadtime());
         Engine engine =
                 Engine.begin(
                         context.now(),
-                        ConfigMapper.setup(configuration, uuid, options.manageResources()),
+                        ConfigMapper.engineConfig(configuration, uuid, options.manageResources()),
                         generation,
                         leftRunning,
                         effects);
-        adopted.forEach(event -> engine.addressEvent(context.now(), event));
-        return loop(context, components, engine, configuration);
+        adopted.forEach(event -> engine.onAddressEvent(context.now(), event));
+        return runEventLoop(context, components, engine, configuration);
     }
 
     private void logStart(ConfigResult.Accepted files) {
@@ -168,7 +169,7 @@ public final class Daemon {
         process.closeAtEnd(components.addresses());
     }
 
-    private int loop(
+    private int runEventLoop(
             DaemonContext context,
             DaemonComponents components,
             Engine engine,
@@ -184,7 +185,7 @@ public final class Daemon {
                             components.sampleGroups(engine);
                         });
         components.services().watchdog().disarm();
-        process.systemd().stopping();
+        process.systemd().notifyStopping();
         process.log(INFO, configuration.self() + " Heartbeat shutdown complete.");
         return 0;
     }
@@ -194,10 +195,10 @@ public final class Daemon {
     }
 
     private void checkReadable() throws StartRefusal {
-        Path folder = options.paths().configuration();
+        Path directory = options.paths().configuration();
         for (String name :
                 List.of(ConfigFiles.HA_CF, ConfigFiles.AUTHKEYS, ConfigFiles.HARESOURCES)) {
-            Path file = folder.resolve(name);
+            Path file = directory.resolve(name);
             if (Files.exists(file) && !Files.isReadable(file)) {
                 throw new StartRefusal(
                         EXIT_NOT_PERMITTED,
@@ -221,18 +222,18 @@ public final class Daemon {
     }
 
     private void createDirectories() throws StartRefusal {
-        Path run = options.paths().controlSocket().toAbsolutePath().getParent();
-        for (Path folder : List.of(run, options.paths().state())) {
+        Path runDirectory = options.paths().controlSocket().toAbsolutePath().getParent();
+        for (Path directory : List.of(runDirectory, options.paths().state())) {
             try {
-                Files.createDirectories(folder);
+                Files.createDirectories(directory);
             } catch (IOException e) {
                 throw new StartRefusal(
-                        EXIT_FAILED, ERROR, "cannot create directory " + folder + ": " + e);
+                        EXIT_FAILED, ERROR, "cannot create directory " + directory + ": " + e);
             }
         }
     }
 
-    private NodeUuid uuid(Configuration configuration) throws StartRefusal {
+    private NodeUuid loadUuid(Configuration configuration) throws StartRefusal {
         if (configuration.daemon().uuidFrom() == Configuration.Source.NODENAME) {
             return UuidFile.fromNodeName(configuration.self().text());
         }
@@ -247,10 +248,10 @@ public final class Daemon {
     }
 
     private static void startLinks(DaemonComponents components) throws StartRefusal {
-        components.serialLinks().changed();
+        components.serialLinks().applyConfiguration();
         boolean fatal = !components.pings().start().isEmpty();
         for (LinkSet.Unopened unopened : components.links().start()) {
-            fatal |= unopened.failure().kind().fatalAtStart();
+            fatal |= unopened.failure().kind().isFatalAtStart();
         }
         if (fatal) {
             // The link has already logged cause and fix.
@@ -258,40 +259,40 @@ public final class Daemon {
         }
     }
 
-    private void serve(
+    private void openControlChannels(
             DaemonContext context,
             DaemonComponents components,
             RealEffects effects,
-            ConfigReloader reload)
+            ConfigReloader reloader)
             throws StartRefusal {
         process.require(
                 ControlServer.open(
                         options.paths().controlSocket(),
-                        new ControlDispatcher(context, components, effects, reload),
+                        new ControlDispatcher(context, components, effects, reloader),
                         client -> PeerCredentials.of(client).uid()));
         process.require(
                 Fifo.open(
                         options.paths().fifo(),
-                        texts -> context.loop().post(e -> e.scriptMessage(context.now(), texts)),
-                        complaint -> process.log(WARN, complaint)));
-        // Only now, so that a daemon that refuses to start leaves no event.
+                        texts -> context.loop().post(e -> e.onScriptMessage(context.now(), texts)),
+                        warning -> process.log(WARN, warning)));
+        // The history starts last, so that a daemon that refuses to start records no event.
         components.history().history().start();
     }
 
     private void listenToSignals(
-            DaemonContext context, DaemonComponents components, ConfigReloader reload) {
-        process.on(
+            DaemonContext context, DaemonComponents components, ConfigReloader reloader) {
+        process.handleSignal(
                 Signals.Name.TERM,
                 () -> context.loop().post(engine -> components.stop(engine, "signal TERM")));
-        process.on(Signals.Name.HUP, () -> reload.reload(_ -> {}));
-        process.on(Signals.Name.INT, () -> {});
-        process.on(Signals.Name.USR1, () -> debug(1));
-        process.on(Signals.Name.USR2, () -> debug(-1));
+        process.handleSignal(Signals.Name.HUP, () -> reloader.reload(_ -> {}));
+        process.handleSignal(Signals.Name.INT, () -> {});
+        process.handleSignal(Signals.Name.USR1, () -> adjustDebugLevel(1));
+        process.handleSignal(Signals.Name.USR2, () -> adjustDebugLevel(-1));
     }
 
-    private void debug(int step) {
+    private void adjustDebugLevel(int step) {
         Journal journal = process.journal();
-        int level = journal.debugLevel(journal.debugLevel() + step);
+        int level = journal.setDebugLevel(journal.debugLevel() + step);
         long pid = ProcessHandle.current().pid();
         process.log(INFO, "debug now set to %d [pid %d]".formatted(level, pid));
     }
@@ -304,7 +305,7 @@ public final class Daemon {
         int priority = context.priority().getAsInt();
         for (Outcome outcome :
                 List.of(
-                        Libc.realtime(priority),
+                        Libc.setRealtimePriority(priority),
                         Libc.prioritizeOtherThreads(priority),
                         Libc.lockMemory())) {
             if (outcome instanceof Outcome.Failed(String reason)) {

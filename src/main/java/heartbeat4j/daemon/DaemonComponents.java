@@ -85,10 +85,12 @@ final class DaemonComponents implements LinkListener {
         this.systemd = systemd;
 
         Path etc = context.options().paths().configuration();
-        Path run = context.options().paths().controlSocket().toAbsolutePath().getParent();
+        Path runDirectory = context.options().paths().controlSocket().toAbsolutePath().getParent();
 
-        runner = new ScriptRunner(context.options().paths().state(), run.resolve("scripts"));
-        runner.endedAtStart().forEach(context::logOrphan);
+        runner =
+                new ScriptRunner(
+                        context.options().paths().state(), runDirectory.resolve("scripts"));
+        runner.reapedOrphans().forEach(context::logOrphan);
         hooks =
                 new HookRunner(
                         etc.resolve("rc.d"),
@@ -96,18 +98,24 @@ final class DaemonComponents implements LinkListener {
                         runner,
                         HOOK_TIMEOUT,
                         this::logHookFailure);
-        markers = new GroupMarkerFiles(run.resolve("groups"));
+        markers = new GroupMarkerFiles(runDirectory.resolve("groups"));
         generations =
                 new GenerationFile(context.options().paths().state().resolve("hb_generation"));
-        services = new AuxiliaryServices(context, systemd, run, context.options().paths().state());
-        health = new HealthManager(context, interfaces, run, context.options().paths().state());
-        director = new DirectorManager(context, markers, run, context.options().paths().state());
+        services =
+                new AuxiliaryServices(
+                        context, systemd, runDirectory, context.options().paths().state());
+        health =
+                new HealthManager(
+                        context, interfaces, runDirectory, context.options().paths().state());
+        director =
+                new DirectorManager(
+                        context, markers, runDirectory, context.options().paths().state());
         silentPeers = new SilentPeerDiagnosis(context);
-        links = linksOf(context.configuration());
-        serialLinks = new SerialLinks(context, this::packetDropped);
-        pings = pingsOf(context.configuration());
+        links = createLinks(context.configuration());
+        serialLinks = new SerialLinks(context, this::onPacketDropped);
+        pings = createPingLinks(context.configuration());
         history = new HistoryService(context);
-        vips = new VipManager(context, history::announced);
+        vips = new VipManager(context, history::onAddressAnnounced);
         leases = new KernelLeases(context, vips);
         metrics = new MetricsService(context, this);
         diskCheck = new DiskCheck(context, director);
@@ -120,16 +128,16 @@ final class DaemonComponents implements LinkListener {
 
     private void logHookFailure(HookRunner.Report report) {
         if (!report.result().succeeded()) {
-            String how =
+            String outcome =
                     report.result().timedOut()
                             ? "timed out and was killed"
                             : "exited with code " + report.result().exitCode();
-            context.log(Notice.Level.WARN, report.script() + " " + how);
+            context.log(Notice.Level.WARN, report.script() + " " + outcome);
             report.result().errorNotices(report.script().toString()).forEach(Log::write);
         }
     }
 
-    LinkSet linksOf(Configuration changed) {
+    LinkSet createLinks(Configuration changed) {
         return new LinkSet(
                 ConfigMapper.media(changed),
                 new LinkDevices(context::isVirtualIp),
@@ -137,7 +145,7 @@ final class DaemonComponents implements LinkListener {
                 () -> context.now().nanos());
     }
 
-    PingLinks pingsOf(Configuration changed) {
+    PingLinks createPingLinks(Configuration changed) {
         return new PingLinks(ConfigMapper.pings(changed), context.loop(), context::now);
     }
 
@@ -215,26 +223,26 @@ final class DaemonComponents implements LinkListener {
     }
 
     /** On the loop's thread. */
-    void change(Configuration changed, LinkSet changedLinks, PingLinks changedPings) {
-        context.change(changed);
+    void applyConfiguration(Configuration changed, LinkSet changedLinks, PingLinks changedPings) {
+        context.setConfiguration(changed);
         links = changedLinks;
         pings = changedPings;
-        serialLinks.changed();
+        serialLinks.applyConfiguration();
     }
 
     /** On the loop's thread. */
-    void stop(Engine engine, String why) {
+    void stop(Engine engine, String reason) {
         // Before the groups stop, which may take long.
-        systemd.stopping();
-        services.leave();
-        health.leave();
-        engine.requestShutdown(context.now(), why);
+        systemd.notifyStopping();
+        services.beginShutdown();
+        health.beginShutdown();
+        engine.requestShutdown(context.now(), reason);
     }
 
     // ---- calls from the links, on their threads ----
 
     @Override
-    public void packet(Datagram packet) {
+    public void onPacket(Datagram packet) {
         byte[] bytes = packet.bytes();
         // Broadcasts loop back, and each would cost the event loop as much as a peer's packet.
         if (lastSent.filter(sent -> Arrays.equals(sent, bytes)).isPresent()) {
@@ -248,40 +256,40 @@ final class DaemonComponents implements LinkListener {
                                 packet.sender(),
                                 bytes.length,
                                 engine ->
-                                        engine.packetArrived(
+                                        engine.onPacket(
                                                 context.now(),
                                                 bytes,
                                                 link,
                                                 packet.sender().getHostAddress(),
-                                                opening -> diagnose(opening, packet.sender())));
+                                                result -> diagnose(result, packet.sender())));
         if (!queued) {
             String from = packet.sender().getHostAddress();
-            packetDropped(
+            onPacketDropped(
                     link, DropReason.FLOODED, from + " exceeds its share of the receive queue");
         }
     }
 
     /** On the loop's thread. */
-    private void diagnose(SignedMessageCodec.Result opening, InetAddress sender) {
-        switch (opening) {
+    private void diagnose(SignedMessageCodec.Result result, InetAddress sender) {
+        switch (result) {
             case SignedMessageCodec.Result.Accepted(Message message) ->
-                    silentPeers.received(message, sender);
+                    silentPeers.onMessage(message, sender);
             case SignedMessageCodec.Result.Dropped(DropReason reason, _) -> {
                 if (reason == DropReason.BAD_SIGNATURE) {
-                    silentPeers.refused(sender);
+                    silentPeers.onBadSignature(sender);
                 }
             }
         }
     }
 
     @Override
-    public void opened(Link link) {
+    public void onOpened(Link link) {
         context.log(
                 Notice.Level.INFO, "UDP heartbeat started on %s (%s)".formatted(link.name(), link));
     }
 
     @Override
-    public void failed(Link link, LinkFailure failure) {
+    public void onFailed(Link link, LinkFailure failure) {
         Log.write(
                 new Notice(
                         Notice.Level.ERROR,
@@ -290,8 +298,8 @@ final class DaemonComponents implements LinkListener {
     }
 
     /** On any thread. */
-    void packetDropped(LinkName link, DropReason reason, String text) {
-        counters.count(reason.counter());
+    void onPacketDropped(LinkName link, DropReason reason, String text) {
+        counters.increment(reason.counter());
         if (context.configuration().logging().badPackets()) {
             String line = "packet from %s dropped: %s".formatted(link, text);
             String kind = "packets dropped: " + reason.counter().label();
@@ -308,32 +316,32 @@ final class DaemonComponents implements LinkListener {
 
     private List<GroupPlacement> observeGroups(Engine engine, Moment now) {
         List<GroupPlacement> placements = engine.placements(now);
-        history().recorder().observed(now, placements);
+        history().recorder().observePlacements(now, placements);
         return placements;
     }
 
     StatusDocument status(Engine engine) {
         Moment now = context.now();
         Status status = engine.status(now);
-        List<StatusDocument.Counters> carried =
+        List<StatusDocument.Counters> linkCounters =
                 linkCounts().entrySet().stream()
                         .map(e -> new StatusDocument.Counters(e.getKey(), e.getValue()))
                         .toList();
-        StatusDocument.DaemonState surroundings =
+        StatusDocument.DaemonState daemonState =
                 new StatusDocument.DaemonState(
                         Version.text(),
                         ProcessHandle.current().pid(),
                         parameters(),
-                        carried,
+                        linkCounters,
                         helpers(status.fences(), engine),
                         director().summary(),
                         vips.view(engine),
-                        health.watches()::nextMillis,
-                        health.notified(),
-                        counters.counted(),
-                        ignored(engine));
+                        health.scheduler()::millisUntilNextRun,
+                        health.notifyStatuses(),
+                        counters.nonZeroCounts(),
+                        ignoredCounts(engine));
         groupAges.update(now, observeGroups(engine, now));
-        return StatusDocument.of(status, now, surroundings, groupAges);
+        return StatusDocument.of(status, now, daemonState, groupAges);
     }
 
     List<StatusDocument.Helper> helpers(List<Status.Fence> pendingFences, Engine engine) {
@@ -343,8 +351,8 @@ final class DaemonComponents implements LinkListener {
         return helpers;
     }
 
-    private SortedMap<String, Long> ignored(Engine engine) {
-        SortedMap<String, Long> ignored = new TreeMap<>(engine.ignored());
+    private SortedMap<String, Long> ignoredCounts(Engine engine) {
+        SortedMap<String, Long> ignored = new TreeMap<>(engine.ignoredCounts());
         if (loopedBack.get() > 0) {
             ignored.merge(Membership.OWN_PACKET, loopedBack.get(), Long::sum);
         }

@@ -27,7 +27,7 @@ import java.util.Optional;
 public final class DaemonProcess {
     private final DaemonOptions options;
     private final SystemdNotifier systemd = SystemdNotifier.ofThisProcess();
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     private final ClassPreloader preloader = ClassPreloader.start();
     private Journal journal;
 
@@ -55,7 +55,7 @@ public final class DaemonProcess {
         DaemonProcess process = new DaemonProcess(options);
         // Log any other thread that dies.
         Thread.setDefaultUncaughtExceptionHandler(
-                (thread, e) -> LogSetup.crashed(thread.getName(), e));
+                (thread, e) -> LogSetup.logCrash(thread.getName(), e));
         if (Signals.resetIgnored() instanceof Outcome.Failed(String reason)) {
             process.log(WARN, reason);
         }
@@ -63,14 +63,14 @@ public final class DaemonProcess {
             return work.run(process);
         } catch (StartRefusal refusal) {
             Log.write(refusal.notice());
-            process.systemd.refused(refusal.notice().line());
+            process.systemd.notifyStartRefused(refusal.notice().line());
             return refusal.exitCode();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Daemon.EXIT_FAILED;
         } catch (RuntimeException | Error e) {
             // The handler for uncaught exceptions would run after the log has been closed.
-            LogSetup.crashed(e);
+            LogSetup.logCrash(e);
             return Daemon.EXIT_INTERNAL_ERROR;
         } finally {
             process.close();
@@ -99,25 +99,27 @@ public final class DaemonProcess {
     /**
      * Claims the pid file, so that only one instance runs.
      *
-     * @param running the message if another instance runs; its pid is appended
-     * @param end the command that stops the other instance, suggested when running under systemd
+     * @param message the message if another instance runs; its pid is appended
+     * @param stopCommand the command that stops the other instance, suggested when running under
+     *     systemd
      */
-    public void claim(Path pidFile, String running, String end) throws StartRefusal {
+    public void claimPidFile(Path pidFile, String message, String stopCommand) throws StartRefusal {
         switch (PidFile.claim(pidFile, options.mainClass())) {
             case PidFile.Claim.Claimed(PidFile file) -> closeAtEnd(file);
             case PidFile.Claim.AlreadyRunning(long pid) ->
-                    throw alreadyRunning(running + " [pid " + pid + "].", end);
+                    throw alreadyRunning(message + " [pid " + pid + "].", stopCommand);
             case PidFile.Claim.Failed(String reason) ->
                     throw new StartRefusal(Daemon.EXIT_FAILED, ERROR, reason);
         }
     }
 
-    private StartRefusal alreadyRunning(String running, String end) {
-        if (!systemd.present()) {
-            return new StartRefusal(0, INFO, running);
+    private StartRefusal alreadyRunning(String message, String stopCommand) {
+        if (!systemd.isPresent()) {
+            return new StartRefusal(0, INFO, message);
         }
         String advice = " systemd did not start it. Stop it with \"%s\", then start the unit.";
-        return new StartRefusal(Daemon.EXIT_UNSUPERVISED, ERROR, running + advice.formatted(end));
+        return new StartRefusal(
+                Daemon.EXIT_UNSUPERVISED, ERROR, message + advice.formatted(stopCommand));
     }
 
     /** Registers a required socket or pipe; refuses to start if it could not be opened. */
@@ -131,27 +133,27 @@ public final class DaemonProcess {
     }
 
     /** Reports that startup is complete; from now on an upgrade may replace the jars. */
-    public void ready() throws InterruptedException {
+    public void reportReady() throws InterruptedException {
         preloader.await();
         Readiness.report();
     }
 
-    public void closeAtEnd(AutoCloseable part) {
-        opened.push(part);
+    public void closeAtEnd(AutoCloseable closeable) {
+        closeables.push(closeable);
     }
 
     /** Handles a signal on a new thread, so that the handler may block. */
-    public void on(Signals.Name signal, Runnable reaction) {
-        Runnable elsewhere = () -> Thread.ofPlatform().daemon().start(reaction);
-        if (Signals.handle(signal, elsewhere) instanceof Outcome.Failed(String reason)) {
+    public void handleSignal(Signals.Name signal, Runnable handler) {
+        Runnable asyncHandler = () -> Thread.ofPlatform().daemon().start(handler);
+        if (Signals.handle(signal, asyncHandler) instanceof Outcome.Failed(String reason)) {
             log(WARN, reason);
         }
     }
 
     private void close() {
-        while (!opened.isEmpty()) {
+        while (!closeables.isEmpty()) {
             try {
-                opened.pop().close();
+                closeables.pop().close();
             } catch (Exception e) {
                 log(CRIT, "error during shutdown: " + e);
             }

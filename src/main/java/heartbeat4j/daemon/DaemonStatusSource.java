@@ -34,9 +34,9 @@ final class DaemonStatusSource implements StatusSource {
     }
 
     @Override
-    public CompletableFuture<NodeState> node() {
+    public CompletableFuture<NodeState> requestNodeState() {
         CompletableFuture<NodeState> answer = new CompletableFuture<>();
-        context.loop().later(engine -> read(engine, answer));
+        context.loop().postAsync(engine -> read(engine, answer));
         return answer;
     }
 
@@ -46,9 +46,9 @@ final class DaemonStatusSource implements StatusSource {
      */
     private void read(Engine engine, CompletableFuture<NodeState> answer) {
         // A takeover needs a stall of at least half of deadtime.
-        Duration overdueMax = Durations.part(context.configuration().timing().deadtime(), 4);
-        if (now().reached(engine.wakeAt().plus(overdueMax))) {
-            context.loop().later(later -> read(later, answer));
+        Duration overdueMax = Durations.divide(context.configuration().timing().deadtime(), 4);
+        if (now().hasReached(engine.wakeAt().plus(overdueMax))) {
+            context.loop().postAsync(later -> read(later, answer));
             return;
         }
         try {
@@ -56,7 +56,7 @@ final class DaemonStatusSource implements StatusSource {
                     new NodeState(
                             components.status(engine),
                             context.configuration().groups(),
-                            engine.silent(),
+                            engine.isSilent(),
                             context.configuration().parameter(Directive.CLUSTER).orElse(""),
                             context.configuration().quorum().witnesses()));
         } catch (RuntimeException e) {
@@ -66,7 +66,7 @@ final class DaemonStatusSource implements StatusSource {
     }
 
     @Override
-    public CompletableFuture<List<DirectorView.Service>> virtualServices() {
+    public CompletableFuture<List<DirectorView.Service>> requestVirtualServices() {
         return components.director().services();
     }
 

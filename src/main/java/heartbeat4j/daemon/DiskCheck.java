@@ -41,7 +41,7 @@ final class DiskCheck implements AutoCloseable {
 
     private final DaemonContext context;
     private final DirectorManager director;
-    private final ScheduledExecutorService thread =
+    private final ScheduledExecutorService executor =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("disk check").factory());
 
@@ -65,14 +65,14 @@ final class DiskCheck implements AutoCloseable {
 
     void start() {
         long seconds = INTERVAL.toSeconds();
-        var _ = thread.scheduleWithFixedDelay(this::check, seconds, seconds, TimeUnit.SECONDS);
+        var _ = executor.scheduleWithFixedDelay(this::check, seconds, seconds, TimeUnit.SECONDS);
     }
 
     private void check() {
         rounds++;
         boolean full = rounds % ROUNDS_PER_FULL_CHECK == 0;
         Optional<String> unwritable =
-                WriteProbe.stateUnwritable(
+                WriteProbe.stateUnwritableReason(
                         context.options().paths(), full || stateFinding.isPresent());
         context.loop().post(_ -> reportState(unwritable));
         director.validateChangedFiles();
@@ -123,10 +123,11 @@ final class DiskCheck implements AutoCloseable {
     }
 
     private void reportConfiguration(ConfigOnDisk disk) {
-        if (disk.usable().filter(this::isAlwaysReloadable).isPresent()) {
+        if (disk.usableConfiguration().filter(this::isAlwaysReloadable).isPresent()) {
             refusedChange = Optional.empty();
         }
-        Optional<String> found = disk.error().map(DiskCheck::position).or(() -> refusedChange);
+        Optional<String> found =
+                disk.error().map(DiskCheck::describePosition).or(() -> refusedChange);
         if (found.isPresent() && !found.equals(configurationFinding)) {
             String cause = disk.error().map(Problem::toString).orElse(found.get());
             context.log(Notice.Level.WARN, "The configuration on disk is unusable: " + cause);
@@ -140,11 +141,11 @@ final class DiskCheck implements AutoCloseable {
     private boolean isAlwaysReloadable(Configuration changed) {
         Configuration running = context.configuration();
         return changed.nodes().equals(running.nodes())
-                && StartupSettings.of(running).refusal(changed, true).isEmpty();
+                && StartupSettings.of(running).reloadRefusal(changed, true).isEmpty();
     }
 
     /** Any user may read the status, and the text of an error may quote a password. */
-    private static String position(Problem error) {
+    private static String describePosition(Problem error) {
         return error.file()
                 + " has an error"
                 + (error.line() == 0 ? "" : " in line " + error.line());
@@ -165,21 +166,24 @@ final class DiskCheck implements AutoCloseable {
         configurationFinding
                 .or(() -> director.refusedFile().map(file -> "the load balancer refuses " + file))
                 .map(
-                        why ->
+                        reason ->
                                 new StatusDocument.Helper(
-                                        "configuration on disk", HelperStatus.UNUSABLE, why, true))
+                                        "configuration on disk",
+                                        HelperStatus.UNUSABLE,
+                                        reason,
+                                        true))
                 .ifPresent(rows::add);
         stateFinding
                 .map(
-                        why ->
+                        reason ->
                                 new StatusDocument.Helper(
-                                        "state directory", HelperStatus.NOT_WRITABLE, why, true))
+                                        "state directory", HelperStatus.NOT_WRITABLE, reason, true))
                 .ifPresent(rows::add);
         return rows;
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

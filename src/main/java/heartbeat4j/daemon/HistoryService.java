@@ -33,9 +33,9 @@ import java.util.stream.Stream;
 /** Connects the history to the event loop, the control socket and the heartbeat links. */
 final class HistoryService {
     /** These three limits add up to less than a command waits for its answer. */
-    private static final long TURN_MILLIS = 1000;
+    private static final long PERMIT_WAIT_MILLIS = 1000;
 
-    private static final long LOOP_MILLIS = 1000;
+    private static final long LOOP_WAIT_MILLIS = 1000;
     private static final Duration FETCH_TIMEOUT = Duration.ofMillis(2500);
 
     private static final Body.Custom MESSAGE = new Body.Custom(PeerHistoryExchange.TYPE);
@@ -47,9 +47,9 @@ final class HistoryService {
     private final PeerHistoryExchange exchange;
 
     /** Any local user may query, so one page is built and one is fetched at a time. */
-    private final Semaphore localTurn = new Semaphore(1, true);
+    private final Semaphore localPermit = new Semaphore(1, true);
 
-    private final Semaphore peerTurn = new Semaphore(1, true);
+    private final Semaphore peerPermit = new Semaphore(1, true);
 
     HistoryService(DaemonContext context) {
         this.context = context;
@@ -73,8 +73,8 @@ final class HistoryService {
     }
 
     /** On any thread. */
-    void announced(Resource address) {
-        context.later(() -> history.guarded(() -> recorder.announced(address)));
+    void onAddressAnnounced(Resource address) {
+        context.runLater(() -> history.runGuarded(() -> recorder.onAddressAnnounced(address)));
     }
 
     private String redactedPage(long seconds, long before) {
@@ -86,11 +86,11 @@ final class HistoryService {
     }
 
     /** Handles an out-of-band message from a peer, on the loop's thread. */
-    void received(Message message) {
+    void onOutOfBandMessage(Message message) {
         if (message.body().equals(MESSAGE)) {
             String peer = message.header().source().text();
             long generation = message.header().generation().number();
-            history.guarded(() -> exchange.received(peer, generation, message.extra()));
+            history.runGuarded(() -> exchange.onMessage(peer, generation, message.extra()));
         }
     }
 
@@ -98,7 +98,7 @@ final class HistoryService {
     Consumer<ControlAnswer> record(
             ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
         List<HistoryEvent> command = new ArrayList<>();
-        history.guarded(
+        history.runGuarded(
                 () ->
                         CommandEvents.of(request, context.configuration().groups())
                                 .map(it -> it.withUser(SocketUser.name(client)))
@@ -108,16 +108,16 @@ final class HistoryService {
         }
         history.record(command.getFirst());
         return answer -> {
-            if (answer instanceof ControlAnswer.Refused(String why)) {
-                failed(command.getFirst(), "refused", why);
-            } else if (answer instanceof ControlAnswer.Failed(String why)) {
-                failed(command.getFirst(), "failed", why);
+            if (answer instanceof ControlAnswer.Refused(String reason)) {
+                recordFailure(command.getFirst(), "refused", reason);
+            } else if (answer instanceof ControlAnswer.Failed(String reason)) {
+                recordFailure(command.getFirst(), "failed", reason);
             }
             reply.accept(answer);
         };
     }
 
-    private void failed(HistoryEvent command, String outcome, String why) {
+    private void recordFailure(HistoryEvent command, String outcome, String reason) {
         history.record(
                 HistoryEvent.of(EventKind.COMMAND_FAILED)
                         .withSubject(command.subject())
@@ -125,7 +125,7 @@ final class HistoryService {
                         .withPeer(command.peer())
                         .withUser(command.user())
                         .withOutcome(outcome)
-                        .withDetail(why));
+                        .withDetail(reason));
     }
 
     /**
@@ -138,9 +138,9 @@ final class HistoryService {
             return new ControlAnswer.Ok(index().lines());
         }
         boolean local = request.node().equals(self);
-        Semaphore turn = local ? localTurn : peerTurn;
+        Semaphore permit = local ? localPermit : peerPermit;
         try {
-            if (!turn.tryAcquire(TURN_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (!permit.tryAcquire(PERMIT_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                 return new ControlAnswer.Refused("other history queries are running; try again");
             }
             try {
@@ -151,7 +151,7 @@ final class HistoryService {
                                         : redactedPage(request.seconds(), request.before()))
                         : fetch(request);
             } finally {
-                turn.release();
+                permit.release();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -169,14 +169,14 @@ final class HistoryService {
     private ControlAnswer fetch(ControlRequest.History request) throws InterruptedException {
         CompletableFuture<Optional<String>> obstacle = new CompletableFuture<>();
         context.loop().post(engine -> obstacle.complete(obstacle(engine, request.node())));
-        Optional<String> why =
+        Optional<String> reason =
                 obstacle.completeOnTimeout(
                                 Optional.of("the local event loop does not respond"),
-                                LOOP_MILLIS,
+                                LOOP_WAIT_MILLIS,
                                 TimeUnit.MILLISECONDS)
                         .join();
-        if (why.isPresent()) {
-            return new ControlAnswer.Refused(why.get());
+        if (reason.isPresent()) {
+            return new ControlAnswer.Refused(reason.get());
         }
         return exchange.fetch(request.node(), request.seconds(), request.before(), FETCH_TIMEOUT)
                 .filter(ControlRequest::isToken)
@@ -188,7 +188,7 @@ final class HistoryService {
     private static Optional<String> obstacle(Engine engine, String node) {
         Optional<Peer> peer =
                 engine.peers().stream().filter(it -> it.name().text().equals(node)).findFirst();
-        if (peer.filter(Peer::alive).filter(it -> !it.departed()).isEmpty()) {
+        if (peer.filter(Peer::isAlive).filter(it -> !it.hasDeparted()).isEmpty()) {
             return Optional.of("it is down or unreachable");
         }
         String version = peer.get().version();

@@ -26,7 +26,7 @@ final class HostProblemRelay {
     }
 
     void schedule() {
-        context.loop().later(INTERVAL, this::relay);
+        context.loop().schedule(INTERVAL, this::relay);
     }
 
     private void relay(Engine engine) {
@@ -37,7 +37,7 @@ final class HostProblemRelay {
                         components.helpers(List.of(), engine),
                         components.director().summary(),
                         components.addresses().view(engine),
-                        components.health().notified());
+                        components.health().notifyStatuses());
         Optional<HostProblem> worst =
                 problems.stream()
                         .max(Comparator.comparing(StatusProblem::severity))
@@ -46,10 +46,11 @@ final class HostProblemRelay {
                                         new HostProblem(
                                                 it.code().id(),
                                                 it.severity() == StatusProblem.Severity.CRITICAL));
-        var result = new Event.HostExamined(worst, components.services().takeover().groupsAtRisk());
+        var result =
+                new Event.HostExamined(worst, components.services().takeoverCheck().groupsAtRisk());
         if (!result.equals(relayed)) {
             relayed = result;
-            engine.hostExamined(context.now(), result);
+            engine.onHostExamined(context.now(), result);
         }
         schedule();
     }

@@ -17,11 +17,11 @@ import java.util.function.Predicate;
 
 /** Gives the links access to this host's network interfaces. */
 public final class LinkDevices implements Devices {
-    private final Predicate<InetAddress> floating;
+    private final Predicate<InetAddress> virtualIps;
 
     /** The predicate identifies the virtual IPs of haresources, and must be thread-safe. */
-    public LinkDevices(Predicate<InetAddress> floating) {
-        this.floating = floating;
+    public LinkDevices(Predicate<InetAddress> virtualIps) {
+        this.virtualIps = virtualIps;
     }
 
     @Override
@@ -29,7 +29,7 @@ public final class LinkDevices implements Devices {
         try (Netlink netlink = Netlink.open()) {
             List<InterfaceState> all = netlink.interfaces().orThrow();
             Optional<InterfaceState> found =
-                    InterfaceState.named(name, all).map(it -> it.ipInterface(all));
+                    InterfaceState.findByName(name, all).map(it -> it.ipInterface(all));
             return found.isEmpty()
                     ? Optional.empty()
                     : Optional.of(device(found.get(), netlink.addresses().orThrow()));
@@ -39,7 +39,7 @@ public final class LinkDevices implements Devices {
     private static Device device(InterfaceState state, List<InterfaceAddress> all) {
         List<Device.Address> own =
                 all.stream()
-                        .filter(a -> a.index() == state.index() && a.usable())
+                        .filter(a -> a.index() == state.index() && a.isUsable())
                         .map(a -> new Device.Address(a.address(), a.prefix(), a.broadcast()))
                         .toList();
         return new Device(state.index(), state.name(), state.carrier(), own);
@@ -47,7 +47,7 @@ public final class LinkDevices implements Devices {
 
     @Override
     public boolean isVirtualIp(InetAddress address) {
-        return floating.test(address);
+        return virtualIps.test(address);
     }
 
     @Override

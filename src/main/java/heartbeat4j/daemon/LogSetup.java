@@ -74,11 +74,11 @@ public final class LogSetup {
 
     /** Uses the facility of ha.cf, or {@code daemon} without any log directive, as logd does. */
     private static Optional<Syslog> syslog(Configuration.Logging logging, String program) {
-        boolean nothingSaid =
+        boolean unconfigured =
                 logging.facility().isEmpty()
                         && logging.logfile().isEmpty()
                         && logging.debugfile().isEmpty();
-        String facility = nothingSaid ? "daemon" : logging.facility().orElse("none");
+        String facility = unconfigured ? "daemon" : logging.facility().orElse("none");
         return SyslogFacility.code(facility)
                 .map(number -> NativeSyslog.open(program, number))
                 .map(log -> (severity, text) -> log.log(severityOf(severity), text));
@@ -103,15 +103,15 @@ public final class LogSetup {
     }
 
     /** Logs a thread that died of an internal error; the daemon continues without it. */
-    static void crashed(String thread, Throwable e) {
+    static void logCrash(String thread, Throwable e) {
         Log.write(
                 notice(
                         Notice.Level.CRIT,
                         "thread \"%s\" died of an internal error".formatted(thread)));
-        crashed(e);
+        logCrash(e);
     }
 
-    static void crashed(Throwable e) {
+    static void logCrash(Throwable e) {
         StringWriter text = new StringWriter();
         e.printStackTrace(new PrintWriter(text));
         for (String line : text.toString().split("\n")) {

@@ -46,15 +46,15 @@ final class MetricsService implements AutoCloseable {
 
     /** Applies the configuration before the event loop runs, and before jars may be replaced. */
     void start() {
-        if (wanted().isPresent()) {
+        if (configuredAddress().isPresent()) {
             update();
-            changed();
+            applyConfiguration();
         }
     }
 
     /** Applies a reloaded configuration; on the event loop's thread. */
-    void changed() {
-        if (worker.isEmpty() && wanted().isPresent()) {
+    void applyConfiguration() {
+        if (worker.isEmpty() && configuredAddress().isPresent()) {
             ScheduledExecutorService created =
                     Executors.newSingleThreadScheduledExecutor(
                             Thread.ofPlatform().daemon().name("metrics").factory());
@@ -67,12 +67,12 @@ final class MetricsService implements AutoCloseable {
         worker.ifPresent(it -> it.execute(this::update));
     }
 
-    private Optional<ListenAddress> wanted() {
+    private Optional<ListenAddress> configuredAddress() {
         return context.configuration().daemon().metrics();
     }
 
     private synchronized void update() {
-        Optional<ListenAddress> wanted = wanted();
+        Optional<ListenAddress> wanted = configuredAddress();
         if (!wanted.equals(address)) {
             stop();
             address = wanted;
@@ -83,7 +83,7 @@ final class MetricsService implements AutoCloseable {
         }
     }
 
-    private void open(ListenAddress at) {
+    private void open(ListenAddress listenAddress) {
         try {
             if (takeovers.isEmpty()) {
                 ClassPreloader.loadMonitoring();
@@ -93,31 +93,36 @@ final class MetricsService implements AutoCloseable {
             }
             MonitoringServer opened =
                     new MonitoringServer(
-                            new InetSocketAddress(at.address(), at.port()),
+                            new InetSocketAddress(listenAddress.address(), listenAddress.port()),
                             DaemonStatusSource.of(context, components),
                             takeovers.orElseThrow());
             server = Optional.of(opened);
-            context.loop().observeTimerDelay(opened::timerRan);
-            context.raiseOtherThreads();
+            context.loop().observeTimerDelay(opened::recordLoopDelay);
+            context.prioritizeOtherThreads();
             view =
                     Optional.of(
                             new StatusDocument.Helper(
-                                    "metrics " + at, HelperStatus.LISTENING, "", false));
-            context.log(Notice.Level.INFO, "metrics: listening on " + at);
+                                    "metrics " + listenAddress, HelperStatus.LISTENING, "", false));
+            context.log(Notice.Level.INFO, "metrics: listening on " + listenAddress);
         } catch (IOException e) {
-            failed(at, e.getMessage() + "; free the port, or change metrics in ha.cf and reload");
+            reportFailure(
+                    listenAddress,
+                    e.getMessage() + "; free the port, or change metrics in ha.cf and reload");
         } catch (LinkageError e) {
-            failed(at, "the installed files have changed (" + e + "); run ha restart");
+            reportFailure(
+                    listenAddress, "the installed files have changed (" + e + "); run ha restart");
         }
     }
 
-    private void failed(ListenAddress at, String reason) {
+    private void reportFailure(ListenAddress listenAddress, String reason) {
         var failure =
                 new StatusDocument.Helper(
-                        "metrics " + at, HelperStatus.NOT_LISTENING, reason, true);
+                        "metrics " + listenAddress, HelperStatus.NOT_LISTENING, reason, true);
         if (!view.equals(Optional.of(failure))) {
             view = Optional.of(failure);
-            context.log(Notice.Level.ERROR, "metrics: cannot listen on " + at + ": " + reason);
+            context.log(
+                    Notice.Level.ERROR,
+                    "metrics: cannot listen on " + listenAddress + ": " + reason);
         }
     }
 

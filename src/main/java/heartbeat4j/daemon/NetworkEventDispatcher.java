@@ -63,41 +63,46 @@ final class NetworkEventDispatcher implements AutoCloseable {
 
     private void dispatch(Engine engine, NetworkEvent event) {
         switch (event) {
-            case NetworkEvent.AddressAdded(InterfaceAddress address) -> added(engine, address);
+            case NetworkEvent.AddressAdded(InterfaceAddress address) ->
+                    onAddressAdded(engine, address);
             case NetworkEvent.MasterChanged(InterfaceState state) -> {
                 logMaster(state);
-                stranded.remove(engine.managedAddresses(), known().all());
-                known().update(state);
+                stranded.remove(engine.managedAddresses(), knownInterfaces().all());
+                knownInterfaces().update(state);
             }
             case NetworkEvent.AddressRemoved(InterfaceAddress address) ->
-                    leases.removed(engine, address, known().name(address), known().all());
+                    leases.onAddressRemoved(
+                            engine,
+                            address,
+                            knownInterfaces().name(address),
+                            knownInterfaces().all());
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
-                known().update(state);
-                carrier(engine, state, state.carrier());
+                knownInterfaces().update(state);
+                reportCarrier(engine, state, state.carrier());
             }
             case NetworkEvent.InterfaceRenamed(InterfaceState before, InterfaceState state) -> {
-                known().update(state);
+                knownInterfaces().update(state);
                 before.names().stream()
-                        .filter(name -> !state.isCalled(name))
-                        .forEach(name -> carrier(engine, name, false));
-                carrier(engine, state, state.carrier());
+                        .filter(name -> !state.hasName(name))
+                        .forEach(name -> reportCarrier(engine, name, false));
+                reportCarrier(engine, state, state.carrier());
             }
             case NetworkEvent.Resync(String _, var all, var addresses) -> {
                 replaceInterfaces(engine, all);
-                all.forEach(state -> carrier(engine, state, state.carrier()));
+                all.forEach(state -> reportCarrier(engine, state, state.carrier()));
                 leases.reconcile(engine, addresses, all);
             }
             case NetworkEvent.InterfaceUp(InterfaceState state) -> {
-                known().update(state);
-                carrier(engine, state, true);
+                knownInterfaces().update(state);
+                reportCarrier(engine, state, true);
             }
             case NetworkEvent.InterfaceDown(InterfaceState state) -> {
-                known().update(state);
-                carrier(engine, state, false);
+                knownInterfaces().update(state);
+                reportCarrier(engine, state, false);
             }
             case NetworkEvent.InterfaceRemoved(InterfaceState state) -> {
-                known().remove(state);
-                carrier(engine, state, false);
+                knownInterfaces().remove(state);
+                reportCarrier(engine, state, false);
             }
             case NetworkEvent.AddressChanged _, NetworkEvent.MacChanged _ -> {}
         }
@@ -105,9 +110,9 @@ final class NetworkEventDispatcher implements AutoCloseable {
         health.handle(event);
     }
 
-    private void added(Engine engine, InterfaceAddress address) {
-        List<InterfaceState> all = known().all();
-        leases.added(engine, address, known().name(address), all);
+    private void onAddressAdded(Engine engine, InterfaceAddress address) {
+        List<InterfaceState> all = knownInterfaces().all();
+        leases.onAddressAdded(engine, address, knownInterfaces().name(address), all);
         // A start may have chosen the interface just before it became a port.
         if (context.isVirtualIp(address.address())
                 && all.stream().anyMatch(it -> it.index() == address.index() && it.isPort())) {
@@ -116,8 +121,9 @@ final class NetworkEventDispatcher implements AutoCloseable {
     }
 
     private void replaceInterfaces(Engine engine, List<InterfaceState> all) {
-        List<InterfaceState> before = known().all().isEmpty() ? all : known().all();
-        known().replaceAll(all);
+        List<InterfaceState> before =
+                knownInterfaces().all().isEmpty() ? all : knownInterfaces().all();
+        knownInterfaces().replaceAll(all);
         all.stream().filter(InterfaceState::isPort).forEach(this::logMaster);
         if (Stream.concat(before.stream(), all.stream()).anyMatch(InterfaceState::isPort)) {
             stranded.remove(engine.managedAddresses(), before);
@@ -128,29 +134,29 @@ final class NetworkEventDispatcher implements AutoCloseable {
         boolean carriesLink =
                 context.configuration().media().stream()
                         .flatMap(medium -> medium.link().stream())
-                        .anyMatch(link -> state.isCalled(link.text()));
-        if (carriesLink || vips.names(state)) {
+                        .anyMatch(link -> state.hasName(link.text()));
+        if (carriesLink || vips.isConfiguredInterface(state)) {
             context.log(
                     Notice.Level.WARN,
                     "Interface %s is %s bridge or bond port; its links and virtual IPs use %s"
                             .formatted(
                                     state,
                                     state.isPort() ? "a" : "no longer a",
-                                    state.ipInterface(known().all())));
+                                    state.ipInterface(knownInterfaces().all())));
         }
     }
 
     /** Reports the carrier under every name of the interface, since ha.cf may use any. */
-    private void carrier(Engine engine, InterfaceState state, boolean present) {
-        state.names().forEach(name -> carrier(engine, name, present));
+    private void reportCarrier(Engine engine, InterfaceState state, boolean present) {
+        state.names().forEach(name -> reportCarrier(engine, name, present));
     }
 
     /** The core ignores interfaces that carry no heartbeat link. */
-    private void carrier(Engine engine, String name, boolean present) {
-        engine.carrierChanged(context.now(), new LinkName(name), present);
+    private void reportCarrier(Engine engine, String name, boolean present) {
+        engine.onCarrierChanged(context.now(), new LinkName(name), present);
     }
 
-    private KnownInterfaces known() {
+    private KnownInterfaces knownInterfaces() {
         return interfaces;
     }
 

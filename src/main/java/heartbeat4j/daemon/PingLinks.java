@@ -68,7 +68,7 @@ final class PingLinks implements AutoCloseable, PingListener {
     List<LinkFailure> start() {
         List<LinkFailure> fatal = new ArrayList<>();
         for (PingLink link : links.values()) {
-            link.start().filter(failure -> failure.kind().fatalAtStart()).ifPresent(fatal::add);
+            link.start().filter(failure -> failure.kind().isFatalAtStart()).ifPresent(fatal::add);
         }
         return fatal;
     }
@@ -87,14 +87,14 @@ final class PingLinks implements AutoCloseable, PingListener {
     }
 
     @Override
-    public void answered(PingLink link, InetAddress from, byte[] packet) {
+    public void onReply(PingLink link, InetAddress from, byte[] packet) {
         NodeName node = NodeName.of(link.name());
-        boolean room =
+        boolean queued =
                 loop.offer(
                         from,
                         packet.length,
-                        engine -> engine.pingAnswered(clock.get(), node, packet));
-        if (!room) {
+                        engine -> engine.onPingReply(clock.get(), node, packet));
+        if (!queued) {
             Log.write(
                     new Notice(
                             Notice.Level.WARN,
@@ -104,12 +104,12 @@ final class PingLinks implements AutoCloseable, PingListener {
     }
 
     @Override
-    public void opened(PingLink link) {
+    public void onOpened(PingLink link) {
         Log.write(new Notice(Notice.Level.INFO, "ping heartbeat started (" + link + ")", ""));
     }
 
     @Override
-    public void failed(PingLink link, LinkFailure failure) {
+    public void onFailed(PingLink link, LinkFailure failure) {
         Log.write(new Notice(Notice.Level.ERROR, failure.cause(), failure.fix()));
     }
 

@@ -48,7 +48,7 @@ final class RealAddressEffects implements AddressEffects {
 
     @Override
     public Optional<Vip> vip(Resource resource) {
-        return components.addresses().of(resource).map(VipManager::vip);
+        return components.addresses().resolve(resource).map(VipManager::vip);
     }
 
     @Override
@@ -57,23 +57,25 @@ final class RealAddressEffects implements AddressEffects {
     }
 
     @Override
-    public Optional<String> interfaceDown(Vip vip) {
-        return components.interfaces().setDown(components.addresses().of(vip));
+    public Optional<String> interfaceDownReason(Vip vip) {
+        return components.interfaces().adminDownReason(components.addresses().resolve(vip));
     }
 
     @Override
-    public Optional<Moment> statusHookStarted() {
+    public Optional<Moment> statusHookStartedAt() {
         return statusHooks.isEmpty() ? Optional.empty() : Optional.of(statusHooks.getLast());
     }
 
     void trackStatusHook(CompletionStage<?> ended) {
         Moment started = context.now();
         statusHooks.add(started);
-        var _ = ended.whenComplete((_, _) -> context.loop().later(it -> hookEnded(it, started)));
+        var _ =
+                ended.whenComplete(
+                        (_, _) -> context.loop().postAsync(it -> onHookEnded(it, started)));
     }
 
-    private void hookEnded(Engine engine, Moment started) {
+    private void onHookEnded(Engine engine, Moment started) {
         statusHooks.remove(started);
-        engine.addressEvent(context.now(), new AddressEvent.StatusHookEnded());
+        engine.onAddressEvent(context.now(), new AddressEvent.StatusHookEnded());
     }
 }

@@ -93,7 +93,7 @@ final class RealEffects implements Effects {
         Executor writer =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().name("state-files").daemon().factory());
-        Consumer<String> errors = why -> context.log(Notice.Level.ERROR, why);
+        Consumer<String> errors = reason -> context.log(Notice.Level.ERROR, reason);
         this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
         this.adminState = new AdminStateFile(state, writer, errors);
         this.members = new MembersFile(state, writer, errors);
@@ -119,7 +119,7 @@ final class RealEffects implements Effects {
     @Override
     public void transmit(byte[] packet) {
         components.send(packet);
-        components.silentPeers().sent(packet);
+        components.silentPeers().onPacketSent(packet);
     }
 
     @Override
@@ -144,42 +144,42 @@ final class RealEffects implements Effects {
     }
 
     private void warn(String text) {
-        announce(new Notice(Notice.Level.WARN, text, ""));
+        log(new Notice(Notice.Level.WARN, text, ""));
     }
 
     @Override
-    public void held(Group line) {
-        components.markers().set(line).ifPresent(this::warn);
+    public void markGroupHeld(Group line) {
+        components.markers().write(line).ifPresent(this::warn);
     }
 
     @Override
-    public void released(GroupName group) {
+    public void markGroupReleased(GroupName group) {
         components.markers().remove(group);
     }
 
     @Override
     public void expectTakeover(List<GroupName> groups, Moment from) {
-        components.director().expect();
+        components.director().prepareForStart();
     }
 
     @Override
-    public void awaitHandOver(List<GroupName> groups) {
-        components.director().expect();
+    public void expectHandover(List<GroupName> groups) {
+        components.director().prepareForStart();
     }
 
     @Override
     public void fence(Action.Fence attempt) {
-        components.services().fencer().reset(attempt);
+        components.services().fencer().fence(attempt);
     }
 
     @Override
-    public void endFence(FenceId attempt) {
-        components.services().fencer().end(attempt);
+    public void cancelFence(FenceId attempt) {
+        components.services().fencer().cancel(attempt);
     }
 
     @Override
     public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-        return components.services().watchdog().selfFence(feed);
+        return components.services().watchdog().feedForSelfFence(feed);
     }
 
     @Override
@@ -214,8 +214,8 @@ final class RealEffects implements Effects {
 
     @Override
     public void storeTakeoverWait(Duration wait) {
-        if (takeoverWaitFile().write(wait) instanceof Outcome.Failed(String why)) {
-            context.log(Notice.Level.ERROR, why);
+        if (takeoverWaitFile().write(wait) instanceof Outcome.Failed(String reason)) {
+            context.log(Notice.Level.ERROR, reason);
         }
     }
 
@@ -245,15 +245,15 @@ final class RealEffects implements Effects {
     @Override
     public void storeRestartState(RestartState state) {
         if (restartStateFile().write(new Generation(lastGeneration), state)
-                instanceof Outcome.Failed(String why)) {
-            context.log(Notice.Level.ERROR, why);
+                instanceof Outcome.Failed(String reason)) {
+            context.log(Notice.Level.ERROR, reason);
         }
     }
 
     @Override
     public Optional<RestartState> takeRestartState() {
         return restartStateFile()
-                .take(writer -> generationsFromClock() || writer.number() + 1 == lastGeneration);
+                .take(writer -> usesClockGenerations() || writer.number() + 1 == lastGeneration);
     }
 
     private RestartStateFile restartStateFile() {
@@ -261,25 +261,25 @@ final class RealEffects implements Effects {
         return new RestartStateFile(run, ClockReading.system().get().boot());
     }
 
-    private boolean generationsFromClock() {
+    private boolean usesClockGenerations() {
         return context.configuration().daemon().generationFrom() == Configuration.Source.TIME;
     }
 
     @Override
-    public void reboot(String why) {
-        components.services().rebootAndHalt(why);
+    public void reboot(String reason) {
+        components.services().rebootAndHalt(reason);
     }
 
     @Override
-    public List<Message.Text> heartbeatTexts() {
+    public List<Message.Text> heartbeatFields() {
         return Stream.concat(components.addresses().heartbeatFields().stream(), Stream.of(version))
                 .toList();
     }
 
     @Override
-    public void heartbeatSent(OptionalInt lease) {
-        components.leases().heartbeatSent(context.now(), lease);
-        components.addresses().heartbeatSent();
+    public void onHeartbeatSent(OptionalInt lease) {
+        components.leases().onHeartbeatSent(context.now(), lease);
+        components.addresses().onHeartbeatSent();
         components.services().watchdog().feed();
         members.retryFailedWrite(context.now());
     }
@@ -296,29 +296,31 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public void joined() {
+    public void onJoined() {
         // Open the socket before starting the programs that may sign on to it.
         clients.open();
-        components.services().joined();
-        components.health().joined();
+        components.services().onJoined();
+        components.health().onJoined();
         // All long-lived threads exist by now.
-        context.raiseOtherThreads();
+        context.prioritizeOtherThreads();
     }
 
     @Override
-    public void handle(String type, List<Message.Text> fields, String ownState) {
+    public void runHandler(String type, List<Message.Text> fields, String ownState) {
         Map<String, String> texts = new LinkedHashMap<>();
         fields.forEach(field -> texts.put(field.name(), field.value()));
-        components.director().received(type, texts);
-        Map<String, String> ours = new LinkedHashMap<>();
-        ours.put("HA_OSTATUS", ownState);
+        components.director().onMessage(type, texts);
+        Map<String, String> variables = new LinkedHashMap<>();
+        variables.put("HA_OSTATUS", ownState);
         if (context.configuration().failback() != Failback.LEGACY) {
-            ours.put("HA_NICEFAILBACK", "yes");
+            variables.put("HA_NICEFAILBACK", "yes");
         }
         if (ANSWERED_BY_DAEMON.contains(type)) {
-            ours.put("HA_FIFO", "/dev/null");
+            variables.put("HA_FIFO", "/dev/null");
         }
-        switch (components.hooks().notify(type, context.environment().forMessage(texts, ours))) {
+        switch (components
+                .hooks()
+                .notify(type, context.environment().forMessage(texts, variables))) {
             case HookRunner.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
                 if (type.equals("status") && "dead".equals(texts.get("st"))) {
                     addresses.trackStatusHook(ended);
@@ -330,8 +332,8 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public void notifyClients(Supplier<List<Field>> message, boolean news) {
-        clients.publish(message, news);
+    public void notifyClients(Supplier<List<Field>> message, boolean changed) {
+        clients.publish(message, changed);
     }
 
     @Override
@@ -340,43 +342,43 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
-        components.history().recorder().stepped(now, input, changes, actions);
+    public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+        components.history().recorder().onStep(now, input, changes, actions);
     }
 
     @Override
-    public void receivedOutOfBand(Message message) {
-        components.history().received(message);
+    public void onOutOfBandMessage(Message message) {
+        components.history().onOutOfBandMessage(message);
     }
 
     /** Registers the callback for a request that the engine answers later. */
-    RequestId register(Consumer<ControlAnswer> asker) {
+    RequestId register(Consumer<ControlAnswer> callback) {
         RequestId request = new RequestId(++lastRequest);
-        pendingReplies.put(request, asker);
+        pendingReplies.put(request, callback);
         return request;
     }
 
     @Override
     public void reply(RequestId request, boolean accepted, String text) {
-        Consumer<ControlAnswer> asker = pendingReplies.remove(request);
-        if (asker != null) {
-            asker.accept(accepted ? ControlAnswer.Ok.of(text) : new ControlAnswer.Refused(text));
+        Consumer<ControlAnswer> callback = pendingReplies.remove(request);
+        if (callback != null) {
+            callback.accept(accepted ? ControlAnswer.Ok.of(text) : new ControlAnswer.Refused(text));
         }
     }
 
     @Override
-    public void announce(Notice notice) {
+    public void log(Notice notice) {
         Log.write(notice);
     }
 
     @Override
-    public void rejected(LinkName link, DropReason reason, String text) {
-        components.packetDropped(link, reason, text);
+    public void onPacketDropped(LinkName link, DropReason reason, String text) {
+        components.onPacketDropped(link, reason, text);
     }
 
     @Override
     public Optional<Generation> nextGeneration(Generation floor) {
-        if (generationsFromClock()) {
+        if (usesClockGenerations()) {
             lastGeneration = Math.max(wallSeconds(), Math.max(lastGeneration, floor.number()) + 1);
             return Optional.of(new Generation(lastGeneration));
         }
@@ -387,7 +389,7 @@ final class RealEffects implements Effects {
                 yield Optional.of(generation);
             }
             case GenerationFile.Next.Failed(String reason) -> {
-                announce(new Notice(Notice.Level.CRIT, reason, ""));
+                log(new Notice(Notice.Level.CRIT, reason, ""));
                 yield Optional.empty();
             }
         };
@@ -399,7 +401,7 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public String load() {
+    public String loadAverage() {
         long second = wallSeconds();
         if (second != loadReadAt) {
             loadReadAt = second;
@@ -410,10 +412,10 @@ final class RealEffects implements Effects {
 
     @Override
     public void leaveRunning(Moment until) {
-        components.services().leave();
-        components.health().leave();
-        components.director().leave();
-        announce(
+        components.services().beginShutdown();
+        components.health().beginShutdown();
+        components.director().keepRulesOnClose();
+        log(
                 new Notice(
                         Notice.Level.INFO,
                         "Heartbeat exits for a restart; resources keep running.",
@@ -421,7 +423,7 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public void exit(String why) {
-        announce(new Notice(Notice.Level.INFO, "Heartbeat stops: " + why, ""));
+    public void exit(String reason) {
+        log(new Notice(Notice.Level.INFO, "Heartbeat stops: " + reason, ""));
     }
 }

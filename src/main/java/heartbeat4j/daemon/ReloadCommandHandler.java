@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 /** Handles an operator's reload command, and logs it with the lines that Heartbeat uses. */
 final class ReloadCommandHandler {
     private final DaemonContext context;
-    private final ConfigReloader reload;
-    private Optional<FileTime> known;
+    private final ConfigReloader reloader;
+    private Optional<FileTime> lastModified;
 
-    ReloadCommandHandler(DaemonContext context, ConfigReloader reload) {
+    ReloadCommandHandler(DaemonContext context, ConfigReloader reloader) {
         this.context = context;
-        this.reload = reload;
-        known = modifiedTime();
+        this.reloader = reloader;
+        lastModified = modifiedTime();
     }
 
     private Optional<FileTime> modifiedTime() {
@@ -37,7 +37,7 @@ final class ReloadCommandHandler {
         long pid = ProcessHandle.current().pid();
         context.log(
                 Level.INFO, "Signalling heartbeat pid %d to reread config files".formatted(pid));
-        reload.reload(
+        reloader.reload(
                 answer -> {
                     if (answer instanceof ControlAnswer.Ok) {
                         logReloaded();
@@ -48,12 +48,12 @@ final class ReloadCommandHandler {
 
     /** On the loop's thread. */
     private void logReloaded() {
-        Optional<FileTime> now = modifiedTime();
+        Optional<FileTime> modified = modifiedTime();
         context.log(
                 Level.INFO,
-                now.equals(known)
+                modified.equals(lastModified)
                         ? "Rereading authentication file."
                         : "Applied the changed ha.cf without a heartbeat restart exec");
-        known = now;
+        lastModified = modified;
     }
 }

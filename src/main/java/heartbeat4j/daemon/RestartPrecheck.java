@@ -28,13 +28,13 @@ final class RestartPrecheck {
                                 instanceof ConfigResult.Accepted accepted
                         ? accepted.configuration()
                         : current;
-        return StartRequirements.unwritable(paths, next)
+        return StartRequirements.unwritableReason(paths, next)
                 .or(() -> StartRequirements.unavailablePort(current, next))
-                .map(why -> "heartbeat could not start again: " + why);
+                .map(reason -> "heartbeat could not start again: " + reason);
     }
 
     /** Returns why resources must not be left running for the next daemon, if there is a reason. */
-    static Optional<String> obstacle(DaemonContext context) {
+    static Optional<String> configObstacle(DaemonContext context) {
         return switch (ConfigReader.read(
                 context.options().paths().configuration(), Optional.empty())) {
             case ConfigResult.Rejected(List<Problem> problems) ->
@@ -46,23 +46,24 @@ final class RestartPrecheck {
                                             .map(Problem::toString)
                                             .orElse("see ha check"));
             case ConfigResult.Accepted accepted ->
-                    difference(context.configuration(), accepted.configuration());
+                    incompatibleChange(context.configuration(), accepted.configuration());
         };
     }
 
-    private static Optional<String> difference(Configuration now, Configuration next) {
-        if (!now.policy().nodes().equals(next.policy().nodes())) {
+    private static Optional<String> incompatibleChange(Configuration current, Configuration next) {
+        if (!current.policy().nodes().equals(next.policy().nodes())) {
             return Optional.of(
                     "the node list in ha.cf differs from that of the running"
                             + " daemon; reload it first (heartbeat -r)");
         }
-        if (now.quorum().selfFence() != next.quorum().selfFence()) {
+        if (current.quorum().selfFence() != next.quorum().selfFence()) {
             return Optional.of("self_fence has changed in ha.cf; reload it first (heartbeat -r)");
         }
-        if (now.quorum().selfFence() && !now.daemon().watchdog().equals(next.daemon().watchdog())) {
+        if (current.quorum().selfFence()
+                && !current.daemon().watchdog().equals(next.daemon().watchdog())) {
             return Optional.of("the watchdog in ha.cf has changed; the armed one would expire");
         }
-        return now.groups().stream()
+        return current.groups().stream()
                 .filter(group -> !next.groups().contains(group))
                 .map(Group::name)
                 .findFirst()

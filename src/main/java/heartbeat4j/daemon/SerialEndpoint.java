@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 final class SerialEndpoint implements SerialLink.Owner {
     /** Counts and logs a dropped packet; thread-safe. */
     interface DropListener {
-        void dropped(LinkName link, DropReason reason, String text);
+        void onDropped(LinkName link, DropReason reason, String text);
     }
 
     /** A cable has one peer; beyond this number all senders are forgotten. */
@@ -87,19 +87,19 @@ final class SerialEndpoint implements SerialLink.Owner {
 
     @Override
     public Duration delayMax() {
-        return Durations.part(context.configuration().timing().deadtime(), 4);
+        return Durations.divide(context.configuration().timing().deadtime(), 4);
     }
 
     @Override
-    public void received(byte[] packet) {
+    public void onPacket(byte[] packet) {
         switch (codec().open(packet)) {
             case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
-                    drops.dropped(name, reason, text + " (or the line is noisy)");
+                    drops.onDropped(name, reason, text + " (or the line is noisy)");
             case SignedMessageCodec.Result.Accepted(Message message) -> {
                 if (isFresh(message)) {
                     deliver(packet);
                 } else {
-                    drops.dropped(
+                    drops.onDropped(
                             name,
                             DropReason.UNUSABLE,
                             "it was delayed on the line; check the cable and the baud rate");
@@ -124,26 +124,26 @@ final class SerialEndpoint implements SerialLink.Owner {
         return filters.computeIfAbsent(
                         header.source(),
                         _ -> new StalePacketFilter(now, System.currentTimeMillis()))
-                .accept(now, stamp, Durations.times(delayMax(), 2));
+                .accept(now, stamp, Durations.multiply(delayMax(), 2));
     }
 
     private void deliver(byte[] packet) {
         Consumer<Engine> arrival =
-                engine -> engine.packetArrived(context.now(), packet, name, medium.device());
+                engine -> engine.onPacket(context.now(), packet, name, medium.device());
         if (!context.loop().offer(name, packet.length, arrival)) {
-            drops.dropped(name, DropReason.FLOODED, "it exceeds its share of the receive queue");
+            drops.onDropped(name, DropReason.FLOODED, "it exceeds its share of the receive queue");
         }
     }
 
     @Override
-    public void opened() {
+    public void onOpened() {
         context.log(
                 Notice.Level.INFO,
                 "Starting serial heartbeat on tty %s (%d baud)".formatted(name, medium.baud()));
     }
 
     @Override
-    public void failed(LinkFailure failure) {
+    public void onFailed(LinkFailure failure) {
         String text = "Link serial %s cannot be used: %s".formatted(name, failure.cause());
         Log.write(new Notice(Notice.Level.ERROR, text, failure.fix()));
     }

@@ -19,7 +19,7 @@ final class SerialLinks implements AutoCloseable {
     private final Map<MediumConfig.Serial, SerialLink> links = new LinkedHashMap<>();
 
     /** Opens and closes in order, because a device is locked until its former link is closed. */
-    private final ExecutorService changes =
+    private final ExecutorService executor =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("serial links").factory());
 
@@ -29,12 +29,12 @@ final class SerialLinks implements AutoCloseable {
     }
 
     /** Applies the configuration, at startup and after a reload; unchanged links stay open. */
-    void changed() {
+    void applyConfiguration() {
         List<MediumConfig> media = context.configuration().media();
         for (MediumConfig.Serial former : List.copyOf(links.keySet())) {
             if (!media.contains(former)) {
                 SerialLink link = links.remove(former);
-                changes.execute(link::close);
+                executor.execute(link::close);
             }
         }
         for (MediumConfig medium : media) {
@@ -46,7 +46,7 @@ final class SerialLinks implements AutoCloseable {
                                 new SerialEndpoint(context, serial, drops),
                                 () -> context.now().nanos());
                 links.put(serial, link);
-                changes.execute(link::start);
+                executor.execute(link::start);
             }
         }
     }
@@ -66,7 +66,7 @@ final class SerialLinks implements AutoCloseable {
 
     @Override
     public void close() {
-        changes.close();
+        executor.close();
         links.values().forEach(SerialLink::close);
     }
 }

@@ -46,24 +46,24 @@ final class SilentPeerDiagnosis implements AutoCloseable {
 
     private final DaemonContext context;
     private final Map<InetAddress, NodeName> hosts = new ConcurrentHashMap<>();
-    private final ExecutorService thread =
+    private final ExecutorService executor =
             Executors.newSingleThreadExecutor(
                     work -> {
                         Thread created = new Thread(work, "silent-hosts");
                         created.setDaemon(true);
                         return created;
                     });
-    private Moment nextProbe = new Moment(0);
-    private Moment nextRefusal = new Moment(0);
-    private byte[] heartbeat = {};
+    private Moment nextProbeAt = new Moment(0);
+    private Moment nextReportAt = new Moment(0);
+    private byte[] lastPacket = {};
 
     SilentPeerDiagnosis(DaemonContext context) {
         this.context = context;
     }
 
     /** Records the last packet sent, which the port probe repeats. */
-    void sent(byte[] packet) {
-        heartbeat = packet;
+    void onPacketSent(byte[] packet) {
+        lastPacket = packet;
     }
 
     /** Probes the silent peers if that is due; called with each heartbeat. */
@@ -72,18 +72,18 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         Duration threshold = context.configuration().timing().keepalives(MISSED_HEARTBEATS);
         Map<NodeName, List<String>> silent = new TreeMap<>();
         for (Peer peer : peers) {
-            if (peer.silentFor(now, threshold)) {
+            if (peer.isSilentFor(now, threshold)) {
                 silent.put(peer.name(), peer.endpoints().sources());
             }
         }
-        if (silent.isEmpty() || !now.reached(nextProbe)) {
+        if (silent.isEmpty() || !now.hasReached(nextProbeAt)) {
             return;
         }
-        nextProbe = now.plus(PROBE_INTERVAL);
-        byte[] last = heartbeat;
+        nextProbeAt = now.plus(PROBE_INTERVAL);
+        byte[] last = lastPacket;
         List<Medium> media = ConfigMapper.media(context.configuration());
-        List<NodeName> others = context.configuration().others();
-        thread.execute(
+        List<NodeName> others = context.configuration().peers();
+        executor.execute(
                 () ->
                         silent.forEach(
                                 (node, sources) ->
@@ -95,23 +95,23 @@ final class SilentPeerDiagnosis implements AutoCloseable {
     }
 
     /** Reports a packet whose signature matches no key of authkeys. */
-    void refused(InetAddress from) {
+    void onBadSignature(InetAddress from) {
         Moment now = context.now();
         NodeName node = hosts.get(from);
-        if (node != null && now.reached(nextRefusal)) {
-            nextRefusal = now.plus(REPORT_INTERVAL);
-            thread.execute(() -> report(node, HostEvidence.OTHER_KEY, ""));
+        if (node != null && now.hasReached(nextReportAt)) {
+            nextReportAt = now.plus(REPORT_INTERVAL);
+            executor.execute(() -> report(node, HostEvidence.OTHER_KEY, ""));
         }
     }
 
     /** Reports a correctly signed message, which may name a node that is not in ha.cf. */
-    void received(Message message, InetAddress from) {
+    void onMessage(Message message, InetAddress from) {
         NodeName source = message.header().source();
         NodeName node = hosts.get(from);
         boolean unknownNode = !context.configuration().nodes().contains(source);
-        if (unknownNode && node != null && context.now().reached(nextRefusal)) {
-            nextRefusal = context.now().plus(REPORT_INTERVAL);
-            thread.execute(() -> report(node, HostEvidence.OTHER_NAME, source.text()));
+        if (unknownNode && node != null && context.now().hasReached(nextReportAt)) {
+            nextReportAt = context.now().plus(REPORT_INTERVAL);
+            executor.execute(() -> report(node, HostEvidence.OTHER_NAME, source.text()));
         }
     }
 
@@ -123,30 +123,31 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         for (InetAddress host : candidates) {
             hosts.put(host, node);
             boolean unicast = media.stream().anyMatch(Medium.Ucast.class::isInstance);
-            if (unicast && refuses(new InetSocketAddress(host, Integer.parseInt(port)), packet)) {
+            if (unicast
+                    && isPortClosed(new InetSocketAddress(host, Integer.parseInt(port)), packet)) {
                 report(node, HostEvidence.PORT_CLOSED, port);
-            } else if (answers(host)) {
+            } else if (isReachable(host)) {
                 report(node, HostEvidence.ANSWERS, port);
             }
         }
     }
 
-    private void report(NodeName node, HostEvidence sign, String detail) {
-        context.loop().post(engine -> engine.hostSeen(context.now(), node, sign, detail));
+    private void report(NodeName node, HostEvidence evidence, String detail) {
+        context.loop().post(engine -> engine.onHostSeen(context.now(), node, evidence, detail));
     }
 
     /** The node's earlier source addresses; else its ucast targets; else its resolved name. */
     private Set<InetAddress> hostsOf(
             NodeName node, List<String> sources, List<NodeName> others, List<Medium> media) {
-        Set<InetAddress> known = new LinkedHashSet<>(VipManager.parse(sources));
+        Set<InetAddress> known = new LinkedHashSet<>(VipManager.parseSources(sources));
         if (!known.isEmpty()) {
             return known;
         }
-        List<InetAddress> named = remote(node.text());
+        List<InetAddress> named = resolveRemote(node.text());
         Set<InetAddress> found = new LinkedHashSet<>();
         for (Medium medium : media) {
             if (medium instanceof Medium.Ucast ucast) {
-                remote(ucast.host()).stream()
+                resolveRemote(ucast.host()).stream()
                         .filter(host -> others.size() == 1 || named.contains(host))
                         .forEach(found::add);
             }
@@ -156,7 +157,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
     }
 
     /** Resolves a name, leaving out the addresses of this host. */
-    private static List<InetAddress> remote(String name) {
+    private static List<InetAddress> resolveRemote(String name) {
         List<InetAddress> remote = new ArrayList<>();
         try {
             for (InetAddress address : InetAddress.getAllByName(name)) {
@@ -171,7 +172,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         return remote;
     }
 
-    private static boolean answers(InetAddress host) {
+    private static boolean isReachable(InetAddress host) {
         try {
             return host.isReachable(ANSWER_MILLIS);
         } catch (IOException _) {
@@ -183,9 +184,9 @@ final class SilentPeerDiagnosis implements AutoCloseable {
      * Sends the last packet again from a connected socket, which reports "port unreachable". A peer
      * ignores the duplicate, as it does one from a second link.
      */
-    private static boolean refuses(InetSocketAddress there, byte[] packet) {
+    private static boolean isPortClosed(InetSocketAddress target, byte[] packet) {
         try (DatagramChannel channel = DatagramChannel.open()) {
-            channel.connect(there);
+            channel.connect(target);
             channel.write(ByteBuffer.wrap(packet));
             channel.socket().setSoTimeout(ANSWER_MILLIS / 4);
             channel.socket().receive(new DatagramPacket(new byte[1], 1));
@@ -199,6 +200,6 @@ final class SilentPeerDiagnosis implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

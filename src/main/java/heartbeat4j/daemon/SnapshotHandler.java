@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 /** Answers the request of {@code ha plan}; the event loop only captures immutable values. */
 final class SnapshotHandler {
     /** After this time the client has given up, and the request is dropped. */
-    private static final Duration TIMEOUT = ControlLimits.DEFAULT.answer();
+    private static final Duration TIMEOUT = ControlLimits.DEFAULT.responseTimeout();
 
     private final DaemonContext context;
     private final DaemonComponents components;

@@ -34,7 +34,7 @@ final class SocketUser {
     }
 
     /** Whether the client is root or the daemon's user, who can read the history files. */
-    static boolean privileged(SocketChannel client) {
+    static boolean isPrivileged(SocketChannel client) {
         try {
             return PeerCredentials.of(client).uid() == 0
                     || account(client).equals(System.getProperty("user.name"));

@@ -19,16 +19,16 @@ public final class StartRequirements {
     private StartRequirements() {}
 
     /** As below, for the configuration on the disk; empty if that has errors. */
-    public static Optional<String> unwritable(RuntimePaths paths) {
+    public static Optional<String> unwritableReason(RuntimePaths paths) {
         return ConfigReader.read(paths.configuration(), Optional.empty())
                         instanceof ConfigResult.Accepted accepted
-                ? unwritable(paths, accepted.configuration())
+                ? unwritableReason(paths, accepted.configuration())
                 : Optional.empty();
     }
 
     /** Why a daemon with this configuration could not write its files. */
-    static Optional<String> unwritable(RuntimePaths paths, Configuration configuration) {
-        return WriteProbe.unwritable(paths, configuration);
+    static Optional<String> unwritableReason(RuntimePaths paths, Configuration configuration) {
+        return WriteProbe.unwritableReason(paths, configuration);
     }
 
     /** Why a UDP port that only the next configuration uses could not be opened. */

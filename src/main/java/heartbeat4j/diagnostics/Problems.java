@@ -19,8 +19,8 @@ public final class Problems {
     private final int remarksMax;
     private final Set<Problem> errors = new LinkedHashSet<>();
     private final Set<Problem> remarks = new LinkedHashSet<>();
-    private final Set<String> failed = new HashSet<>();
-    private int dropped;
+    private final Set<String> filesWithErrors = new HashSet<>();
+    private int droppedCount;
 
     /** Creates a collector for ha.cf and the files that are validated with it. */
     public Problems() {
@@ -78,28 +78,28 @@ public final class Problems {
     private void add(Place place, Severity severity, String text) {
         boolean error = severity == Severity.ERROR;
         if (error) {
-            failed.add(place.file());
+            filesWithErrors.add(place.file());
         }
         Set<Problem> kept = error ? errors : remarks;
         Problem problem = new Problem(place.file(), place.line(), place.column(), severity, text);
         if (kept.size() < (error ? errorsMax : remarksMax)) {
             kept.add(problem);
         } else if (!kept.contains(problem)) {
-            dropped++;
+            droppedCount++;
         }
     }
 
     /** Whether further errors are only counted, so that costly suggestions can be skipped. */
-    public boolean full() {
+    public boolean isFull() {
         return errors.size() >= errorsMax;
     }
 
-    public boolean failed() {
-        return !failed.isEmpty();
+    public boolean hasErrors() {
+        return !filesWithErrors.isEmpty();
     }
 
-    public boolean failed(String file) {
-        return failed.contains(file);
+    public boolean hasErrors(String file) {
+        return filesWithErrors.contains(file);
     }
 
     /** The number of problems that were kept. */
@@ -108,15 +108,15 @@ public final class Problems {
     }
 
     /** Returns the problems within the limits, by position. */
-    public List<Problem> kept() {
+    public List<Problem> retained() {
         return Stream.concat(errors.stream(), remarks.stream()).sorted().toList();
     }
 
-    /** Returns {@link #kept}, followed by a note that counts any dropped problems. */
+    /** Returns {@link #retained}, followed by a note that counts any dropped problems. */
     public List<Problem> sorted() {
-        List<Problem> sorted = new ArrayList<>(kept());
-        if (dropped > 0) {
-            String text = dropped + " more problems are not shown; fix these first";
+        List<Problem> sorted = new ArrayList<>(retained());
+        if (droppedCount > 0) {
+            String text = droppedCount + " more problems are not shown; fix these first";
             sorted.add(new Problem(mainFile, 0, Severity.NOTE, text));
         }
         return List.copyOf(sorted);

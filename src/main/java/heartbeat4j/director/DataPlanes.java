@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  */
 final class DataPlanes implements DataPlane {
     private final DirectorContext context;
-    private final Supplier<DataPlane> nftables;
+    private final Supplier<DataPlane> nftablesFactory;
     private final Map<DataPlaneKind, DataPlane> planes = new EnumMap<>(DataPlaneKind.class);
 
     /** Exists while the kernel may have nftables state of this daemon or an earlier one. */
@@ -44,13 +44,13 @@ final class DataPlanes implements DataPlane {
     /** No file uses nftables, and the next {@link #apply} removes its state. */
     private boolean nftablesObsolete;
 
-    DataPlanes(DirectorContext context, Supplier<DataPlane> nftables) {
-        this(context, nftables, new IpvsDataPlane(context));
+    DataPlanes(DirectorContext context, Supplier<DataPlane> nftablesFactory) {
+        this(context, nftablesFactory, new IpvsDataPlane(context));
     }
 
-    DataPlanes(DirectorContext context, Supplier<DataPlane> nftables, DataPlane ipvs) {
+    DataPlanes(DirectorContext context, Supplier<DataPlane> nftablesFactory, DataPlane ipvs) {
         this.context = context;
-        this.nftables = nftables;
+        this.nftablesFactory = nftablesFactory;
         this.nftablesMarker = context.sysctlFile().resolveSibling("director.uses-nftables");
         planes.put(DataPlaneKind.IPVS, ipvs);
     }
@@ -72,8 +72,8 @@ final class DataPlanes implements DataPlane {
                         .collect(Collectors.toSet());
         boolean used = !filesOf(DataPlaneKind.NFTABLES).isEmpty();
         if (used && !planes.containsKey(DataPlaneKind.NFTABLES)) {
-            planes.put(DataPlaneKind.NFTABLES, nftables.get());
-            mark(true);
+            planes.put(DataPlaneKind.NFTABLES, nftablesFactory.get());
+            updateNftablesMarker(true);
         }
         // Released versions wrote no marker, only the settings file.
         nftablesObsolete =
@@ -95,24 +95,24 @@ final class DataPlanes implements DataPlane {
                         boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
                         context.log().info(name + " uses " + (ipvs ? "IPVS" : "nftables"));
                     }
-                    DataPlaneChoice.fallback(file)
-                            .ifPresent(why -> fallbacks.add(name + ": " + why));
+                    DataPlaneChoice.fallbackNote(file)
+                            .ifPresent(reason -> fallbacks.add(name + ": " + reason));
                 });
         fallbacks.stream().filter(it -> !notes.contains(it)).forEach(context.log()::info);
         notes = fallbacks;
     }
 
     private Map<String, DirectorFile> filesOf(DataPlaneKind kind) {
-        Map<String, DirectorFile> its = new LinkedHashMap<>(files);
-        its.values().removeIf(file -> file.dataPlane() != kind);
-        return its;
+        Map<String, DirectorFile> matching = new LinkedHashMap<>(files);
+        matching.values().removeIf(file -> file.dataPlane() != kind);
+        return matching;
     }
 
     private DataPlane planeOf(String file) {
         return planes.get(files.get(file).dataPlane());
     }
 
-    private void mark(boolean used) {
+    private void updateNftablesMarker(boolean used) {
         try {
             if (used) {
                 Files.writeString(nftablesMarker, "");
@@ -125,11 +125,12 @@ final class DataPlanes implements DataPlane {
     }
 
     @Override
-    public void apply(List<TrafficDistribution> shares) {
-        // First, because it may turn off IP forwarding, which IPVS then turns on again.
+    public void apply(List<TrafficDistribution> distributions) {
+        // This must come first: removing the nftables state may turn off IP forwarding, which IPVS
+        // then turns on again.
         removeObsoleteNftables();
         Map<Boolean, List<TrafficDistribution>> byIpvs =
-                shares.stream()
+                distributions.stream()
                         .collect(
                                 Collectors.partitioningBy(
                                         it -> ipvsServices.contains(it.service().virtual())));
@@ -141,10 +142,10 @@ final class DataPlanes implements DataPlane {
             nftablesObsolete = false;
             try (DataPlane plane =
                     Optional.ofNullable(planes.remove(DataPlaneKind.NFTABLES))
-                            .orElseGet(nftables)) {
+                            .orElseGet(nftablesFactory)) {
                 plane.remove();
             }
-            mark(false);
+            updateNftablesMarker(false);
         }
     }
 
@@ -185,14 +186,14 @@ final class DataPlanes implements DataPlane {
                 all.stream().flatMap(it -> it.error().stream()).reduce((a, b) -> a + "; " + b),
                 all.stream().flatMap(it -> it.warnings().stream()).toList(),
                 allNotes,
-                all.stream().flatMap(it -> it.full().stream()).collect(Collectors.toSet()));
+                all.stream().flatMap(it -> it.fullServers().stream()).collect(Collectors.toSet()));
     }
 
     @Override
     public void remove() {
         removeObsoleteNftables();
         planes.values().forEach(DataPlane::remove);
-        mark(false);
+        updateNftablesMarker(false);
     }
 
     @Override

@@ -48,7 +48,7 @@ import java.util.stream.Stream;
  */
 public final class Director implements AutoCloseable {
     /** The interval of periodic work: override expiry, file polling and email alerts. */
-    private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final Duration HOUSEKEEPING_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * A summary of all virtual services.
@@ -78,7 +78,7 @@ public final class Director implements AutoCloseable {
     private static final Duration INITIAL_CHECKS_MAX = Duration.ofSeconds(10);
 
     /** If more services come up at once, the log gives their count instead of their names. */
-    private static final int NAMED_MAX = 20;
+    private static final int LOGGED_SERVICES_MAX = 20;
 
     private final DirectorContext context;
 
@@ -87,32 +87,35 @@ public final class Director implements AutoCloseable {
 
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
 
-    /** Runs {@code checkcommand} programs; {@link #checks} has all checks that use the network. */
-    private final ProbeRunner probes;
+    /**
+     * Runs {@code checkcommand} programs; {@link #checkSupervisor} has all checks that use the
+     * network.
+     */
+    private final ProbeRunner probeRunner;
 
-    private final CheckSupervisor checks;
+    private final CheckSupervisor checkSupervisor;
     private final CheckSchedule schedule = new CheckSchedule();
     private final ServiceCommands commands;
-    private final DataPlaneWorker kernel;
-    private final FileWorker disk;
+    private final DataPlaneWorker dataPlaneWorker;
+    private final FileWorker fileWorker;
     private final EmailAlerts emailAlerts;
     private final WeightOverrides overrides;
-    private final ServerHealthTracker tracker;
+    private final ServerHealthTracker healthTracker;
     private final Thread thread;
 
     /** Read on other threads. */
-    private volatile List<TrafficDistribution> published = List.of();
+    private volatile List<TrafficDistribution> publishedDistributions = List.of();
 
     /** Some server has no health check result yet; read on other threads. */
-    private volatile boolean unchecked = true;
+    private volatile boolean hasUncheckedServers = true;
 
     /** Names the servers whose results are overdue; read on other threads. */
-    private volatile Optional<String> stale = Optional.empty();
+    private volatile Optional<String> staleResultWarning = Optional.empty();
 
     /** The weight overrides last passed to the health tracker, by server. */
     private Map<String, WeightOverride> appliedOverrides = Map.of();
 
-    private Moment nextRound;
+    private Moment nextHousekeeping;
 
     /** Until this time the data plane is not programmed from incomplete health check results. */
     private Moment initialChecksDeadline;
@@ -126,7 +129,7 @@ public final class Director implements AutoCloseable {
     private volatile boolean closed;
 
     /** For each pending request, the action that answers it after a shutdown. */
-    private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> pendingRequests = ConcurrentHashMap.newKeySet();
 
     /**
      * Starts health checks immediately.
@@ -144,13 +147,13 @@ public final class Director implements AutoCloseable {
             List<String> adopted,
             DirectorContext context,
             NftProcess nft) {
-        DirectorFile file = DirectorFile.merged(files.values());
+        DirectorFile file = DirectorFile.merge(files.values());
         this.files = files;
         this.context = context;
-        this.probes = new ProbeRunner(context.programs());
-        this.checks = new CheckSupervisor(context.log());
+        this.probeRunner = new ProbeRunner(context.programs());
+        this.checkSupervisor = new CheckSupervisor(context.log());
         this.commands = new ServiceCommands(context.programs(), context.log());
-        this.kernel =
+        this.dataPlaneWorker =
                 new DataPlaneWorker(
                         new DataPlanes(
                                 context,
@@ -158,23 +161,25 @@ public final class Director implements AutoCloseable {
                                         new NftDataPlane(
                                                 context,
                                                 nft,
-                                                (place, why) ->
+                                                (serviceServer, reason) ->
                                                         events.add(
                                                                 () ->
                                                                         onPassiveFailure(
-                                                                                place, why)))),
+                                                                                serviceServer,
+                                                                                reason)))),
                         files);
-        adopted.forEach(kernel::adopt);
-        this.disk = new FileWorker(context);
+        adopted.forEach(dataPlaneWorker::adopt);
+        this.fileWorker = new FileWorker(context);
         this.emailAlerts =
-                new EmailAlerts(new Mailer(), it -> kernel.snapshot().owns(it), context.log());
+                new EmailAlerts(
+                        new Mailer(), it -> dataPlaneWorker.snapshot().owns(it), context.log());
         this.overrides = new WeightOverrides(context.overridesFile(), System::currentTimeMillis);
-        this.tracker = new ServerHealthTracker(file);
-        this.nextRound = context.clock().get();
-        this.initialChecksDeadline = nextRound.plus(INITIAL_CHECKS_MAX);
+        this.healthTracker = new ServerHealthTracker(file);
+        this.nextHousekeeping = context.clock().get();
+        this.initialChecksDeadline = nextHousekeeping.plus(INITIAL_CHECKS_MAX);
         this.thread = Thread.ofPlatform().daemon().name("director").unstarted(this::run);
         events.add(this::loadOverrides);
-        events.add(() -> schedule.plan(now(), file));
+        events.add(() -> schedule.configure(now(), file));
         thread.start();
     }
 
@@ -187,7 +192,7 @@ public final class Director implements AutoCloseable {
     private void run() {
         try {
             while (!stopping) {
-                Moment next = Moment.earlier(nextRound, schedule.next());
+                Moment next = Moment.earlier(nextHousekeeping, schedule.nextDueTime());
                 long wait = Math.max(0, next.since(now()).toMillis() + 1);
                 Runnable event = events.poll(wait, TimeUnit.MILLISECONDS);
                 while (event != null) {
@@ -195,7 +200,7 @@ public final class Director implements AutoCloseable {
                     event = events.poll();
                 }
                 if (!stopping) {
-                    runGuarded(() -> turn(now()));
+                    runGuarded(() -> runDueWork(now()));
                 }
             }
         } catch (InterruptedException _) {
@@ -212,43 +217,44 @@ public final class Director implements AutoCloseable {
         }
     }
 
-    private void turn(Moment now) {
-        schedule.due(now).forEach(this::start);
-        boolean round = now.reached(nextRound);
-        if (round) {
-            nextRound = now.plus(ROUND);
+    private void runDueWork(Moment now) {
+        schedule.takeDueChecks(now).forEach(this::startCheck);
+        boolean housekeepingDue = now.hasReached(nextHousekeeping);
+        if (housekeepingDue) {
+            nextHousekeeping = now.plus(HOUSEKEEPING_INTERVAL);
             applyOverrides();
-            disk.poll(files, servers -> events.add(() -> onMaintenanceScan(servers)));
-            emailAlerts.round(now, tracker);
-            commands.startFallbacks(tracker.down());
-            reportStale(schedule.stale(now));
+            fileWorker.poll(files, servers -> events.add(() -> onMaintenanceScan(servers)));
+            emailAlerts.sendDueAlerts(now, healthTracker);
+            commands.startFallbacks(healthTracker.downServices());
+            reportStale(schedule.staleChecks(now));
         }
-        unchecked = tracker.incomplete();
-        boolean complete = maintenanceScanned && !unchecked;
-        boolean overdue = now.reached(initialChecksDeadline) && checks.problem().isEmpty();
-        if (complete || overdue || kernel.snapshot().applied()) {
-            kernel.apply(files, tracker.shares());
+        hasUncheckedServers = healthTracker.hasUncheckedServers();
+        boolean complete = maintenanceScanned && !hasUncheckedServers;
+        boolean overdue =
+                now.hasReached(initialChecksDeadline) && checkSupervisor.problem().isEmpty();
+        if (complete || overdue || dataPlaneWorker.snapshot().applied()) {
+            dataPlaneWorker.apply(files, healthTracker.distributions());
         }
-        published = tracker.shares();
+        publishedDistributions = healthTracker.distributions();
     }
 
-    private void start(ServerCheck check) {
-        ServerCheck turn = schedule.nextVariant(check);
-        Consumer<CheckResult> then = answer -> events.add(() -> onResult(check, answer));
-        if (turn instanceof ServerCheck.Program || turn instanceof ServerCheck.Fixed) {
-            probes.run(turn, then);
+    private void startCheck(ServerCheck check) {
+        ServerCheck variant = schedule.nextVariant(check);
+        Consumer<CheckResult> callback = result -> events.add(() -> onResult(check, result));
+        if (variant instanceof ServerCheck.Program || variant instanceof ServerCheck.Fixed) {
+            probeRunner.run(variant, callback);
         } else {
-            checks.run(turn, then);
+            checkSupervisor.run(variant, callback);
         }
     }
 
     private void reportStale(Set<ServerCheck> overdue) {
-        List<Endpoint> servers = tracker.servers(overdue);
-        Optional<String> before = stale;
-        stale = servers.isEmpty() ? Optional.empty() : Optional.of(staleText(servers));
-        if (stale.isPresent() && before.isEmpty()) {
-            context.log().warn(stale.get());
-        } else if (stale.isEmpty() && before.isPresent()) {
+        List<Endpoint> servers = healthTracker.servers(overdue);
+        Optional<String> before = staleResultWarning;
+        staleResultWarning = servers.isEmpty() ? Optional.empty() : Optional.of(staleText(servers));
+        if (staleResultWarning.isPresent() && before.isEmpty()) {
+            context.log().warn(staleResultWarning.get());
+        } else if (staleResultWarning.isEmpty() && before.isPresent()) {
             context.log().info("health check results are current again");
         }
     }
@@ -272,7 +278,7 @@ public final class Director implements AutoCloseable {
 
     /** Applies weight overrides that were added, changed or have expired. */
     private void applyOverrides() {
-        Map<String, WeightOverride> wanted = overrides.now(now());
+        Map<String, WeightOverride> wanted = overrides.activeAt(now());
         if (!wanted.equals(appliedOverrides)) {
             appliedOverrides = wanted;
             Map<Endpoint, WeightOverride> matching = new HashMap<>();
@@ -280,91 +286,96 @@ public final class Director implements AutoCloseable {
                 Optional.ofNullable(wanted.get(server.toString()))
                         .ifPresent(override -> matching.put(server, override));
             }
-            report(tracker.setOverrides(matching));
+            report(healthTracker.setOverrides(matching));
         }
     }
 
     private Set<Endpoint> servers() {
         Set<Endpoint> servers = new LinkedHashSet<>();
-        tracker.file()
+        healthTracker
+                .file()
                 .services()
                 .forEach(service -> service.servers().forEach(s -> servers.add(s.endpoint())));
         return servers;
     }
 
-    private void onResult(ServerCheck check, CheckResult answer) {
-        schedule.ended(check, answer);
-        schedule.refresh(now(), check);
-        report(tracker.onResult(now(), check, answer));
+    private void onResult(ServerCheck check, CheckResult result) {
+        schedule.onCheckFinished(check, result);
+        schedule.recordResultTime(now(), check);
+        report(healthTracker.onResult(now(), check, result));
     }
 
     /**
      * Handles a passive health check failure. The last server of a service stays until its active
      * check fails, because the fault may be the clients'.
      */
-    private void onPassiveFailure(NftTable.ServiceServer place, String why) {
-        ServerCheck check = place.server().healthCheck();
-        Endpoint endpoint = place.server().endpoint();
-        boolean others =
-                tracker.shares().stream()
+    private void onPassiveFailure(NftTable.ServiceServer serviceServer, String reason) {
+        ServerCheck check = serviceServer.server().healthCheck();
+        Endpoint endpoint = serviceServer.server().endpoint();
+        boolean hasOtherServers =
+                healthTracker.distributions().stream()
                         .filter(
-                                share ->
-                                        share.service().virtual().equals(place.service().virtual()))
-                        .flatMap(share -> share.members().stream())
+                                distribution ->
+                                        distribution
+                                                .service()
+                                                .virtual()
+                                                .equals(serviceServer.service().virtual()))
+                        .flatMap(distribution -> distribution.members().stream())
                         .anyMatch(m -> m.weight() > 0 && !m.endpoint().equals(endpoint));
-        if (others
-                && kernel.snapshot().owns(place.service().virtual())
+        if (hasOtherServers
+                && dataPlaneWorker.snapshot().owns(serviceServer.service().virtual())
                 && !(check instanceof ServerCheck.Fixed)) {
             report(
-                    tracker.onPassiveFailure(
-                            now(), check, new CheckResult(false, why, Duration.ZERO)));
+                    healthTracker.onPassiveFailure(
+                            now(), check, new CheckResult(false, reason, Duration.ZERO)));
             schedule.runEarly(now(), check);
         }
     }
 
     private void report(List<ServiceEvent> changes) {
-        boolean starts = !now().reached(initialChecksDeadline) && tracker.incomplete();
-        report(starts ? State.STARTING : State.RUNNING, changes);
+        boolean starting =
+                !now().hasReached(initialChecksDeadline) && healthTracker.hasUncheckedServers();
+        report(starting ? State.STARTING : State.RUNNING, changes);
     }
 
     private void report(State state, List<ServiceEvent> changes) {
         emailAlerts.report(state, changes);
-        List<ServiceEvent> good = changes.stream().filter(ServiceEvent::isServiceUp).toList();
-        boolean all = good.size() <= NAMED_MAX;
+        List<ServiceEvent> upEvents = changes.stream().filter(ServiceEvent::isServiceUp).toList();
+        boolean logEach = upEvents.size() <= LOGGED_SERVICES_MAX;
         changes.stream()
-                .filter(one -> all || !one.isServiceUp())
-                .forEach(one -> context.log().log(one.level(), one.text()));
-        if (!all) {
-            context.log().info(good.size() + " virtual services are up");
+                .filter(event -> logEach || !event.isServiceUp())
+                .forEach(event -> context.log().log(event.level(), event.text()));
+        if (!logEach) {
+            context.log().info(upEvents.size() + " virtual services are up");
         }
         changes.stream()
-                .filter(one -> one.kind() == ServiceEvent.Kind.SERVICE)
-                .forEach(commands::notifyCommands);
+                .filter(event -> event.kind() == ServiceEvent.Kind.SERVICE)
+                .forEach(commands::onServiceEvent);
     }
 
     // --- files ---------------------------------------------------------------------------------
 
     private void onMaintenanceScan(Set<Endpoint> servers) {
         maintenanceScanned = true;
-        report(tracker.maintained(servers));
+        report(healthTracker.setServersInMaintenance(servers));
     }
 
-    private void reloaded(Map<String, DirectorFile> changed) {
+    private void applyConfiguration(Map<String, DirectorFile> changed) {
         Map<String, DirectorFile> before = files;
         if (changed.equals(before)) {
             return;
         }
         files = changed;
-        DirectorFile file = DirectorFile.merged(changed.values());
-        report(State.RELOADING, tracker.reloaded(file));
+        DirectorFile file = DirectorFile.merge(changed.values());
+        report(State.RELOADING, healthTracker.reconfigure(file));
         appliedOverrides = Map.of();
         applyOverrides();
-        schedule.plan(now(), file);
+        schedule.configure(now(), file);
         changed.forEach(
-                (name, its) -> {
-                    if (!its.equals(before.get(name))) {
+                (name, newFile) -> {
+                    if (!newFile.equals(before.get(name))) {
                         context.log().info("reloaded " + name);
-                        its.callback().ifPresent(c -> commands.run(c, List.of(name)));
+                        newFile.callback().ifPresent(c -> commands.run(c, List.of(name)));
                     }
                 });
     }
@@ -382,19 +393,19 @@ public final class Director implements AutoCloseable {
      */
     private <T> CompletableFuture<T> submitAsync(
             T afterShutdown, Supplier<CompletableFuture<T>> work) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        Runnable abandon = () -> answer.complete(afterShutdown);
-        unanswered.add(abandon);
-        var _ = answer.whenComplete((_, _) -> unanswered.remove(abandon));
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Runnable abandon = () -> result.complete(afterShutdown);
+        pendingRequests.add(abandon);
+        var _ = result.whenComplete((_, _) -> pendingRequests.remove(abandon));
         if (closed) {
             abandon.run();
         } else {
-            events.add(() -> perform(work, answer));
+            events.add(() -> perform(work, result));
         }
-        return answer;
+        return result;
     }
 
-    private <T> void perform(Supplier<CompletableFuture<T>> work, CompletableFuture<T> answer) {
+    private <T> void perform(Supplier<CompletableFuture<T>> work, CompletableFuture<T> result) {
         if (stopping) {
             // An activation would restore the rules that the shutdown removes.
             return;
@@ -402,16 +413,16 @@ public final class Director implements AutoCloseable {
         try {
             var _ =
                     work.get()
-                            .thenApply(answer::complete)
-                            .exceptionally(answer::completeExceptionally);
+                            .thenApply(result::complete)
+                            .exceptionally(result::completeExceptionally);
         } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
+            result.completeExceptionally(e);
         }
     }
 
     /** Switches to this configuration. */
-    public void change(Map<String, DirectorFile> changed) {
-        events.add(() -> reloaded(changed));
+    public void reconfigure(Map<String, DirectorFile> changed) {
+        events.add(() -> applyConfiguration(changed));
     }
 
     /**
@@ -419,7 +430,7 @@ public final class Director implements AutoCloseable {
      * after the move could delete a new connection, whose next packet would go to another server.
      */
     public void prepare() {
-        kernel.prepare();
+        dataPlaneWorker.prepare();
     }
 
     /**
@@ -430,7 +441,7 @@ public final class Director implements AutoCloseable {
     public CompletableFuture<Optional<String>> activate(String name) {
         return submitAsync(
                 Optional.of("the load balancer has shut down"),
-                () -> kernel.activate(name, files, tracker.shares()));
+                () -> dataPlaneWorker.activate(name, files, healthTracker.distributions()));
     }
 
     /** Deactivates a file whose virtual IPs are leaving this node. */
@@ -438,19 +449,19 @@ public final class Director implements AutoCloseable {
         return submitAsync(
                 Optional.empty(),
                 () -> {
-                    if (owned(name) && files.containsKey(name)) {
-                        emailAlerts.stopped(context.name(), files.get(name).services());
+                    if (isActive(name) && files.containsKey(name)) {
+                        emailAlerts.reportStopped(context.name(), files.get(name).services());
                     }
-                    return kernel.deactivate(name).thenApply(_ -> Optional.empty());
+                    return dataPlaneWorker.deactivate(name).thenApply(_ -> Optional.empty());
                 });
     }
 
     public CompletableFuture<Boolean> owns(String name) {
-        return submit(false, () -> owned(name));
+        return submit(false, () -> isActive(name));
     }
 
-    private boolean owned(String name) {
-        return kernel.snapshot().active().containsKey(name);
+    private boolean isActive(String name) {
+        return dataPlaneWorker.snapshot().active().containsKey(name);
     }
 
     /**
@@ -460,7 +471,7 @@ public final class Director implements AutoCloseable {
      * @param override empty to restore the configured weight
      * @return the matching real servers
      */
-    public CompletableFuture<List<String>> override(
+    public CompletableFuture<List<String>> setOverride(
             String server, Optional<WeightOverride> override) {
         return submit(
                 List.of(),
@@ -470,7 +481,7 @@ public final class Director implements AutoCloseable {
                                     .filter(
                                             it ->
                                                     it.toString().equals(server)
-                                                            || Endpoint.shown(it.address())
+                                                            || Endpoint.formatAddress(it.address())
                                                                     .equals(server))
                                     .toList();
                     List<String> names = matching.stream().map(Endpoint::toString).toList();
@@ -484,15 +495,16 @@ public final class Director implements AutoCloseable {
     }
 
     /**
-     * @param where a log suffix that names the node where the override was set; empty for this node
+     * @param originSuffix a log suffix that names the node where the override was set; empty for
+     *     this node
      */
-    private void onOverridesChanged(List<String> servers, String where) {
+    private void onOverridesChanged(List<String> servers, String originSuffix) {
         for (String server : servers) {
             String what = overrides.describe(now(), server);
-            context.log().info(what + " by operator command" + where);
+            context.log().info(what + " by operator command" + originSuffix);
         }
         applyOverrides();
-        disk.save(overrides, overrides.stateLines(now()));
+        fileWorker.save(overrides, overrides.stateLines(now()));
     }
 
     /** Sends all weight overrides to the peers, which may not have them. */
@@ -501,7 +513,7 @@ public final class Director implements AutoCloseable {
     }
 
     private void sendOverrides() {
-        List<String> all = overrides.text(now());
+        List<String> all = overrides.encode(now());
         if (!all.isEmpty()) {
             context.sendOverrides().accept(all);
         }
@@ -520,24 +532,24 @@ public final class Director implements AutoCloseable {
 
     /** Does not block; may be called on any thread. */
     public Summary summary() {
-        List<TrafficDistribution> shares = published;
-        DataPlane.Status status = kernel.snapshot().status();
+        List<TrafficDistribution> distributions = publishedDistributions;
+        DataPlane.Status status = dataPlaneWorker.snapshot().status();
         return new Summary(
-                shares.size(),
-                shares.stream()
-                        .filter(share -> !share.served())
-                        .map(share -> share.service().virtual().toString())
+                distributions.size(),
+                distributions.stream()
+                        .filter(distribution -> !distribution.isServed())
+                        .map(distribution -> distribution.service().virtual().toString())
                         .toList(),
-                status.error().or(() -> checks.problem().filter(_ -> unchecked)),
+                status.error().or(() -> checkSupervisor.problem().filter(_ -> hasUncheckedServers)),
                 problems(),
                 status.notes());
     }
 
     /** May be called on any thread. */
     private List<String> problems() {
-        List<String> problems = new ArrayList<>(kernel.snapshot().status().warnings());
-        checks.problem().ifPresent(problems::add);
-        stale.ifPresent(problems::add);
+        List<String> problems = new ArrayList<>(dataPlaneWorker.snapshot().status().warnings());
+        checkSupervisor.problem().ifPresent(problems::add);
+        staleResultWarning.ifPresent(problems::add);
         return problems;
     }
 
@@ -547,36 +559,39 @@ public final class Director implements AutoCloseable {
                 () -> {
                     List<DirectorView.File> all =
                             files.keySet().stream()
-                                    .map(name -> new DirectorView.File(name, owned(name)))
+                                    .map(name -> new DirectorView.File(name, isActive(name)))
                                     .toList();
                     return new DirectorView(
                             String.join(", ", files.keySet()),
                             all.stream().anyMatch(DirectorView.File::owner),
-                            kernel.snapshot().status().error().orElse(""),
+                            dataPlaneWorker.snapshot().status().error().orElse(""),
                             problems(),
-                            kernel.snapshot().status().notes(),
+                            dataPlaneWorker.snapshot().status().notes(),
                             all,
-                            services());
+                            serviceViews());
                 });
     }
 
-    private List<DirectorView.Service> services() {
+    private List<DirectorView.Service> serviceViews() {
         List<DirectorView.Service> services = new ArrayList<>();
-        for (TrafficDistribution share : tracker.shares()) {
-            VirtualService service = share.service();
+        for (TrafficDistribution distribution : healthTracker.distributions()) {
+            VirtualService service = distribution.service();
             Map<Endpoint, Integer> weights = new HashMap<>();
-            share.members().forEach(it -> weights.putIfAbsent(it.endpoint(), it.weight()));
+            distribution.members().forEach(it -> weights.putIfAbsent(it.endpoint(), it.weight()));
             services.add(
                     new DirectorView.Service(
                             service.virtual().toString(),
                             service.scheduler(),
-                            share.served(),
-                            share.fallback().map(VirtualService.Fallback::toString).orElse(""),
+                            distribution.isServed(),
+                            distribution
+                                    .fallback()
+                                    .map(VirtualService.Fallback::toString)
+                                    .orElse(""),
                             service.servers().stream()
                                     .map(
                                             s ->
-                                                    server(
-                                                            share,
+                                                    serverView(
+                                                            distribution,
                                                             s,
                                                             weights.getOrDefault(s.endpoint(), 0)))
                                     .toList()));
@@ -584,25 +599,29 @@ public final class Director implements AutoCloseable {
         return services;
     }
 
-    private DirectorView.Server server(TrafficDistribution share, RealServer server, int weight) {
-        Optional<Streak> streak = tracker.streak(server);
+    private DirectorView.Server serverView(
+            TrafficDistribution distribution, RealServer server, int weight) {
+        Optional<Streak> streak = healthTracker.streak(server);
         return new DirectorView.Server(
                 server.endpoint().toString(),
                 server.forward().word(),
                 weight,
-                isFull(share.service(), server) ? "full" : tracker.state(share.service(), server),
+                isFull(distribution.service(), server)
+                        ? "full"
+                        : healthTracker.displayState(distribution.service(), server),
                 Stream.of(
                                 streak.map(s -> ServerHealthTracker.reason(s, server)),
-                                tracker.agent(server).describe())
+                                healthTracker.agentReport(server).describe())
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining("; ")),
                 streak.map(s -> now().since(s.at()).toMillis()).orElse(-1L));
     }
 
     private boolean isFull(VirtualService service, RealServer server) {
-        return kernel.snapshot()
+        return dataPlaneWorker
+                .snapshot()
                 .status()
-                .full()
+                .fullServers()
                 .contains(new DataPlane.Server(service.virtual(), server.endpoint()));
     }
 
@@ -621,8 +640,8 @@ public final class Director implements AutoCloseable {
                     if (keepForwarding) {
                         ended.complete(null);
                     } else {
-                        commands.end(tracker.up());
-                        var _ = kernel.remove().thenAccept(_ -> ended.complete(null));
+                        commands.runShutdownCommands(healthTracker.upServices());
+                        var _ = dataPlaneWorker.remove().thenAccept(_ -> ended.complete(null));
                     }
                 });
         try {
@@ -635,12 +654,12 @@ public final class Director implements AutoCloseable {
         }
         commands.close();
         emailAlerts.close();
-        probes.close();
-        checks.close();
-        kernel.close();
-        disk.close();
+        probeRunner.close();
+        checkSupervisor.close();
+        dataPlaneWorker.close();
+        fileWorker.close();
         closed = true;
-        unanswered.forEach(Runnable::run);
+        pendingRequests.forEach(Runnable::run);
     }
 
     @Override

@@ -42,7 +42,7 @@ final class EmailAlerts implements AutoCloseable {
     private final Mailer mailer;
     private final Predicate<ServiceAddress> isOwned;
     private final DirectorLog log;
-    private final Map<AlertSettings, List<String>> waiting = new LinkedHashMap<>();
+    private final Map<AlertSettings, List<String>> queuedLines = new LinkedHashMap<>();
 
     /** The servers that are down, with the time of their last alert. */
     private final Map<ServerKey, Moment> lastAlerted = new HashMap<>();
@@ -61,61 +61,67 @@ final class EmailAlerts implements AutoCloseable {
         this.log = log;
     }
 
-    void report(State state, List<ServiceEvent> report) {
-        for (ServiceEvent one : report) {
-            AlertSettings alerts = one.service().alerts();
-            if (one.kind() == ServiceEvent.Kind.SERVER
-                    && alerts.wantedIn(state)
-                    && isOwned.test(one.service().virtual())) {
-                waiting.computeIfAbsent(alerts, _ -> new ArrayList<>())
-                        .add(ScriptText.reveal(one.text()));
+    void report(State state, List<ServiceEvent> events) {
+        for (ServiceEvent event : events) {
+            AlertSettings alerts = event.service().alerts();
+            if (event.kind() == ServiceEvent.Kind.SERVER
+                    && alerts.isEnabledIn(state)
+                    && isOwned.test(event.service().virtual())) {
+                queuedLines
+                        .computeIfAbsent(alerts, _ -> new ArrayList<>())
+                        .add(ScriptText.reveal(event.text()));
             }
         }
     }
 
     /** Queues an alert that this node has stopped balancing these services. */
-    void stopped(String node, List<VirtualService> services) {
+    void reportStopped(String node, List<VirtualService> services) {
         for (VirtualService service : services) {
-            if (service.alerts().wantedIn(State.STOPPING)) {
-                waiting.computeIfAbsent(service.alerts(), _ -> new ArrayList<>())
+            if (service.alerts().isEnabledIn(State.STOPPING)) {
+                queuedLines
+                        .computeIfAbsent(service.alerts(), _ -> new ArrayList<>())
                         .add(node + " no longer balances " + service.virtual());
             }
         }
     }
 
     /** Called periodically: queues the reminders that are due and sends all queued alerts. */
-    void round(Moment now, ServerHealthTracker tracker) {
-        Set<ServerKey> out = new HashSet<>();
+    void sendDueAlerts(Moment now, ServerHealthTracker tracker) {
+        Set<ServerKey> downServers = new HashSet<>();
         for (VirtualService service : tracker.file().services()) {
             if (service.alerts().repeatSeconds() > 0
-                    && service.alerts().wantedIn(State.RUNNING)
+                    && service.alerts().isEnabledIn(State.RUNNING)
                     && isOwned.test(service.virtual())) {
                 service.servers().stream()
                         .filter(it -> tracker.serverState(service, it) == ServerState.OUT)
-                        .forEach(server -> out.add(repeat(now, tracker, service, server)));
+                        .forEach(
+                                server ->
+                                        downServers.add(
+                                                queueReminderIfDue(now, tracker, service, server)));
             }
         }
-        lastAlerted.keySet().retainAll(out);
-        send();
+        lastAlerted.keySet().retainAll(downServers);
+        sendQueued();
     }
 
-    private void send() {
-        waiting.forEach(this::send);
-        waiting.clear();
+    private void sendQueued() {
+        queuedLines.forEach(this::send);
+        queuedLines.clear();
     }
 
-    private ServerKey repeat(
+    private ServerKey queueReminderIfDue(
             Moment now, ServerHealthTracker tracker, VirtualService service, RealServer server) {
         ServerKey key = new ServerKey(service.virtual(), server.endpoint());
-        Duration pause = Duration.ofSeconds(service.alerts().repeatSeconds());
+        Duration repeatInterval = Duration.ofSeconds(service.alerts().repeatSeconds());
         Moment last = lastAlerted.putIfAbsent(key, now);
-        if (last != null && now.reached(last.plus(pause))) {
+        if (last != null && now.hasReached(last.plus(repeatInterval))) {
             lastAlerted.put(key, now);
-            String why = tracker.streak(server).map(it -> ": " + it.last()).orElse("");
-            waiting.computeIfAbsent(service.alerts(), _ -> new ArrayList<>())
+            String reason = tracker.streak(server).map(it -> ": " + it.last()).orElse("");
+            queuedLines
+                    .computeIfAbsent(service.alerts(), _ -> new ArrayList<>())
                     .add(
                             "real server %s of %s is still down%s"
-                                    .formatted(server.endpoint(), service.virtual(), why));
+                                    .formatted(server.endpoint(), service.virtual(), reason));
         }
         return key;
     }
@@ -143,7 +149,7 @@ final class EmailAlerts implements AutoCloseable {
                                     } catch (IOException e) {
                                         log.warn(
                                                 "cannot send email alert: "
-                                                        + CheckResult.shown(
+                                                        + CheckResult.sanitize(
                                                                 ProbeRunner.describe(e)));
                                     }
                                 }));
@@ -152,7 +158,7 @@ final class EmailAlerts implements AutoCloseable {
     /** Call this after the director thread has ended. */
     @Override
     public void close() {
-        send();
+        sendQueued();
         long end = System.nanoTime() + SHUTDOWN_WAIT_MAX.toNanos();
         try {
             for (Thread sender : senders) {

@@ -39,14 +39,14 @@ final class FileWorker implements AutoCloseable {
     /**
      * Polls for changed configuration and maintenance files, unless the last poll is still running.
      *
-     * @param maintained receives the servers named in a maintenance directory, on another thread
+     * @param inMaintenance receives the servers named in a maintenance directory, on another thread
      */
-    void poll(Map<String, DirectorFile> files, Consumer<Set<Endpoint>> maintained) {
+    void poll(Map<String, DirectorFile> files, Consumer<Set<Endpoint>> inMaintenance) {
         if (!polling.getAndSet(true)) {
             worker.execute(
                     () -> {
                         try {
-                            maintained.accept(poll(files));
+                            inMaintenance.accept(poll(files));
                         } finally {
                             polling.set(false);
                         }
@@ -55,19 +55,20 @@ final class FileWorker implements AutoCloseable {
     }
 
     private Set<Endpoint> poll(Map<String, DirectorFile> files) {
-        Set<Endpoint> maintained = new LinkedHashSet<>();
+        Set<Endpoint> inMaintenance = new LinkedHashSet<>();
         files.forEach(
                 (name, file) -> {
                     if (file.autoreload()) {
                         context.reread().accept(name);
                     }
                     Optional<String> directory = file.maintenanceDir();
-                    directory.ifPresent(it -> maintained.addAll(maintained(Path.of(it), file)));
+                    directory.ifPresent(
+                            it -> inMaintenance.addAll(serversInMaintenance(Path.of(it), file)));
                 });
-        return maintained;
+        return inMaintenance;
     }
 
-    private static Set<Endpoint> maintained(Path directory, DirectorFile file) {
+    private static Set<Endpoint> serversInMaintenance(Path directory, DirectorFile file) {
         Set<String> names = Set.of();
         if (Files.isDirectory(directory)) {
             try (Stream<Path> all = Files.list(directory)) {
@@ -76,16 +77,16 @@ final class FileWorker implements AutoCloseable {
                 // The directory was just removed, or is not readable.
             }
         }
-        Set<Endpoint> maintained = new LinkedHashSet<>();
+        Set<Endpoint> inMaintenance = new LinkedHashSet<>();
         for (VirtualService service : file.services()) {
             for (RealServer server : service.servers()) {
-                String address = Endpoint.shown(server.endpoint().address());
+                String address = Endpoint.formatAddress(server.endpoint().address());
                 if (names.contains(address) || names.contains(server.endpoint().toString())) {
-                    maintained.add(server.endpoint());
+                    inMaintenance.add(server.endpoint());
                 }
             }
         }
-        return maintained;
+        return inMaintenance;
     }
 
     /** Saves the weight overrides for the next daemon. */

@@ -37,61 +37,63 @@ final class Mailer {
     private static final int REPLY_BYTES_MAX = 32 << 10;
 
     private final int port;
-    private final Path program;
+    private final Path sendmail;
     private final Duration timeout;
 
     Mailer() {
         this(PORT, AlertSettings.SENDMAIL);
     }
 
-    Mailer(int port, Path program) {
-        this(port, program, REPLY_TIMEOUT);
+    Mailer(int port, Path sendmail) {
+        this(port, sendmail, REPLY_TIMEOUT);
     }
 
-    Mailer(int port, Path program, Duration timeout) {
+    Mailer(int port, Path sendmail, Duration timeout) {
         this.port = port;
         this.timeout = timeout;
-        this.program = program;
+        this.sendmail = sendmail;
     }
 
     /** Blocks until the SMTP server or sendmail has accepted the message. */
     void send(AlertSettings alerts, String subject, String text) throws IOException {
         SimpleSMTPHeader header =
                 new SimpleSMTPHeader(
-                        alerts.from(), String.join(", ", alerts.to()), header(subject));
+                        alerts.from(), String.join(", ", alerts.to()), sanitizeSubject(subject));
         header.addHeaderField("Content-Type", "text/plain; charset=utf-8");
         String mail = header + text;
         if (alerts.smtp().isPresent()) {
-            bySmtp(alerts.smtp().get(), alerts, mail);
+            sendViaSmtp(alerts.smtp().get(), alerts, mail);
         } else {
-            byProgram(mail);
+            sendViaSendmail(mail);
         }
     }
 
     /**
      * The subject quotes server output, where a MIME encoded-word could hide control characters.
      */
-    private static String header(String subject) {
+    private static String sanitizeSubject(String subject) {
         String line = CheckResult.invisiblesToSpaces(subject).replace("=?", "= ?");
-        int room = SUBJECT_CHARS_MAX / 2;
+        int halfLength = SUBJECT_CHARS_MAX / 2;
         return line.length() <= SUBJECT_CHARS_MAX
                 ? line
-                : line.substring(0, room) + "..." + line.substring(line.length() - room);
+                : line.substring(0, halfLength)
+                        + "..."
+                        + line.substring(line.length() - halfLength);
     }
 
-    private void bySmtp(String server, AlertSettings alerts, String mail) throws IOException {
+    private void sendViaSmtp(String server, AlertSettings alerts, String mail) throws IOException {
         SMTPClient client = new SMTPClient(StandardCharsets.UTF_8.name());
         client.setSocketFactory(new BoundedSockets());
         client.setConnectTimeout((int) timeout.toMillis());
         client.setDefaultTimeout((int) timeout.toMillis());
         client.connect(server, port);
         try {
-            String from = bare(alerts.from());
+            String from = bareAddress(alerts.from());
             requireAccepted(client, SMTPReply.isPositiveCompletion(client.getReplyCode()));
             requireAccepted(client, client.login(from.replaceFirst(".*@", "")));
             requireAccepted(client, client.setSender(from));
             for (String to : alerts.to()) {
-                requireAccepted(client, client.addRecipient(bare(to)));
+                requireAccepted(client, client.addRecipient(bareAddress(to)));
             }
             try (Writer writer = client.sendMessageData()) {
                 requireAccepted(client, writer != null);
@@ -142,16 +144,16 @@ final class Mailer {
     }
 
     /** Extracts the address from {@code "Name" <address>}. */
-    private static String bare(String address) {
+    private static String bareAddress(String address) {
         return address.replaceFirst(".*<([^>]*)>.*", "$1").strip();
     }
 
-    private void byProgram(String mail) throws IOException {
-        if (!Files.isExecutable(program)) {
-            throw new IOException(program + " is missing or not executable");
+    private void sendViaSendmail(String mail) throws IOException {
+        if (!Files.isExecutable(sendmail)) {
+            throw new IOException(sendmail + " is missing or not executable");
         }
         Process process =
-                new ProcessBuilder(program.toString(), "-t", "-i")
+                new ProcessBuilder(sendmail.toString(), "-t", "-i")
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
@@ -161,12 +163,12 @@ final class Mailer {
         try {
             await(process, input);
         } catch (TimeoutException e) {
-            throw new IOException(program + " timed out after " + timeout.toSeconds() + " s", e);
+            throw new IOException(sendmail + " timed out after " + timeout.toSeconds() + " s", e);
         } catch (ExecutionException e) {
-            throw new IOException(program + " did not read the whole message", e);
+            throw new IOException(sendmail + " did not read the whole message", e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for " + program);
+            throw new InterruptedIOException("interrupted while waiting for " + sendmail);
         } finally {
             // Process.destroy() also closes standard input, which waits for a blocked write.
             process.toHandle().destroyForcibly();
@@ -187,7 +189,7 @@ final class Mailer {
             throw new TimeoutException();
         }
         if (process.exitValue() != 0) {
-            throw new IOException(program + " failed with exit code " + process.exitValue());
+            throw new IOException(sendmail + " failed with exit code " + process.exitValue());
         }
         input.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }

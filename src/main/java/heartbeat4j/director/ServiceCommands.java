@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Runs the configured fallback, quorum and callback commands of virtual services. */
 final class ServiceCommands implements AutoCloseable {
     /** A command that runs longer is killed. */
-    private static final Duration COMMAND_MAX = Duration.ofMinutes(1);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
 
     /** How long shutdown waits for each running command. */
     private static final Duration SHUTDOWN_WAIT_MAX = Duration.ofSeconds(5);
@@ -32,7 +32,7 @@ final class ServiceCommands implements AutoCloseable {
     private final Map<ServiceAddress, VirtualService> inFallback = new HashMap<>();
 
     /** The last fallback command of each service: "stop" must not overtake "start". */
-    private final Map<ServiceAddress, Thread> latest = new HashMap<>();
+    private final Map<ServiceAddress, Thread> lastFallbackThreads = new HashMap<>();
 
     private final List<Thread> running = new ArrayList<>();
 
@@ -42,7 +42,7 @@ final class ServiceCommands implements AutoCloseable {
     }
 
     /** Runs the fallback and quorum commands of a service that went down or came up. */
-    void notifyCommands(ServiceEvent event) {
+    void onServiceEvent(ServiceEvent event) {
         VirtualService service = event.service();
         if (event.warning()) {
             inFallback.put(service.virtual(), service);
@@ -50,7 +50,7 @@ final class ServiceCommands implements AutoCloseable {
             inFallback.remove(service.virtual());
         }
         service.fallbackCommand()
-                .ifPresent(command -> notifyCommands(command, service, event.warning()));
+                .ifPresent(command -> runFallbackCommand(command, service, event.warning()));
         QuorumCommands commands = service.quorumCommands();
         (event.warning() ? commands.down() : commands.up()).ifPresent(c -> run(c, List.of()));
     }
@@ -65,12 +65,12 @@ final class ServiceCommands implements AutoCloseable {
             if (service.fallbackCommand().isPresent()
                     && (before == null || before.fallbackCommand().isEmpty())) {
                 inFallback.put(service.virtual(), service);
-                notifyCommands(service.fallbackCommand().get(), service, true);
+                runFallbackCommand(service.fallbackCommand().get(), service, true);
             }
         }
     }
 
-    private void notifyCommands(String command, VirtualService service, boolean start) {
+    private void runFallbackCommand(String command, VirtualService service, boolean start) {
         String virtual =
                 switch (service.virtual()) {
                     case ServiceAddress.Address a -> a.endpoint().toString();
@@ -79,9 +79,9 @@ final class ServiceCommands implements AutoCloseable {
         String protocol =
                 service.virtual() instanceof ServiceAddress.Address a ? a.protocol().word() : "fwm";
         List<String> arguments = List.of(start ? "start" : "stop", virtual, protocol);
-        latest.values().removeIf(thread -> !thread.isAlive());
-        Optional<Thread> previous = Optional.ofNullable(latest.get(service.virtual()));
-        latest.put(service.virtual(), runAfter(previous, command, arguments));
+        lastFallbackThreads.values().removeIf(thread -> !thread.isAlive());
+        Optional<Thread> previous = Optional.ofNullable(lastFallbackThreads.get(service.virtual()));
+        lastFallbackThreads.put(service.virtual(), runAfter(previous, command, arguments));
     }
 
     /** Runs a command in the background. */
@@ -100,9 +100,9 @@ final class ServiceCommands implements AutoCloseable {
             if (previous.isPresent()) {
                 var _ = previous.get().join(PREDECESSOR_WAIT_MAX);
             }
-            ProgramRunner.ProgramResult ended = programs.run(command, arguments, COMMAND_MAX);
-            if (!ended.succeeded()) {
-                log.warn("command " + command + " failed: " + ended.description());
+            ProgramRunner.ProgramResult result = programs.run(command, arguments, COMMAND_TIMEOUT);
+            if (!result.succeeded()) {
+                log.warn("command " + command + " failed: " + result.description());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -114,14 +114,15 @@ final class ServiceCommands implements AutoCloseable {
      *
      * @param up the services that have quorum
      */
-    void end(List<VirtualService> up) {
+    void runShutdownCommands(List<VirtualService> up) {
         for (VirtualService service : inFallback.values()) {
-            service.fallbackCommand().ifPresent(command -> notifyCommands(command, service, false));
+            service.fallbackCommand()
+                    .ifPresent(command -> runFallbackCommand(command, service, false));
         }
         up.stream()
                 .map(VirtualService::quorumCommands)
-                .filter(QuorumCommands::atEnd)
-                .flatMap(its -> its.down().stream())
+                .filter(QuorumCommands::downOnShutdown)
+                .flatMap(commands -> commands.down().stream())
                 .forEach(command -> run(command, List.of()));
     }
 

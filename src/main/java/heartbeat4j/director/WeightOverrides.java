@@ -67,12 +67,12 @@ final class WeightOverrides {
     }
 
     /** The overrides in effect, by server. */
-    Map<String, WeightOverride> now(Moment now) {
+    Map<String, WeightOverride> activeAt(Moment now) {
         Map<String, WeightOverride> overrides = new LinkedHashMap<>();
         entries.forEach(
                 (server, entry) ->
                         entry.override()
-                                .filter(override -> !now.reached(override.until()))
+                                .filter(override -> !now.hasReached(override.until()))
                                 .ifPresent(override -> overrides.put(server, override)));
         return overrides;
     }
@@ -80,20 +80,20 @@ final class WeightOverrides {
     // --- text form -----------------------------------------------------------------------------
 
     /** The entries in the form sent to peers. */
-    List<String> text(Moment now) {
-        return text(now, 0);
+    List<String> encode(Moment now) {
+        return encode(now, 0);
     }
 
-    private List<String> text(Moment now, long seconds) {
+    private List<String> encode(Moment now, long baseSeconds) {
         List<String> lines = new ArrayList<>();
         entries.forEach(
                 (server, entry) -> {
                     Optional<WeightOverride> override =
-                            entry.override().filter(it -> !now.reached(it.until()));
+                            entry.override().filter(it -> !now.hasReached(it.until()));
                     String weight = override.map(it -> "" + it.weight()).orElse("-");
                     long end =
                             override.filter(it -> !it.until().equals(Moment.NEVER))
-                                    .map(it -> seconds + left(it.until(), now))
+                                    .map(it -> baseSeconds + secondsLeft(it.until(), now))
                                     .orElse(0L);
                     lines.add("%s %s %d %d".formatted(server, weight, end, entry.number()));
                 });
@@ -101,7 +101,7 @@ final class WeightOverrides {
     }
 
     /** The remaining seconds, rounded up so that they are not 0. */
-    private static long left(Moment until, Moment now) {
+    private static long secondsLeft(Moment until, Moment now) {
         return (until.since(now).toMillis() + 999) / 1000;
     }
 
@@ -119,15 +119,15 @@ final class WeightOverrides {
 
     /** Describes a server's current override for the log. */
     String describe(Moment now, String server) {
-        WeightOverride override = now(now).get(server);
+        WeightOverride override = activeAt(now).get(server);
         return override == null
                 ? server + " was reset to its configured weight"
-                : override.drains()
+                : override.isDraining()
                         ? server + " was drained"
                         : server + " was set to weight " + override.weight();
     }
 
-    private boolean merge(Moment now, String line, long seconds) {
+    private boolean merge(Moment now, String line, long baseSeconds) {
         Matcher entry = ENTRY.matcher(line);
         if (!entry.matches()) {
             return false;
@@ -141,12 +141,14 @@ final class WeightOverrides {
                 || (before == null ? entries.size() >= SERVERS_MAX : before.number() >= number)) {
             return false;
         }
-        boolean over = entry.group(2).equals("-") || (end > 0 && end <= seconds);
-        Moment until = end == 0 ? Moment.NEVER : now.plus(Duration.ofSeconds(end - seconds));
+        boolean inactive = entry.group(2).equals("-") || (end > 0 && end <= baseSeconds);
+        Moment until = end == 0 ? Moment.NEVER : now.plus(Duration.ofSeconds(end - baseSeconds));
         entries.put(
                 server,
                 new OverrideEntry(
-                        over ? Optional.empty() : Optional.of(new WeightOverride(weight, until)),
+                        inactive
+                                ? Optional.empty()
+                                : Optional.of(new WeightOverride(weight, until)),
                         number));
         return true;
     }
@@ -155,24 +157,27 @@ final class WeightOverrides {
 
     /** Drops old inactive entries and returns the lines of the state file. */
     List<String> stateLines(Moment now) {
-        long old = wallMillis.getAsLong() - RETENTION.toMillis();
-        Map<String, WeightOverride> left = now(now);
+        long cutoffMillis = wallMillis.getAsLong() - RETENTION.toMillis();
+        Map<String, WeightOverride> active = activeAt(now);
         entries.entrySet()
-                .removeIf(it -> !left.containsKey(it.getKey()) && it.getValue().number() < old);
-        return text(now, wallMillis.getAsLong() / 1000);
+                .removeIf(
+                        it ->
+                                !active.containsKey(it.getKey())
+                                        && it.getValue().number() < cutoffMillis);
+        return encode(now, wallMillis.getAsLong() / 1000);
     }
 
     /** May be called on any thread. */
     void write(List<String> stateLines) throws IOException {
-        Path whole = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(whole, stateLines);
-        Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Files.write(temporary, stateLines);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     void read(Moment now) throws IOException {
         if (Files.exists(file)) {
-            long seconds = wallMillis.getAsLong() / 1000;
-            Files.readAllLines(file).forEach(line -> merge(now, line, seconds));
+            long baseSeconds = wallMillis.getAsLong() / 1000;
+            Files.readAllLines(file).forEach(line -> merge(now, line, baseSeconds));
         }
     }
 }

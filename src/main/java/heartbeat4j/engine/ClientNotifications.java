@@ -12,7 +12,7 @@ import java.util.List;
 final class ClientNotifications {
     private ClientNotifications() {}
 
-    static List<Field> died(NodeName node, String kind, long wallSeconds) {
+    static List<Field> nodeDeadFields(NodeName node, String kind, long wallSeconds) {
         List<Field> fields = new ArrayList<>();
         fields.add(Field.text("t", "status"));
         fields.add(Field.text("seq", "1"));

@@ -42,12 +42,12 @@ public interface Effects {
      */
     default void transmitSerial(byte[] body, boolean heartbeat, boolean background) {}
 
-    /** Sends a packet to a ping node; the reply goes to {@link Engine#pingAnswered}. */
+    /** Sends a packet to a ping node; the reply goes to {@link Engine#onPingReply}. */
     void ping(NodeName node, byte[] packet);
 
     /**
-     * Runs a resource script; the result goes to {@link Engine#scriptFinished}. The group is marked
-     * as running before a start.
+     * Runs a resource script; the result goes to {@link Engine#onScriptFinished}. The group is
+     * marked as running before a start.
      */
     void run(Action.RunScript job);
 
@@ -55,22 +55,22 @@ public interface Effects {
     default void abort(JobId job) {}
 
     /** Records for the next daemon that these resources of the group may be running. */
-    default void held(Group line) {}
+    default void markGroupHeld(Group line) {}
 
     /** Removes the marker of a group whose resources have all stopped. */
-    void released(GroupName group);
+    void markGroupReleased(GroupName group);
 
     /** Prepares for a takeover of these groups, which may begin at that moment. */
     default void expectTakeover(List<GroupName> groups, Moment from) {}
 
     /** Prepares for a handover: a live peer is stopping these groups for this node. */
-    default void awaitHandOver(List<GroupName> groups) {}
+    default void expectHandover(List<GroupName> groups) {}
 
-    /** Fences a node; the result goes to {@link Engine#fenceFinished}. */
+    /** Fences a node; the result goes to {@link Engine#onFenceFinished}. */
     void fence(Action.Fence attempt);
 
     /** Cancels that attempt; its result is still delivered. */
-    void endFence(FenceId attempt);
+    void cancelFence(FenceId attempt);
 
     /** Returns the state of the device, or empty when it was not fed in time. */
     default Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
@@ -124,14 +124,14 @@ public interface Effects {
     }
 
     /** Reboots this host immediately, without stopping resources. */
-    void reboot(String why);
+    void reboot(String reason);
 
     /**
      * Called after each heartbeat of this node, which permits renewing its virtual IPs.
      *
      * @param lease their lifetime from now, in seconds; empty for unlimited
      */
-    void heartbeatSent(OptionalInt lease);
+    void onHeartbeatSent(OptionalInt lease);
 
     /** Executes everything that concerns virtual IPs, including their jobs. */
     AddressEffects addresses();
@@ -140,44 +140,43 @@ public interface Effects {
     default void observePeers(List<Peer> peers) {}
 
     /** The host's own heartbeat fields, sent in addition to those of the core. */
-    default List<Message.Text> heartbeatTexts() {
+    default List<Message.Text> heartbeatFields() {
         return List.of();
     }
 
     /** This node has joined the cluster; called once per generation. */
-    void joined();
+    void onJoined();
 
     /**
      * Runs the rc.d handler of this type, if there is one, with the message's fields.
      *
      * @param ownState init, up or active
      */
-    void handle(String type, List<Message.Text> fields, String ownState);
+    void runHandler(String type, List<Message.Text> fields, String ownState);
 
     /**
      * Passes a message on to client programs.
      *
      * @param message evaluated only if a client is listening
-     * @param news false for messages that only clients which subscribed to everything receive
+     * @param changed false for messages that only clients which subscribed to everything receive
      */
-    default void notifyClients(Supplier<List<Field>> message, boolean news) {}
+    default void notifyClients(Supplier<List<Field>> message, boolean changed) {}
 
     /** Runs the notify commands for this node's new role in a group. */
     default void notifyRole(Action.NotifyRole role) {}
 
     /** Observes a step of the core, before its actions are performed. */
-    default void stepped(
-            Moment now, Event input, List<StateChange> changes, List<Action> actions) {}
+    default void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {}
 
     /** Handles a peer's message from {@link Engine#sendOutOfBand}; it may be a replay. */
-    default void receivedOutOfBand(Message message) {}
+    default void onOutOfBandMessage(Message message) {}
 
     void reply(RequestId request, boolean accepted, String text);
 
-    void announce(Notice notice);
+    void log(Notice notice);
 
     /** A packet was dropped; the text holds no secret. */
-    void rejected(LinkName link, DropReason reason, String text);
+    void onPacketDropped(LinkName link, DropReason reason, String text);
 
     /** A generation above the floor and every earlier one, stored durably; empty on failure. */
     Optional<Generation> nextGeneration(Generation floor);
@@ -186,7 +185,7 @@ public interface Effects {
     long wallSeconds();
 
     /** The first line of /proc/loadavg. */
-    String load();
+    String loadAverage();
 
     /**
      * Exits the process and leaves all resources running.
@@ -196,5 +195,5 @@ public interface Effects {
     void leaveRunning(Moment until);
 
     /** Exits the process after all groups are released. */
-    void exit(String why);
+    void exit(String reason);
 }

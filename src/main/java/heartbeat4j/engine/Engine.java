@@ -47,8 +47,8 @@ import java.util.stream.Stream;
 
 /**
  * Verifies and decodes packets, steps the core, and performs the resulting actions through {@link
- * Effects}; it has no thread, clock or socket of its own. Give it {@link #timePassed} only when no
- * other input is waiting.
+ * Effects}; it has no thread, clock or socket of its own. Give it {@link #onTimePassed} only when
+ * no other input is waiting.
  */
 public final class Engine implements EventLoop.Driven {
     /** Replaces a message that cannot be sent; receivers ignore it. */
@@ -60,30 +60,30 @@ public final class Engine implements EventLoop.Driven {
     private final Effects effects;
     private final SignedMessageCodec codec;
     private final AddressMachine addresses;
-    private EngineConfig setup;
-    private RetransmitBuffer sent = new RetransmitBuffer();
+    private EngineConfig config;
+    private RetransmitBuffer retransmitBuffer = new RetransmitBuffer();
     private Node node;
-    private List<Check> interfaces = List.of();
+    private List<Check> interfaceChecks = List.of();
     private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
     private Message lastUnstamped;
     private Message lastStamped;
     private boolean ended;
 
     /** The last result of feeding the watchdog, and whether the core has yet to learn it. */
-    private Optional<Event.WatchdogReport> watchdog = Optional.empty();
+    private Optional<Event.WatchdogReport> watchdogReport = Optional.empty();
 
     private boolean watchdogChanged;
 
     /** Stored by {@link #prepareReload}, for the reload that follows it. */
     private Optional<Generation> preparedGeneration = Optional.empty();
 
-    private Engine(EngineConfig setup, Effects effects, Node node) {
-        this.setup = setup;
+    private Engine(EngineConfig config, Effects effects, Node node) {
+        this.config = config;
         this.effects = effects;
-        this.codec = new SignedMessageCodec(setup.keyring(), setup.sending());
+        this.codec = new SignedMessageCodec(config.keyring(), config.encodingOptions());
         this.node = node;
         this.addresses =
-                new AddressMachine(effects.addresses(), node, setup.policy(), setup.addresses());
+                new AddressMachine(effects.addresses(), node, config.policy(), config.addresses());
     }
 
     /**
@@ -94,61 +94,63 @@ public final class Engine implements EventLoop.Driven {
      */
     public static Engine begin(
             Moment now,
-            EngineConfig setup,
+            EngineConfig config,
             Generation generation,
             List<Group> leftRunning,
             Effects effects) {
         Node node =
                 new Node(
                         now,
-                        setup.policy(),
-                        setup.uuid(),
+                        config.policy(),
+                        config.uuid(),
                         generation,
                         leftRunning,
                         PreviousGeneration.stored(effects.storedTakeoverWait()),
-                        setup.placement());
-        node.daemonStartedAt(now, effects.wallSeconds());
+                        config.placement());
+        node.onDaemonStarted(now, effects.wallSeconds());
         node.restore(
                 now,
                 effects.storedPeerGenerations(),
                 effects.storedAdminState(),
                 effects.storedMembers());
-        effects.takeRestartState().filter(it -> !now.reached(it.until())).ifPresent(node::inherit);
-        return new Engine(setup, effects, node);
+        effects.takeRestartState()
+                .filter(it -> !now.hasReached(it.until()))
+                .ifPresent(node::inherit);
+        return new Engine(config, effects, node);
     }
 
-    public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
-        packetArrived(now, packet, link, sender, _ -> {});
+    public void onPacket(Moment now, byte[] packet, LinkName link, String sender) {
+        onPacket(now, packet, link, sender, _ -> {});
     }
 
     /**
      * Handles a packet for a caller that diagnoses rejected packets.
      *
-     * @param opened receives the decoding result before the core does
+     * @param resultListener receives the decoding result before the core does
      */
-    public void packetArrived(
+    public void onPacket(
             Moment now,
             byte[] packet,
             LinkName link,
             String sender,
-            Consumer<SignedMessageCodec.Result> opened) {
-        SignedMessageCodec.Result opening = codec.open(packet);
-        opened.accept(opening);
-        switch (opening) {
+            Consumer<SignedMessageCodec.Result> resultListener) {
+        SignedMessageCodec.Result decoded = codec.open(packet);
+        resultListener.accept(decoded);
+        switch (decoded) {
             case SignedMessageCodec.Result.Accepted(Message message) -> {
                 if (message.body() instanceof Body.Unreadable(String type, String reason)) {
-                    effects.rejected(
+                    effects.onPacketDropped(
                             link, DropReason.UNUSABLE, "message [" + type + "]: " + reason);
                 }
 
                 if (isRelevant(message)) {
                     step(now, new Event.MessageArrived(message, link, Optional.of(sender)));
                 } else if (isOutOfBand(message.header())) {
-                    effects.receivedOutOfBand(message);
+                    effects.onOutOfBandMessage(message);
                 }
             }
             case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
-                    effects.rejected(link, reason, text);
+                    effects.onPacketDropped(link, reason, text);
         }
     }
 
@@ -159,12 +161,12 @@ public final class Engine implements EventLoop.Driven {
     private boolean isRelevant(Message message) {
         Message.Header header = message.header();
         return header.sequence() != 0
-                || header.destination().map(setup.policy().self()::equals).orElse(true);
+                || header.destination().map(config.policy().self()::equals).orElse(true);
     }
 
     private boolean isOutOfBand(Message.Header header) {
         return header.destination().equals(NO_NODE)
-                && setup.policy().peers().contains(header.source());
+                && config.policy().peers().contains(header.source());
     }
 
     /**
@@ -174,16 +176,16 @@ public final class Engine implements EventLoop.Driven {
      * @param type must begin with {@code NS_}
      */
     public void sendOutOfBand(Moment now, Body.Custom type, List<Message.Text> fields) {
-        if (!ended && !node.silent()) {
+        if (!ended && !node.isSilent()) {
             Message.Header header =
                     new Message.Header(
-                            setup.policy().self(),
+                            config.policy().self(),
                             node.uuid(),
                             0,
                             node.generation(),
                             0,
                             "",
-                            setup.policy().ttl(),
+                            config.policy().ttl(),
                             NO_NODE,
                             NodeUuid.UNKNOWN);
             send(now, new Message(header, type, fields));
@@ -196,17 +198,17 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /** Handles a ping node's echo reply, which carries the status sent in that node's name. */
-    public void pingAnswered(Moment now, NodeName node, byte[] packet) {
+    public void onPingReply(Moment now, NodeName node, byte[] packet) {
         switch (codec.open(packet)) {
             case SignedMessageCodec.Result.Accepted(Message message)
                     when message.body() instanceof Body.PingStatus
                             && message.header().source().equals(node) ->
                     step(now, new Event.PingReplied(node, message.extra()));
             case SignedMessageCodec.Result.Accepted _ ->
-                    effects.rejected(
+                    effects.onPacketDropped(
                             linkTo(node), DropReason.UNUSABLE, "not a ping status of " + node);
             case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
-                    effects.rejected(linkTo(node), reason, text);
+                    effects.onPacketDropped(linkTo(node), reason, text);
         }
     }
 
@@ -215,23 +217,23 @@ public final class Engine implements EventLoop.Driven {
     }
 
     @Override
-    public void timePassed(Moment now) {
+    public void onTimePassed(Moment now) {
         step(now, new Event.TimePassed());
     }
 
-    public void scriptFinished(Moment now, JobId job, ScriptResult result) {
-        scriptsFinished(now, List.of(new Event.ScriptFinished(job, result)));
+    public void onScriptFinished(Moment now, JobId job, ScriptResult result) {
+        onScriptsFinished(now, List.of(new Event.ScriptFinished(job, result)));
     }
 
     /** Reports several results at once. */
-    public void scriptsFinished(Moment now, List<Event.ScriptFinished> all) {
+    public void onScriptsFinished(Moment now, List<Event.ScriptFinished> all) {
         if (!ended) {
-            all.forEach(end -> addresses.jobEnded(now, end));
+            all.forEach(end -> addresses.onJobEnded(now, end));
             performAddressActions(now);
         }
     }
 
-    public void addressEvent(Moment now, AddressEvent event) {
+    public void onAddressEvent(Moment now, AddressEvent event) {
         if (!ended) {
             addresses.handle(now, event);
             performAddressActions(now);
@@ -239,52 +241,52 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /** The interface of a heartbeat link has lost or regained its carrier. */
-    public void carrierChanged(Moment now, LinkName link, boolean present) {
+    public void onCarrierChanged(Moment now, LinkName link, boolean present) {
         step(now, new Event.CarrierChanged(link, present));
     }
 
     /** Reports a probe result for the host of a silent peer. */
-    public void hostSeen(Moment now, NodeName node, HostEvidence sign, String detail) {
-        step(now, new Event.HostSeen(node, sign, detail));
+    public void onHostSeen(Moment now, NodeName node, HostEvidence evidence, String detail) {
+        step(now, new Event.HostSeen(node, evidence, detail));
     }
 
     /** Sets the implicit health checks of the interfaces that carry virtual IPs. */
-    public void watchInterfaces(Moment now, List<Check> checks) {
-        interfaces = checks;
+    public void setInterfaceChecks(Moment now, List<Check> checks) {
+        interfaceChecks = checks;
         step(now, new Event.AddressInterfaces(checks));
     }
 
     /** Sets which address scripts the built-in implementation replaces. */
-    public void addressesBuiltIn(Moment now, BuiltInAddresses addresses) {
+    public void setBuiltInAddresses(Moment now, BuiltInAddresses addresses) {
         builtIn = addresses;
         step(now, new Event.AddressesBuiltIn(addresses));
     }
 
     /** Reports the result of a health check. */
-    public void checkCompleted(Moment now, CheckName name, boolean good, String detail) {
+    public void onCheckFinished(Moment now, CheckName name, boolean good, String detail) {
         step(now, new Event.CheckFinished(name, good, detail));
     }
 
     /** See {@link Event.BuiltInCheck}. */
-    public void builtInCheck(Moment now, Event.BuiltInCheck result) {
+    public void onBuiltInCheck(Moment now, Event.BuiltInCheck result) {
         step(now, result);
     }
 
-    public void hostExamined(Moment now, Event.HostExamined result) {
+    public void onHostExamined(Moment now, Event.HostExamined result) {
         step(now, result);
     }
 
     /** The failback window has opened or closed. */
-    public void failbackWindow(Moment now, boolean open) {
+    public void setFailbackWindowOpen(Moment now, boolean open) {
         step(now, new Event.FailbackWindow(open));
     }
 
-    public void fenceFinished(Moment now, FenceId attempt, FenceResult result) {
+    public void onFenceFinished(Moment now, FenceId attempt, FenceResult result) {
         step(now, new Event.FenceFinished(attempt, result));
     }
 
-    public void operatorCommand(Moment now, RequestId request, Event.OperatorCommand order) {
-        step(now, new Event.CommandReceived(request, order));
+    public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {
+        step(now, new Event.CommandReceived(request, command));
     }
 
     /** Requests a restart that leaves resources running; the reply precedes the exit. */
@@ -296,27 +298,27 @@ public final class Engine implements EventLoop.Driven {
         return node.restartRules();
     }
 
-    public void scriptMessage(Moment now, List<Message.Text> texts) {
+    public void onScriptMessage(Moment now, List<Message.Text> texts) {
         step(now, new Event.ScriptMessage(texts));
     }
 
-    public void requestShutdown(Moment now, String why) {
-        step(now, new Event.ShutdownRequested(why));
+    public void requestShutdown(Moment now, String reason) {
+        step(now, new Event.ShutdownRequested(reason));
     }
 
     /** Reports the named client programs that are now signed on. */
-    public void clientsChanged(Moment now, List<String> names) {
+    public void onClientsChanged(Moment now, List<String> names) {
         step(now, new Event.ClientsChanged(names));
     }
 
     /** Queries a client's status on a peer; the reply goes to the local client {@code asker}. */
-    public void clientWanted(Moment now, NodeName node, String client, String asker) {
+    public void queryClientStatus(Moment now, NodeName node, String client, String asker) {
         step(now, new Event.ClientQueried(node, client, asker));
     }
 
     /** Must precede a {@link #reload} with other nodes. */
     public CommandResult prepareReload(Moment now, Policy changed) {
-        if (changed.nodes().equals(setup.policy().nodes())) {
+        if (changed.nodes().equals(config.policy().nodes())) {
             return CommandResult.accepted();
         }
         step(now, new Event.NodeListChanging());
@@ -337,14 +339,14 @@ public final class Engine implements EventLoop.Driven {
 
     /** Applies a reloaded configuration. With other nodes, a new generation adopts the groups. */
     public void reload(Moment now, EngineConfig changed) {
-        setup = changed;
-        codec.change(changed.keyring(), changed.sending());
+        config = changed;
+        codec.reconfigure(changed.keyring(), changed.encodingOptions());
         if (preparedGeneration.isPresent()) {
             Node previous =
                     replaceNode(now, preparedGeneration.get(), node.state().equals(Peer.ACTIVE));
             preparedGeneration = Optional.empty();
-            node.succeed(now, previous);
-            effects.announce(
+            node.adoptGroupsFrom(now, previous);
+            effects.log(
                     new Notice(
                             Notice.Level.INFO,
                             "Configuration reloaded.",
@@ -352,7 +354,7 @@ public final class Engine implements EventLoop.Driven {
             startNode(now);
             return;
         }
-        addresses.reconfigure(node, setup.policy(), setup.addresses());
+        addresses.reconfigure(node, config.policy(), config.addresses());
         step(now, new Event.PolicyChanged(changed.policy()));
     }
 
@@ -375,8 +377,8 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /** Client programs should wait before they send more. */
-    public boolean congested() {
-        return node.congested();
+    public boolean isCongested() {
+        return node.isCongested();
     }
 
     public Status status(Moment now) {
@@ -393,16 +395,16 @@ public final class Engine implements EventLoop.Driven {
     }
 
     public List<Vip> managedAddresses() {
-        return addresses.managed();
+        return addresses.managedVips();
     }
 
     public Optional<AddressStatus> addressStatus(Vip vip) {
         return addresses.status(vip);
     }
 
-    /** See {@link Node#unarmed}. */
-    public Optional<String> unarmed() {
-        return node.unarmed();
+    /** See {@link Node#unarmedReason}. */
+    public Optional<String> unarmedReason() {
+        return node.unarmedReason();
     }
 
     /** A sentence that states whether that node would be fenced automatically now. */
@@ -412,17 +414,17 @@ public final class Engine implements EventLoop.Driven {
 
     /** Whether heartbeats are suspended while this node stops groups that peers took over. */
     @Override
-    public boolean silent() {
-        return node.silent();
+    public boolean isSilent() {
+        return node.isSilent();
     }
 
     /** The signed messages that this generation has ignored, counted by reason. */
-    public SortedMap<String, Long> ignored() {
-        return node.ignored();
+    public SortedMap<String, Long> ignoredCounts() {
+        return node.ignoredCounts();
     }
 
     @Override
-    public boolean ended() {
+    public boolean hasEnded() {
         return ended;
     }
 
@@ -431,16 +433,16 @@ public final class Engine implements EventLoop.Driven {
             return;
         }
         List<Action> actions = node.step(now, event);
-        effects.stepped(now, event, node.changes(), actions);
+        effects.onStep(now, event, node.changes(), actions);
         for (Action action : actions) {
             perform(now, action);
         }
         if (watchdogChanged) {
             watchdogChanged = false;
-            watchdog.ifPresent(report -> step(now, report));
+            watchdogReport.ifPresent(report -> step(now, report));
         }
         if (!ended) {
-            addresses.settle(now);
+            addresses.evaluate(now);
             performAddressActions(now);
         }
     }
@@ -451,7 +453,7 @@ public final class Engine implements EventLoop.Driven {
                 case AddressAction.Run(Action.RunScript job) -> effects.run(job);
                 case AddressAction.Abort(JobId job) -> effects.abort(job);
                 case AddressAction.Command command -> effects.addresses().execute(command);
-                case AddressAction.Log(Notice notice) -> effects.announce(notice);
+                case AddressAction.Log(Notice notice) -> effects.log(notice);
                 case AddressAction.Report(Event event) -> step(now, event);
             }
         }
@@ -462,73 +464,74 @@ public final class Engine implements EventLoop.Driven {
             case Action.Send(Message message) -> send(now, message);
             case Action.Ping(Message message) -> ping(message);
             case Action.Resend(long sequence) ->
-                    sent.get(sequence).ifPresent(packet -> transmit(packet, false));
+                    retransmitBuffer.get(sequence).ifPresent(packet -> transmit(packet, false));
             case Action.RunScript job -> addresses.request(now, job);
             case Action.AbortScript(JobId job) -> addresses.abort(job);
             case Action.GroupHeld(Group line) -> {
-                effects.held(line);
-                addresses.groupHeld(line);
+                effects.markGroupHeld(line);
+                addresses.onGroupHeld(line);
             }
             case Action.GroupReleased(GroupName group) -> {
-                effects.released(group);
-                addresses.groupReleased(group);
+                effects.markGroupReleased(group);
+                addresses.onGroupReleased(group);
             }
             case Action.PrepareTakeover(List<GroupName> groups, Moment from) -> {
                 effects.expectTakeover(groups, from);
                 addresses.expectTakeover(groups, from);
             }
             case Action.AwaitHandOver(List<GroupName> groups) -> {
-                effects.awaitHandOver(groups);
-                addresses.expectHandOver(now, groups);
+                effects.expectHandover(groups);
+                addresses.expectHandover(now, groups);
             }
             case Action.DropAddresses _ -> addresses.dropAll();
             case Action.Fence attempt -> effects.fence(attempt);
-            case Action.CancelFence(FenceId attempt) -> effects.endFence(attempt);
-            case Action.FeedWatchdog feed -> effects.feedWatchdog(feed).ifPresent(this::fed);
+            case Action.CancelFence(FenceId attempt) -> effects.cancelFence(attempt);
+            case Action.FeedWatchdog feed ->
+                    effects.feedWatchdog(feed).ifPresent(this::recordWatchdogReport);
             case Action.EndSelfFence _ -> endSelfFence();
             case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
             case Action.StoreAdminState store -> effects.storeAdminState(store.state());
             case Action.StoreMembers store -> effects.storeMembers(store.state(), store.promised());
             case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.length());
-            case Action.Reboot(String why) -> effects.reboot(why);
+            case Action.Reboot(String reason) -> effects.reboot(reason);
             case Action.RunHandler(String type, Message message) ->
-                    handle(type, MessageCodec.texts(stamped(message)));
+                    runHandler(type, MessageCodec.texts(ensureStamped(message)));
             case Action.NotifyLink(NodeName node, LinkName link, boolean up) ->
                     notifyLink(ClientNotifications.linkTexts(node, link, up));
             case Action.NotifyRole role -> effects.notifyRole(role);
-            case Action.NotifyClients(ClientEvent news) -> notifyClients(news);
+            case Action.NotifyClients(ClientEvent clientEvent) -> notifyClients(clientEvent);
             case Action.Reply(RequestId request, boolean accepted, String text) ->
                     effects.reply(request, accepted, text);
-            case Action.Announce(Notice notice) -> effects.announce(notice);
-            case Action.Joined _ -> effects.joined();
-            case Action.Rejoin(boolean joined, String why) -> rejoin(now, joined, why);
+            case Action.Announce(Notice notice) -> effects.log(notice);
+            case Action.Joined _ -> effects.onJoined();
+            case Action.Rejoin(boolean joined, String reason) -> rejoin(now, joined, reason);
             case Action.LeaveRunning(Moment until) -> {
                 end();
                 addresses.leaveRunning(until);
                 performAddressActions(now);
-                effects.storeRestartState(node.restartRules().state(now, until));
+                effects.storeRestartState(node.restartRules().captureState(now, until));
                 effects.leaveRunning(until);
             }
-            case Action.Exit(String why) -> exit(why);
+            case Action.Exit(String reason) -> exit(reason);
         }
     }
 
-    private void handle(String type, List<Message.Text> fields) {
-        effects.handle(type, fields, node.state());
+    private void runHandler(String type, List<Message.Text> fields) {
+        effects.runHandler(type, fields, node.state());
     }
 
     private void notifyLink(List<Message.Text> texts) {
-        handle("ifstat", texts);
+        runHandler("ifstat", texts);
         effects.notifyClients(() -> ClientNotifications.of(texts), true);
     }
 
-    private void fed(Event.WatchdogReport report) {
-        watchdogChanged |= watchdog.filter(report::equals).isEmpty();
-        watchdog = Optional.of(report);
+    private void recordWatchdogReport(Event.WatchdogReport report) {
+        watchdogChanged |= watchdogReport.filter(report::equals).isEmpty();
+        watchdogReport = Optional.of(report);
     }
 
     private void endSelfFence() {
-        watchdog = Optional.empty();
+        watchdogReport = Optional.empty();
         effects.endSelfFence();
     }
 
@@ -539,20 +542,20 @@ public final class Engine implements EventLoop.Driven {
         }
     }
 
-    private void exit(String why) {
+    private void exit(String reason) {
         end();
-        effects.exit(why);
+        effects.exit(reason);
     }
 
     private void send(Moment now, Message message) {
-        Message stamped = stamped(message);
+        Message stamped = ensureStamped(message);
         switch (codec.encode(stamped)) {
             case Encoded.Refused(String reason) -> {
-                effects.announce(new Notice(Notice.Level.ERROR, "message not sent: " + reason, ""));
+                effects.log(new Notice(Notice.Level.ERROR, "message not sent: " + reason, ""));
                 sendPlaceholder(now, stamped);
             }
             case Encoded.Body(byte[] body) -> {
-                sent(now, stamped, body);
+                sendEncoded(now, stamped, body);
                 echoToClients(stamped);
             }
         }
@@ -562,19 +565,22 @@ public final class Engine implements EventLoop.Driven {
     private void echoToClients(Message message) {
         Message.Header header = message.header();
         boolean toUs = header.destination().map(header.source()::equals).orElse(true);
-        if (toUs && message.body().numbered()) {
+        if (toUs && message.body().isSequenced()) {
             boolean changed = !(message.body() instanceof Body.Status);
             notifyClients(new ClientEvent.Received(message, changed));
         }
     }
 
-    private void notifyClients(ClientEvent news) {
-        switch (news) {
+    private void notifyClients(ClientEvent clientEvent) {
+        switch (clientEvent) {
             case ClientEvent.Received(Message message, boolean changed) ->
-                    effects.notifyClients(() -> MessageCodec.encode(stamped(message)), changed);
-            case ClientEvent.NodeDied(NodeName died, String kind) ->
                     effects.notifyClients(
-                            () -> ClientNotifications.died(died, kind, effects.wallSeconds()),
+                            () -> MessageCodec.encode(ensureStamped(message)), changed);
+            case ClientEvent.NodeDied(NodeName deadNode, String kind) ->
+                    effects.notifyClients(
+                            () ->
+                                    ClientNotifications.nodeDeadFields(
+                                            deadNode, kind, effects.wallSeconds()),
                             true);
         }
     }
@@ -584,31 +590,31 @@ public final class Engine implements EventLoop.Driven {
      * request its retransmission, Heartbeat 3 peers indefinitely.
      */
     private void sendPlaceholder(Moment now, Message refused) {
-        if (refused.body().numbered()
+        if (refused.body().isSequenced()
                 && codec.encode(new Message(refused.header(), UNSENT, List.of()))
                         instanceof Encoded.Body(byte[] body)) {
-            sent(now, refused, body);
+            sendEncoded(now, refused, body);
         }
     }
 
-    private void sent(Moment now, Message message, byte[] body) {
+    private void sendEncoded(Moment now, Message message, byte[] body) {
         var packet =
                 new RetransmitBuffer.Sent(
                         message.header(), message.body() instanceof Body.Status, body);
-        if (message.body().numbered()) {
-            sent.keep(packet);
+        if (message.body().isSequenced()) {
+            retransmitBuffer.keep(packet);
         }
         transmit(packet, true);
         if (message.body() instanceof Body.Status) {
-            effects.heartbeatSent(node.lease());
-            addresses.heartbeatSent(now, node.lease());
+            effects.onHeartbeatSent(node.lease());
+            addresses.onHeartbeatSent(now, node.lease());
             effects.observePeers(node.peers());
         }
     }
 
     private void transmit(RetransmitBuffer.Sent packet, boolean first) {
         if (packet.heartbeat()) {
-            codec.datagrams(packet.header(), packet.body(), node.allPeersReassemble(), first)
+            codec.datagrams(packet.header(), packet.body(), node.canAllPeersReassemble(), first)
                     .forEach(effects::transmit);
         } else {
             effects.transmit(codec.seal(packet.body()));
@@ -618,17 +624,16 @@ public final class Engine implements EventLoop.Driven {
     }
 
     private void ping(Message message) {
-        switch (codec.encodePing(stamped(message))) {
+        switch (codec.encodePing(ensureStamped(message))) {
             case Encoded.Refused(String reason) ->
-                    effects.announce(
-                            new Notice(Notice.Level.ERROR, "ping not sent: " + reason, ""));
+                    effects.log(new Notice(Notice.Level.ERROR, "ping not sent: " + reason, ""));
             case Encoded.Body(byte[] body) ->
                     effects.ping(message.header().source(), codec.seal(body));
         }
     }
 
     /** Adds time and load, using the same values for the sent message and for local hooks. */
-    private Message stamped(Message message) {
+    private Message ensureStamped(Message message) {
         if (message.header().sentAt() != 0) {
             return message;
         }
@@ -649,23 +654,25 @@ public final class Engine implements EventLoop.Driven {
                         header.generation(),
                         effects.wallSeconds(),
                         // A local message, which is never sent, has no load field.
-                        header.ttl() > 0 ? effects.load() : "",
+                        header.ttl() > 0 ? effects.loadAverage() : "",
                         header.ttl(),
                         header.destination(),
                         header.destinationUuid()),
                 message.body(),
                 message.body() instanceof Body.Status
-                        ? Stream.concat(message.extra().stream(), effects.heartbeatTexts().stream())
+                        ? Stream.concat(
+                                        message.extra().stream(),
+                                        effects.heartbeatFields().stream())
                                 .toList()
                         : message.extra());
     }
 
     /** Starts a new generation after releasing all groups; it learns ownership from the peers. */
-    private void rejoin(Moment now, boolean joined, String why) {
+    private void rejoin(Moment now, boolean joined, String reason) {
         Optional<Generation> generation = effects.nextGeneration(node.generationFloor());
         if (generation.isEmpty()) {
             node.abandonRejoin().forEach(action -> perform(now, action));
-            exit(why + ", and the next generation cannot be stored");
+            exit(reason + ", and the next generation cannot be stored");
             return;
         }
         replaceNode(now, generation.get(), joined);
@@ -675,32 +682,32 @@ public final class Engine implements EventLoop.Driven {
     /** Returns the node of the previous generation. */
     private Node replaceNode(Moment now, Generation generation, boolean joined) {
         Node previous = node;
-        List<Group> active = node.status(now).possiblyActive();
-        sent = new RetransmitBuffer();
-        watchdog = Optional.empty();
-        PreviousGeneration former = node.remember(joined);
+        List<Group> active = node.status(now).possiblyActiveGroups();
+        retransmitBuffer = new RetransmitBuffer();
+        watchdogReport = Optional.empty();
+        PreviousGeneration former = node.asPreviousGeneration(joined);
         node =
                 new Node(
                         now,
-                        setup.policy(),
-                        setup.uuid(),
+                        config.policy(),
+                        config.uuid(),
                         generation,
                         active,
                         former,
-                        setup.placement());
+                        config.placement());
         node.continueFrom(previous);
         node.restore(
                 now,
                 effects.storedPeerGenerations(),
                 effects.storedAdminState(),
                 effects.storedMembers());
-        addresses.reconfigure(node, setup.policy(), setup.addresses());
+        addresses.reconfigure(node, config.policy(), config.addresses());
         return previous;
     }
 
     private void startNode(Moment now) {
-        watchInterfaces(now, interfaces);
-        addressesBuiltIn(now, builtIn);
-        timePassed(now);
+        setInterfaceChecks(now, interfaceChecks);
+        setBuiltInAddresses(now, builtIn);
+        onTimePassed(now);
     }
 }

@@ -12,6 +12,6 @@ public record EngineConfig(
         Policy policy,
         AddressPolicy addresses,
         Keyring keyring,
-        EncodingOptions sending,
+        EncodingOptions encodingOptions,
         NodeUuid uuid,
         PlacementFactory placement) {}

@@ -17,14 +17,14 @@ import java.util.function.Supplier;
 public final class EventLoop<E extends EventLoop.Driven> {
     /** The engine that the loop drives; it reports its next deadline and whether it has ended. */
     public interface Driven {
-        void timePassed(Moment now);
+        void onTimePassed(Moment now);
 
         Moment wakeAt();
 
-        boolean ended();
+        boolean hasEnded();
 
         /** Whether the engine is running but sends no heartbeats. */
-        boolean silent();
+        boolean isSilent();
     }
 
     /** When the queue is full, producers block; packets are dropped and have their own quota. */
@@ -35,7 +35,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
 
     private final BlockingQueue<Consumer<E>> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final Supplier<Moment> clock;
-    private final PacketQueueQuota packets = new PacketQueueQuota();
+    private final PacketQueueQuota packetQuota = new PacketQueueQuota();
     private volatile Consumer<Duration> timerDelays = _ -> {};
 
     public EventLoop(Supplier<Moment> clock) {
@@ -44,19 +44,19 @@ public final class EventLoop<E extends EventLoop.Driven> {
 
     /** Queues a packet without blocking; returns false if it was dropped for lack of room. */
     public boolean offer(Object sender, int length, Consumer<E> arrival) {
-        if (!packets.admit(sender, length)) {
+        if (!packetQuota.admit(sender, length)) {
             return false;
         }
-        boolean room =
+        boolean queued =
                 queue.offer(
                         engine -> {
-                            packets.release(sender, length);
+                            packetQuota.release(sender, length);
                             arrival.accept(engine);
                         });
-        if (!room) {
-            packets.release(sender, length);
+        if (!queued) {
+            packetQuota.release(sender, length);
         }
-        return room;
+        return queued;
     }
 
     /** Queues an event that must not be lost; blocks while the queue is full. */
@@ -72,16 +72,16 @@ public final class EventLoop<E extends EventLoop.Driven> {
      * Like {@link #post}, for threads that must not block, including the loop's own: if the queue
      * is full, a new thread waits instead.
      */
-    public void later(Consumer<E> event) {
+    public void postAsync(Consumer<E> event) {
         if (!queue.offer(event)) {
             Thread.ofPlatform().daemon().start(() -> post(event));
         }
     }
 
     /** Queues the event after a delay. */
-    public void later(Duration delay, Consumer<E> event) {
+    public void schedule(Duration delay, Consumer<E> event) {
         CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(() -> later(event));
+                .execute(() -> postAsync(event));
     }
 
     /** Sets the observer of each timer's delay; it is called on the loop's thread. */
@@ -92,16 +92,16 @@ public final class EventLoop<E extends EventLoop.Driven> {
     /**
      * Runs until the engine has ended.
      *
-     * @param whileSilent called in every iteration in which the engine is {@link Driven#silent}
+     * @param whileSilent called in every iteration in which the engine is {@link Driven#isSilent}
      * @param eachIteration called in every iteration, at least twice a second
      */
     public void run(E engine, Runnable whileSilent, Runnable eachIteration)
             throws InterruptedException {
         Moment checkedAt = clock.get();
-        engine.timePassed(checkedAt);
-        while (!engine.ended()) {
+        engine.onTimePassed(checkedAt);
+        while (!engine.hasEnded()) {
             eachIteration.run();
-            if (engine.silent()) {
+            if (engine.isSilent()) {
                 whileSilent.run();
             }
             // A deadline that the last iteration set in the past has been due only since then.
@@ -113,15 +113,15 @@ public final class EventLoop<E extends EventLoop.Driven> {
             if (first != null) {
                 first.accept(engine);
             }
-            for (int i = 0; i < waiting && !engine.ended(); i++) {
+            for (int i = 0; i < waiting && !engine.hasEnded(); i++) {
                 queue.take().accept(engine);
             }
             checkedAt = clock.get();
-            if (checkedAt.reached(due)) {
+            if (checkedAt.hasReached(due)) {
                 timerDelays.accept(checkedAt.since(due));
             }
-            if (!engine.ended() && checkedAt.reached(engine.wakeAt())) {
-                engine.timePassed(clock.get());
+            if (!engine.hasEnded() && checkedAt.hasReached(engine.wakeAt())) {
+                engine.onTimePassed(clock.get());
             }
         }
     }

@@ -36,24 +36,24 @@ public final class SignedMessageCodec {
 
     private final Reassembler reassembler = new Reassembler();
     private Keyring keyring;
-    private EncodingOptions sending;
+    private EncodingOptions encodingOptions;
 
     /** The last packet and its result, cached because each further link delivers it again. */
-    private byte[] last = {};
+    private byte[] lastPacket = {};
 
     private Result lastResult;
 
-    public SignedMessageCodec(Keyring keyring, EncodingOptions sending) {
+    public SignedMessageCodec(Keyring keyring, EncodingOptions encodingOptions) {
         this.keyring = keyring;
-        this.sending = sending;
-        this.lastResult = opened(last);
+        this.encodingOptions = encodingOptions;
+        this.lastResult = openUncached(lastPacket);
     }
 
-    void change(Keyring changedKeyring, EncodingOptions changedSending) {
+    void reconfigure(Keyring changedKeyring, EncodingOptions changedOptions) {
         keyring = changedKeyring;
-        sending = changedSending;
-        last = new byte[0];
-        lastResult = opened(last);
+        encodingOptions = changedOptions;
+        lastPacket = new byte[0];
+        lastResult = openUncached(lastPacket);
     }
 
     /** The result of verifying and decoding a packet. */
@@ -67,22 +67,22 @@ public final class SignedMessageCodec {
 
     /** Verifies and decodes a packet; the caller must not modify the array afterwards. */
     public Result open(byte[] packet) {
-        if (!Arrays.equals(packet, last)) {
-            lastResult = opened(packet);
-            last = packet;
+        if (!Arrays.equals(packet, lastPacket)) {
+            lastResult = openUncached(packet);
+            lastPacket = packet;
         }
         return lastResult;
     }
 
-    private Result opened(byte[] packet) {
+    private Result openUncached(byte[] packet) {
         return switch (Envelope.open(packet)) {
             case Envelope.Rejected(String reason) ->
                     new Result.Dropped(DropReason.MALFORMED, reason);
-            case Envelope.Opened opened -> verified(opened);
+            case Envelope.Opened opened -> verifyAndDecode(opened);
         };
     }
 
-    private Result verified(Envelope.Opened opened) {
+    private Result verifyAndDecode(Envelope.Opened opened) {
         Verdict verdict =
                 keyring.verify(
                         opened.keyNumber(),
@@ -92,11 +92,11 @@ public final class SignedMessageCodec {
         return switch (verdict) {
             case Verdict.Invalid(String reason) ->
                     new Result.Dropped(DropReason.BAD_SIGNATURE, reason);
-            case Verdict.Valid _ -> read(opened.body());
+            case Verdict.Valid _ -> decodeBody(opened.body());
         };
     }
 
-    private Result read(byte[] body) {
+    private Result decodeBody(byte[] body) {
         return switch (reassembler.decode(body)) {
             case Decoded.Accepted<Message>(Message message) -> new Result.Accepted(message);
             case Decoded.Rejected<Message>(String reason) ->
@@ -114,7 +114,7 @@ public final class SignedMessageCodec {
     /** Encodes without signing, because the keys may change before a retransmission. */
     Encoded encode(Message message) {
         List<Field> fields = MessageCodec.encode(message);
-        Encoded encoded = PacketCodec.encode(fields, sending, keyring::sign);
+        Encoded encoded = PacketCodec.encode(fields, encodingOptions, keyring::sign);
         return encoded instanceof Encoded.Refused && message.body() instanceof Body.Status
                 ? PacketCodec.encode(fields, COMPRESSED, keyring::sign)
                 : encoded;

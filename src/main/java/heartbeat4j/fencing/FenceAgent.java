@@ -44,14 +44,14 @@ final class FenceAgent {
     private static final int KILLED = 128 + Libc.SIGKILL;
 
     private final FenceRunner runner;
-    private final Path folder;
+    private final Path directory;
     private final Function<Path, Optional<AgentInterface>> metadataParser;
 
     /** By the agent's path. Each test refreshes it, so fencing rarely has to wait for it. */
     private final Map<String, AgentInterface> metadata = new ConcurrentHashMap<>();
 
     /** The attempts that may still run the agent; guarded by this object's lock. */
-    private final Set<FenceId> wanted = new HashSet<>();
+    private final Set<FenceId> pendingAttempts = new HashSet<>();
 
     /** One use of the agent for a node; the limit includes reading the metadata. */
     record Request(
@@ -60,40 +60,40 @@ final class FenceAgent {
     /**
      * First kills any agents that a killed daemon left running in this directory.
      *
-     * @param folder a private directory for options and output
+     * @param directory a private directory for options and output
      */
     FenceAgent(
             Path workingDirectory,
-            Path folder,
+            Path directory,
             Function<Path, Optional<AgentInterface>> metadataParser) {
-        this.runner = new FenceRunner(workingDirectory, folder);
-        this.folder = folder;
+        this.runner = new FenceRunner(workingDirectory, directory);
+        this.directory = directory;
         this.metadataParser = metadataParser;
     }
 
     /** Returns at once; the result comes exactly once, on any thread. */
     synchronized void fence(FenceId attempt, Request request, Consumer<FenceResult> whenDone) {
-        wanted.add(attempt);
-        Consumer<FenceResult> done = runner.ended(attempt, whenDone);
+        pendingAttempts.add(attempt);
+        Consumer<FenceResult> done = runner.withCleanup(attempt, whenDone);
         if (metadata.containsKey(request.call().agent())) {
-            fenceIfWanted(attempt, request, done);
+            fenceUnlessCancelled(attempt, request, done);
             return;
         }
         readMetadata(
-                runner.begin(attempt),
+                runner.beginAttempt(attempt),
                 request,
-                rest -> fenceIfWanted(attempt, rest, done),
-                done.andThen(_ -> end(attempt)));
+                remainingRequest -> fenceUnlessCancelled(attempt, remainingRequest, done),
+                done.andThen(_ -> cancel(attempt)));
     }
 
-    private synchronized void fenceIfWanted(
+    private synchronized void fenceUnlessCancelled(
             FenceId attempt, Request request, Consumer<FenceResult> whenDone) {
-        if (!wanted.remove(attempt)) {
+        if (!pendingAttempts.remove(attempt)) {
             whenDone.accept(new FenceResult(Verdict.BAD, "the attempt was cancelled"));
             return;
         }
         String action = request.call().options().getOrDefault("action", "reboot");
-        run(runner.begin(attempt), request, action, it -> toResult(request, it), whenDone);
+        run(runner.beginAttempt(attempt), request, action, it -> toResult(request, it), whenDone);
     }
 
     /** Tests the device without fencing. A success has a reason if the node is reported as off. */
@@ -105,28 +105,34 @@ final class FenceAgent {
                                         Verdict.OK, "reports " + request.node() + " as off")
                                 : toResult(request, result);
         readMetadata(
-                runner.next(),
+                runner.nextJobId(),
                 request,
-                rest -> run(runner.next(), rest, api(rest).testAction(), evaluate, whenDone),
+                remainingRequest ->
+                        run(
+                                runner.nextJobId(),
+                                remainingRequest,
+                                api(remainingRequest).testAction(),
+                                evaluate,
+                                whenDone),
                 whenDone);
     }
 
     /** Why the agent is never used, according to the metadata that has been read so far. */
     Optional<String> refusal(NodeName node, AgentCall call) {
-        return new FenceAgentApi(node, call, declared(call)).refusal();
+        return new FenceAgentApi(node, call, cachedMetadata(call)).refusal();
     }
 
     /** Cancels a running attempt; its result is still delivered. */
-    synchronized void end(FenceId attempt) {
-        wanted.remove(attempt);
-        runner.end(attempt);
+    synchronized void cancel(FenceId attempt) {
+        pendingAttempts.remove(attempt);
+        runner.cancel(attempt);
     }
 
-    void endAll() {
+    void cancelAll() {
         synchronized (this) {
-            wanted.clear();
+            pendingAttempts.clear();
         }
-        runner.endAll();
+        runner.cancelAll();
     }
 
     /**
@@ -135,9 +141,9 @@ final class FenceAgent {
      * @param next gets the request with the time that is left
      */
     private void readMetadata(
-            JobId job, Request request, Consumer<Request> next, Consumer<FenceResult> failed) {
+            JobId job, Request request, Consumer<Request> next, Consumer<FenceResult> onFailure) {
         String agent = request.call().agent();
-        Path file = folder.resolve("metadata." + job.number());
+        Path file = directory.resolve("metadata." + job.number());
         long startNanos = System.nanoTime();
         Consumer<ScriptResult> done =
                 result -> {
@@ -145,12 +151,12 @@ final class FenceAgent {
                     FenceRunner.delete(file);
                     Duration left = request.limit().minusNanos(System.nanoTime() - startNanos);
                     if (!left.isPositive()) {
-                        failed.accept(
+                        onFailure.accept(
                                 new FenceResult(
                                         Verdict.BAD, agent + " timed out on the action metadata"));
                     } else if (result.exitCode() == KILLED
                             || result.exitCode() == ScriptResult.NOT_EXECUTED) {
-                        failed.accept(toResult(request, result));
+                        onFailure.accept(toResult(request, result));
                     } else {
                         next.accept(
                                 new Request(
@@ -170,11 +176,11 @@ final class FenceAgent {
             String action,
             Function<ScriptResult, FenceResult> evaluate,
             Consumer<FenceResult> whenDone) {
-        Consumer<String> notRun = reason -> whenDone.accept(new FenceResult(Verdict.BAD, reason));
+        Consumer<String> onNotRun = reason -> whenDone.accept(new FenceResult(Verdict.BAD, reason));
         FenceAgentApi api = api(request);
         Optional<String> refusal = api.refusal();
         if (refusal.isPresent()) {
-            notRun.accept(refusal.get());
+            onNotRun.accept(refusal.get());
             return;
         }
         runner.runWithSecret(
@@ -182,29 +188,29 @@ final class FenceAgent {
                 api.input(action),
                 SHELL,
                 file -> List.of("-c", WITH_INPUT, request.call().agent(), file.toString()),
-                notRun);
+                onNotRun);
     }
 
     private static FenceRunner.Call call(JobId job, Request request, Consumer<ScriptResult> done) {
-        Map<String, String> unlogged = new LinkedHashMap<>(request.environment());
+        Map<String, String> environment = new LinkedHashMap<>(request.environment());
         // The runner copies all output there, and an agent may print its options.
-        unlogged.remove("HA_DEBUGLOG");
-        return new FenceRunner.Call(job, unlogged, request.limit(), done);
+        environment.remove("HA_DEBUGLOG");
+        return new FenceRunner.Call(job, environment, request.limit(), done);
     }
 
     private FenceResult toResult(Request request, ScriptResult result) {
         String output = result.output().isBlank() ? result.errorLine() : result.output();
-        String error = ScriptText.mark(api(request).error(ScriptText.reveal(output)));
+        String error = ScriptText.mark(api(request).extractError(ScriptText.reveal(output)));
         return FenceScript.toResult(
                 Path.of(request.call().agent()),
                 new ScriptResult(result.exitCode(), result.timedOut(), "", error));
     }
 
     private FenceAgentApi api(Request request) {
-        return new FenceAgentApi(request.node(), request.call(), declared(request.call()));
+        return new FenceAgentApi(request.node(), request.call(), cachedMetadata(request.call()));
     }
 
-    private AgentInterface declared(AgentCall call) {
+    private AgentInterface cachedMetadata(AgentCall call) {
         return metadata.getOrDefault(call.agent(), FenceAgentApi.UNDECLARED);
     }
 }

@@ -30,44 +30,47 @@ final class FenceRunner {
             Consumer<ScriptResult> whenDone) {}
 
     private final ScriptRunner runner;
-    private final Path folder;
-    private final Map<FenceId, JobId> underWay = new ConcurrentHashMap<>();
+    private final Path directory;
+    private final Map<FenceId, JobId> runningJobs = new ConcurrentHashMap<>();
     private final AtomicLong lastJob = new AtomicLong();
 
-    FenceRunner(Path workingDirectory, Path folder) {
-        this.runner = new ScriptRunner(workingDirectory, folder);
-        this.folder = folder;
+    FenceRunner(Path workingDirectory, Path directory) {
+        this.runner = new ScriptRunner(workingDirectory, directory);
+        this.directory = directory;
     }
 
     /** Allocates a job that cannot be cancelled individually. */
-    JobId next() {
+    JobId nextJobId() {
         return new JobId(lastJob.incrementAndGet());
     }
 
-    /** Allocates a job that represents the attempt until it has {@link #ended}. */
-    JobId begin(FenceId attempt) {
-        JobId job = next();
-        underWay.put(attempt, job);
+    /**
+     * Allocates a job that represents the attempt until the callback from {@link #withCleanup} has
+     * run.
+     */
+    JobId beginAttempt(FenceId attempt) {
+        JobId job = nextJobId();
+        runningJobs.put(attempt, job);
         return job;
     }
 
     /** Wraps the callback so that the attempt is forgotten before its result is delivered. */
-    <R> Consumer<R> ended(FenceId attempt, Consumer<R> whenDone) {
+    <R> Consumer<R> withCleanup(FenceId attempt, Consumer<R> whenDone) {
         return result -> {
-            underWay.remove(attempt);
+            runningJobs.remove(attempt);
             whenDone.accept(result);
         };
     }
 
     /** Cancels a running attempt; its result is still delivered. */
-    void end(FenceId attempt) {
-        JobId job = underWay.get(attempt);
+    void cancel(FenceId attempt) {
+        JobId job = runningJobs.get(attempt);
         if (job != null) {
             runner.kill(job);
         }
     }
 
-    void endAll() {
+    void cancelAll() {
         runner.killAll();
     }
 
@@ -79,19 +82,21 @@ final class FenceRunner {
      * Passes a secret in a file that exists only during the run, since command lines are public.
      *
      * @param arguments from the path of that file
-     * @param notRun gets the reason in place of a result if the file cannot be written
+     * @param onNotRun gets the reason in place of a result if the file cannot be written
      */
     void runWithSecret(
             Call call,
             String secret,
             Path program,
             Function<Path, List<String>> arguments,
-            Consumer<String> notRun) {
-        Path file = folder.resolve("parameters." + call.job.number());
+            Consumer<String> onNotRun) {
+        Path file = directory.resolve("parameters." + call.job.number());
         try {
             write(file, secret);
         } catch (IOException e) {
-            Thread.ofPlatform().daemon().start(() -> notRun.accept(DurableFile.explain(folder, e)));
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(() -> onNotRun.accept(DurableFile.describeFailure(directory, e)));
             return;
         }
         Consumer<ScriptResult> cleanUp = _ -> delete(file);

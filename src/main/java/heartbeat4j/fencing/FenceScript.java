@@ -25,10 +25,10 @@ public final class FenceScript {
      * First kills any scripts that a killed daemon left running in this directory.
      *
      * @param workingDirectory of the script
-     * @param folder a private directory for output
+     * @param directory a private directory for output
      */
-    public FenceScript(Path workingDirectory, Path folder) {
-        this.runner = new FenceRunner(workingDirectory, folder);
+    public FenceScript(Path workingDirectory, Path directory) {
+        this.runner = new FenceRunner(workingDirectory, directory);
     }
 
     /** The script's arguments. */
@@ -50,26 +50,26 @@ public final class FenceScript {
             Duration limit,
             Consumer<FenceResult> whenDone) {
         Consumer<ScriptResult> done =
-                runner.ended(
+                runner.withCleanup(
                         attempt,
                         result -> {
                             result.errorNotices(script.toString()).forEach(Log::write);
                             whenDone.accept(toResult(script, result));
                         });
         runner.run(
-                new FenceRunner.Call(runner.begin(attempt), environment, limit, done),
+                new FenceRunner.Call(runner.beginAttempt(attempt), environment, limit, done),
                 script,
                 arguments(node, reason));
     }
 
     /** Cancels a running attempt; its result is still delivered. */
-    public void end(FenceId attempt) {
-        runner.end(attempt);
+    public void cancel(FenceId attempt) {
+        runner.cancel(attempt);
     }
 
     /** Cancels all running attempts. */
-    public void endAll() {
-        runner.endAll();
+    public void cancelAll() {
+        runner.cancelAll();
     }
 
     /** Checks that the script is executable and not world-writable, without running it. */
@@ -83,7 +83,7 @@ public final class FenceScript {
                     ? new FenceResult(Verdict.BAD, script + " is world-writable")
                     : new FenceResult(Verdict.OK, "");
         } catch (IOException e) {
-            return new FenceResult(Verdict.BAD, DurableFile.explain(script, e));
+            return new FenceResult(Verdict.BAD, DurableFile.describeFailure(script, e));
         }
     }
 
@@ -92,11 +92,13 @@ public final class FenceScript {
         if (result.succeeded()) {
             return new FenceResult(Verdict.OK, "");
         }
-        String how =
+        String exitDescription =
                 result.timedOut()
                         ? script + " timed out and was killed"
                         : "%s exited with code %d".formatted(script, result.exitCode());
-        String said = result.errorLine().isEmpty() ? result.outputLine() : result.errorLine();
-        return new FenceResult(Verdict.BAD, said.isEmpty() ? how : how + ": " + said);
+        String lastLine = result.errorLine().isEmpty() ? result.outputLine() : result.errorLine();
+        return new FenceResult(
+                Verdict.BAD,
+                lastLine.isEmpty() ? exitDescription : exitDescription + ": " + lastLine);
     }
 }

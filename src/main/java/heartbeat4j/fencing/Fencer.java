@@ -37,8 +37,8 @@ import java.util.function.Function;
  * event loop's thread.
  */
 public final class Fencer implements AutoCloseable {
-    private static final Duration CHECK_EVERY = Duration.ofHours(1);
-    private static final Duration CHECK_LIMIT = Duration.ofMinutes(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofHours(1);
+    private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
     private final DaemonContext context;
     private final StonithCommand command;
@@ -46,7 +46,7 @@ public final class Fencer implements AutoCloseable {
     private final FenceAgent agent;
     // The error of the last device test; empty if it passed.
     private final AtomicReference<String> lastError = new AtomicReference<>("");
-    private Optional<Thread> checks = Optional.empty();
+    private Optional<Thread> monitorThread = Optional.empty();
 
     /** The nodes that were off according to the last test of their agent. */
     private final Map<NodeName, OffReport> reportedOff = new HashMap<>();
@@ -57,12 +57,14 @@ public final class Fencer implements AutoCloseable {
     public Fencer(
             DaemonContext context,
             Path workingDirectory,
-            Path run,
+            Path runDirectory,
             Function<Path, Optional<AgentInterface>> metadataParser) {
         this.context = context;
-        this.command = new StonithCommand(workingDirectory, run.resolve("stonith"));
-        this.script = new FenceScript(workingDirectory, run.resolve("fence"));
-        this.agent = new FenceAgent(workingDirectory, run.resolve("fence-agent"), metadataParser);
+        this.command = new StonithCommand(workingDirectory, runDirectory.resolve("stonith"));
+        this.script = new FenceScript(workingDirectory, runDirectory.resolve("fence"));
+        this.agent =
+                new FenceAgent(
+                        workingDirectory, runDirectory.resolve("fence-agent"), metadataParser);
     }
 
     private Optional<FenceMethod> method() {
@@ -86,76 +88,81 @@ public final class Fencer implements AutoCloseable {
     }
 
     /** Starts a fencing attempt; the result goes to the engine. */
-    public void reset(Action.Fence action) {
+    public void fence(Action.Fence action) {
         Optional<FenceMethod> method = method();
         if (method.isEmpty()) {
             // A reload has removed the device in the meantime.
-            answer(action, new FenceResult(Verdict.BAD, "no fence device is configured"));
+            reportResult(action, new FenceResult(Verdict.BAD, "no fence device is configured"));
             return;
         }
         switch (method.get()) {
             case FenceMethod.Stonith stonith ->
-                    command.reset(
+                    command.fence(
                             action.attempt(),
                             device(stonith),
                             action.node(),
                             context.environment().forResources(),
                             action.limit(),
-                            result -> answer(action, result));
-            case FenceMethod.Command own ->
+                            result -> reportResult(action, result));
+            case FenceMethod.Command fenceCommand ->
                     script.fence(
                             action.attempt(),
-                            Path.of(own.path()),
+                            Path.of(fenceCommand.path()),
                             action.node(),
                             action.reason(),
                             context.environment().forResources(),
                             action.limit(),
-                            result -> answer(action, result));
-            case FenceMethod.Agents agents -> fence(agents, action);
+                            result -> reportResult(action, result));
+            case FenceMethod.Agents agents -> fenceWithAgent(agents, action);
         }
     }
 
-    private void fence(FenceMethod.Agents agents, Action.Fence action) {
+    private void fenceWithAgent(FenceMethod.Agents agents, Action.Fence action) {
         request(agents, action.node(), action.limit())
                 .ifPresentOrElse(
-                        it -> agent.fence(action.attempt(), it, result -> answer(action, result)),
-                        () -> answer(action, noAgent(action.node())));
+                        it ->
+                                agent.fence(
+                                        action.attempt(),
+                                        it,
+                                        result -> reportResult(action, result)),
+                        () -> reportResult(action, noAgent(action.node())));
     }
 
-    private void answer(Action.Fence action, FenceResult result) {
+    private void reportResult(Action.Fence action, FenceResult result) {
         if (result.verdict() == Verdict.OK) {
             context.log(Notice.Level.INFO, "node %s now reset.".formatted(action.node()));
         }
         context.loop()
-                .later(engine -> engine.fenceFinished(context.now(), action.attempt(), result));
+                .postAsync(
+                        engine -> engine.onFenceFinished(context.now(), action.attempt(), result));
     }
 
-    public void end(FenceId attempt) {
-        command.end(attempt);
-        script.end(attempt);
-        agent.end(attempt);
+    public void cancel(FenceId attempt) {
+        command.cancel(attempt);
+        script.cancel(attempt);
+        agent.cancel(attempt);
     }
 
     // ---- device tests ----
 
     /** Tests the device, if there is one, now and every hour; called again after a change. */
-    public void watch() {
-        checks.ifPresent(Thread::interrupt);
+    public void startMonitoring() {
+        monitorThread.ifPresent(Thread::interrupt);
         lastError.set("");
         reportedOff.clear();
-        checks =
+        monitorThread =
                 method().map(
-                                known ->
+                                method ->
                                         Thread.ofPlatform()
                                                 .daemon()
-                                                .start(() -> checkPeriodically(known)));
+                                                .start(() -> checkPeriodically(method)));
     }
 
     private void checkPeriodically(FenceMethod device) {
         try {
             while (true) {
                 check(device);
-                Thread.sleep(CHECK_EVERY);
+                Thread.sleep(CHECK_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -166,7 +173,8 @@ public final class Fencer implements AutoCloseable {
         if (method instanceof FenceMethod.Stonith(String type, _, _)) {
             context.log(Notice.Level.INFO, "Checking status of STONITH device [" + type + "]");
         }
-        testDevice(method, peers(method), CHECK_LIMIT, result -> checked(method, result));
+        testDevice(
+                method, peers(method), CHECK_TIMEOUT, result -> recordTestResult(method, result));
     }
 
     /** The nodes that have a device of their own, without this one. */
@@ -185,15 +193,16 @@ public final class Fencer implements AutoCloseable {
             Consumer<FenceResult> whenDone) {
         switch (method) {
             case FenceMethod.Stonith stonith ->
-                    command.status(
+                    command.testDevice(
                             device(stonith), context.environment().forResources(), limit, whenDone);
-            case FenceMethod.Command own -> whenDone.accept(FenceScript.check(Path.of(own.path())));
-            case FenceMethod.Agents agents -> monitor(agents, nodes, limit, whenDone);
+            case FenceMethod.Command fenceCommand ->
+                    whenDone.accept(FenceScript.check(Path.of(fenceCommand.path())));
+            case FenceMethod.Agents agents -> testAgents(agents, nodes, limit, whenDone);
         }
     }
 
     /** Checks one device after the other, up to the first that fails. */
-    private void monitor(
+    private void testAgents(
             FenceMethod.Agents agents,
             List<NodeName> nodes,
             Duration limit,
@@ -206,7 +215,7 @@ public final class Fencer implements AutoCloseable {
         Consumer<FenceResult> next =
                 result -> {
                     context.loop()
-                            .later(
+                            .postAsync(
                                     engine ->
                                             recordPower(
                                                     node, result, engine.status(context.now())));
@@ -216,7 +225,7 @@ public final class Fencer implements AutoCloseable {
                     } else if (nodes.size() == 1) {
                         whenDone.accept(result);
                     } else {
-                        monitor(agents, nodes.subList(1, nodes.size()), limit, whenDone);
+                        testAgents(agents, nodes.subList(1, nodes.size()), limit, whenDone);
                     }
                 };
         request(agents, node, limit)
@@ -235,7 +244,7 @@ public final class Fencer implements AutoCloseable {
         }
     }
 
-    private void checked(FenceMethod method, FenceResult result) {
+    private void recordTestResult(FenceMethod method, FenceResult result) {
         lastError.set(result.verdict() == Verdict.OK ? "" : result.reason());
         if (result.verdict() != Verdict.OK) {
             Log.write(new Notice(Notice.Level.ERROR, errorLine(method), result.reason()));
@@ -270,7 +279,9 @@ public final class Fencer implements AutoCloseable {
                 result ->
                         reply.accept(
                                 ControlAnswer.Ok.of(
-                                        command, answers(method.get(), result), allowed)));
+                                        command,
+                                        describeTestResult(method.get(), result),
+                                        allowed)));
     }
 
     /** Describes the command without its parameters, which may contain a password. */
@@ -279,9 +290,9 @@ public final class Fencer implements AutoCloseable {
             case FenceMethod.Stonith(String type, Optional<String> file, _) ->
                     "stonith -t %s -F %s -T reset %s"
                             .formatted(type, file.orElse("PARAMETERS-OF-HA.CF"), node);
-            case FenceMethod.Command own ->
+            case FenceMethod.Command fenceCommand ->
                     "%s %s REASON, timeout %d s"
-                            .formatted(own.path(), node, own.limit().toSeconds());
+                            .formatted(fenceCommand.path(), node, fenceCommand.limit().toSeconds());
             case FenceMethod.Agents agents ->
                     "%s, timeout %d s"
                             .formatted(
@@ -292,7 +303,7 @@ public final class Fencer implements AutoCloseable {
         };
     }
 
-    private static String answers(FenceMethod method, FenceResult result) {
+    private static String describeTestResult(FenceMethod method, FenceResult result) {
         if (result.verdict() != Verdict.OK) {
             return "device      " + result.reason();
         }
@@ -307,7 +318,7 @@ public final class Fencer implements AutoCloseable {
 
     /** The row for {@code ha status}; empty without a device. */
     public Optional<StatusDocument.Helper> view(List<Status.Fence> pending, List<Peer> peers) {
-        return method().map(known -> view(known, pending, peers));
+        return method().map(method -> view(method, pending, peers));
     }
 
     private StatusDocument.Helper view(
@@ -315,17 +326,17 @@ public final class Fencer implements AutoCloseable {
         String name = method.name();
         if (!pending.isEmpty()) {
             String nodes = pending.stream().map(it -> it.node().text()).collect(joining(", "));
-            String how = pending.stream().map(Fencer::explanation).collect(joining("; "));
-            return new StatusDocument.Helper(name, HelperStatus.resetting(nodes), how, true);
+            String details = pending.stream().map(Fencer::describePending).collect(joining("; "));
+            return new StatusDocument.Helper(name, HelperStatus.resetting(nodes), details, true);
         }
-        Optional<String> distrust = refusal(method).or(() -> wrongMachine(peers));
-        if (distrust.isPresent()) {
-            return new StatusDocument.Helper(name, HelperStatus.UNSAFE, distrust.get(), true);
+        Optional<String> unsafeReason = refusal(method).or(() -> wrongMachineWarning(peers));
+        if (unsafeReason.isPresent()) {
+            return new StatusDocument.Helper(name, HelperStatus.UNSAFE, unsafeReason.get(), true);
         }
-        String wrong = lastError.get();
-        return wrong.isEmpty()
+        String error = lastError.get();
+        return error.isEmpty()
                 ? new StatusDocument.Helper(name, HelperStatus.READY, "", false)
-                : new StatusDocument.Helper(name, HelperStatus.NOT_OPERATIONAL, wrong, true);
+                : new StatusDocument.Helper(name, HelperStatus.NOT_OPERATIONAL, error, true);
     }
 
     private Optional<String> refusal(FenceMethod method) {
@@ -338,7 +349,7 @@ public final class Fencer implements AutoCloseable {
     }
 
     /** A daemon that keeps sending heartbeats does not run on the machine that is off. */
-    private Optional<String> wrongMachine(List<Peer> peers) {
+    private Optional<String> wrongMachineWarning(List<Peer> peers) {
         for (Peer node : peers) {
             OffReport report = reportedOff.get(node.name());
             if (report == null || !report.generation().equals(node.generation())) {
@@ -349,7 +360,8 @@ public final class Fencer implements AutoCloseable {
                     context.now()
                             .since(report.at())
                             .minus(context.configuration().timing().deadtime());
-            if (node.heard() && context.now().since(node.lastStatus()).compareTo(since) < 0) {
+            if (node.hasBeenSeen()
+                    && context.now().since(node.lastHeartbeatAt()).compareTo(since) < 0) {
                 return Optional.of(
                         "it reports %s as off, but that node is running; correct plug= or ip="
                                 .formatted(node.name()));
@@ -358,16 +370,16 @@ public final class Fencer implements AutoCloseable {
         return Optional.empty();
     }
 
-    private static String explanation(Status.Fence reset) {
+    private static String describePending(Status.Fence fence) {
         return "%s; takeover is blocked. If %s is definitely off: ha fence-confirm %s"
-                .formatted(PendingFence.of(reset).describe(), reset.node(), reset.node());
+                .formatted(PendingFence.of(fence).describe(), fence.node(), fence.node());
     }
 
     @Override
     public void close() {
-        checks.ifPresent(Thread::interrupt);
-        command.endAll();
-        script.endAll();
-        agent.endAll();
+        monitorThread.ifPresent(Thread::interrupt);
+        command.cancelAll();
+        script.cancelAll();
+        agent.cancelAll();
     }
 }

@@ -31,7 +31,7 @@ public final class Reboot {
     }
 
     /** Blocks until the command exits; a return means that the host has not rebooted yet. */
-    public Outcome now(String why) {
+    public Outcome rebootNow(String reason) {
         try {
             CommandLine line = new CommandLine("/bin/sh");
             line.addArguments(new String[] {"-c", command + " >/dev/null 2>&1"}, false);
@@ -39,7 +39,7 @@ public final class Reboot {
                     ProcessLauncher.run(
                             line,
                             Path.of("/"),
-                            Map.of("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", "HA_REASON", why),
+                            Map.of("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", "HA_REASON", reason),
                             new CompletableFuture<>());
             return code == 0
                     ? new Outcome.Done()

@@ -22,10 +22,10 @@ public final class StonithCommand {
             List.of(Path.of("/usr/sbin/stonith"), Path.of("/sbin/stonith"));
 
     /** Its exit code for a node that the device does not control. */
-    private static final int NOT_ITS_HOST = 4;
+    private static final int BAD_HOST_EXIT_CODE = 4;
 
     /** By exit code; 0 is success. */
-    private static final List<String> MEANINGS =
+    private static final List<String> EXIT_CODE_TEXTS =
             List.of(
                     "success",
                     "the device's configuration is wrong",
@@ -57,19 +57,19 @@ public final class StonithCommand {
      * First kills any commands that a killed daemon left running in this directory.
      *
      * @param workingDirectory of the device's scripts
-     * @param folder a private directory for parameters and output
+     * @param directory a private directory for parameters and output
      */
-    public StonithCommand(Path workingDirectory, Path folder) {
-        this(workingDirectory, folder, PATHS);
+    public StonithCommand(Path workingDirectory, Path directory) {
+        this(workingDirectory, directory, PATHS);
     }
 
-    StonithCommand(Path workingDirectory, Path folder, List<Path> paths) {
+    StonithCommand(Path workingDirectory, Path directory, List<Path> paths) {
         this.paths = paths;
-        this.runner = new FenceRunner(workingDirectory, folder);
+        this.runner = new FenceRunner(workingDirectory, directory);
     }
 
     /** Returns at once; the answer comes exactly once, on another thread. */
-    public void reset(
+    public void fence(
             FenceId attempt,
             Device device,
             NodeName node,
@@ -77,32 +77,32 @@ public final class StonithCommand {
             Duration limit,
             Consumer<FenceResult> whenDone) {
         run(
-                runner.begin(attempt),
+                runner.beginAttempt(attempt),
                 device,
                 List.of("-T", "reset", node.text()),
                 environment,
                 limit,
-                runner.ended(attempt, result -> whenDone.accept(toResult(result))));
+                runner.withCleanup(attempt, result -> whenDone.accept(toResult(result))));
     }
 
     /** Tests whether the device is reachable. */
-    public void status(
+    public void testDevice(
             Device device,
             Map<String, String> environment,
             Duration limit,
             Consumer<FenceResult> whenDone) {
         Consumer<ScriptResult> done = result -> whenDone.accept(toResult(result));
-        run(runner.next(), device, List.of("-S"), environment, limit, done);
+        run(runner.nextJobId(), device, List.of("-S"), environment, limit, done);
     }
 
     /** Cancels a running attempt; its result is still delivered. */
-    public void end(FenceId attempt) {
-        runner.end(attempt);
+    public void cancel(FenceId attempt) {
+        runner.cancel(attempt);
     }
 
     /** Cancels all running attempts. */
-    public void endAll() {
-        runner.endAll();
+    public void cancelAll() {
+        runner.cancelAll();
     }
 
     private void run(
@@ -153,14 +153,14 @@ public final class StonithCommand {
             return new FenceResult(Verdict.OK, "");
         }
         int code = result.exitCode();
-        boolean known = code < MEANINGS.size() && !result.timedOut();
-        String meaning = known ? MEANINGS.get(code) : "stonith exited with code " + code;
+        boolean known = code < EXIT_CODE_TEXTS.size() && !result.timedOut();
+        String meaning = known ? EXIT_CODE_TEXTS.get(code) : "stonith exited with code " + code;
         String reason =
                 result.errorLine().isEmpty()
                         ? meaning
                         : result.timedOut()
                                 ? result.errorLine()
                                 : meaning + ": " + result.errorLine();
-        return new FenceResult(code == NOT_ITS_HOST ? Verdict.BAD_HOST : Verdict.BAD, reason);
+        return new FenceResult(code == BAD_HOST_EXIT_CODE ? Verdict.BAD_HOST : Verdict.BAD, reason);
     }
 }

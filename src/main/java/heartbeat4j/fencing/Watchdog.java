@@ -54,21 +54,21 @@ public final class Watchdog {
     /** The "magic close" character: written before closing, it disarms the device. */
     private static final byte DISARM = 'V';
 
-    /** Between the timeout and deadtime. */
+    /** The minimum difference between the watchdog timeout and deadtime. */
     private static final Duration MARGIN = Duration.ofMillis(10);
 
     private static final MethodHandle OPEN =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "open",
                     FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
                     Linker.Option.firstVariadicArg(2));
     private static final MethodHandle IOCTL =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "ioctl",
                     FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
                     Linker.Option.firstVariadicArg(2));
     private static final MethodHandle WRITE =
-            NativeCalls.capturing("write", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
+            NativeCalls.bindWithErrno("write", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
 
     private final String device;
     private final int descriptor;
@@ -98,16 +98,12 @@ public final class Watchdog {
         /** The machine is reset when it was not fed for this long. */
         record Set(int seconds) implements Limit {}
 
-        /**
-         * The device neither accepts a timeout nor reports its own.
-         *
-         * @param reason why
-         */
+        /** The device neither accepts a timeout nor reports its own. */
         record Unchanged(String reason) implements Limit {}
     }
 
     public static Opened open(String device) {
-        return open(device, Watchdog::flags, Path.of("/sys"));
+        return open(device, Watchdog::readFlags, Path.of("/sys"));
     }
 
     /** As above, with the sources of the driver's properties, which tests replace. */
@@ -115,7 +111,7 @@ public final class Watchdog {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment path = arena.allocateFrom(device);
             long descriptor =
-                    NativeCalls.checked(
+                    NativeCalls.callChecked(
                             errno ->
                                     (int)
                                             OPEN.invokeExact(
@@ -126,19 +122,20 @@ public final class Watchdog {
             return new Opened.Armed(
                     new Watchdog(device, (int) descriptor, findDefect(device, flags, sysfs)));
         } catch (NativeCallException e) {
-            return new Opened.Failed(notOpened(e));
+            return new Opened.Failed(describeOpenFailure(e));
         }
     }
 
     /** This query does not restart the timer. */
-    private static int flags(int descriptor) {
+    private static int readFlags(int descriptor) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment info = arena.allocate(JAVA_INT, INFO_INTS);
-            NativeCalls.checked(
+            NativeCalls.callChecked(
                     errno -> (int) IOCTL.invokeExact(errno, descriptor, WDIOC_GETSUPPORT, info));
             return info.get(JAVA_INT, 0);
         } catch (NativeCallException e) {
-            // ENOTTY: a rehearsal's pipe, or another file, which limit() reports.
+            // ENOTTY means a named pipe that stands in for the device, or another kind of file,
+            // which setTimeout() reports.
             return e.errno() == NativeCallException.ENOTTY ? WDIOF_MAGICCLOSE : 0;
         }
     }
@@ -175,7 +172,7 @@ public final class Watchdog {
         return defect;
     }
 
-    private static String notOpened(NativeCallException cause) {
+    private static String describeOpenFailure(NativeCallException cause) {
         String fix =
                 switch (cause.errno()) {
                     case NativeCallException.EBUSY ->
@@ -193,33 +190,33 @@ public final class Watchdog {
      * this node dead, if possible even when they missed its last heartbeat. Where whole seconds
      * would leave a healthy daemon too little time, it expires just after deadtime.
      */
-    public static int secondsFor(Duration keepalive, Duration deadtime) {
-        long leastMillis = Math.max(keepalive.toMillis() * 3, deadtime.toMillis()) / 2;
+    public static int timeoutSecondsFor(Duration keepalive, Duration deadtime) {
+        long minMillis = Math.max(keepalive.toMillis() * 3, deadtime.toMillis()) / 2;
         for (int missed = 1; missed >= 0; missed--) {
             long seconds =
-                    deadtime.minus(Durations.times(keepalive, missed)).minus(MARGIN).toSeconds();
-            if (seconds * 1000 >= leastMillis) {
+                    deadtime.minus(Durations.multiply(keepalive, missed)).minus(MARGIN).toSeconds();
+            if (seconds * 1000 >= minMillis) {
                 return Math.toIntExact(seconds);
             }
         }
-        return secondsAbove(deadtime);
+        return timeoutSecondsAbove(deadtime);
     }
 
     /** The shortest timeout that is longer than that time. */
-    public static int secondsAbove(Duration time) {
+    public static int timeoutSecondsAbove(Duration time) {
         return Math.toIntExact(time.plus(MARGIN).plusSeconds(1).minusNanos(1).toSeconds());
     }
 
     /** Requests a timeout, which also feeds the device. It may choose or keep another one. */
-    public Limit limit(int seconds) {
+    public Limit setTimeout(int seconds) {
         if (isPipe()) {
             byte[] line = ("T" + seconds + "\n").getBytes(StandardCharsets.US_ASCII);
-            return write(line) instanceof Outcome.Failed(String why)
-                    ? new Limit.Unchanged(why)
+            return write(line) instanceof Outcome.Failed(String reason)
+                    ? new Limit.Unchanged(reason)
                     : new Limit.Set(seconds);
         }
-        Limit set = timeout(WDIOC_SETTIMEOUT, seconds);
-        return set instanceof Limit.Set ? set : timeout(WDIOC_GETTIMEOUT, 0);
+        Limit set = timeoutIoctl(WDIOC_SETTIMEOUT, seconds);
+        return set instanceof Limit.Set ? set : timeoutIoctl(WDIOC_GETTIMEOUT, 0);
     }
 
     private boolean isPipe() {
@@ -230,10 +227,10 @@ public final class Watchdog {
         }
     }
 
-    private Limit timeout(long request, int value) {
+    private Limit timeoutIoctl(long request, int value) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment seconds = arena.allocateFrom(JAVA_INT, value);
-            NativeCalls.checked(
+            NativeCalls.callChecked(
                     errno -> (int) IOCTL.invokeExact(errno, descriptor, request, seconds));
             return new Limit.Set(seconds.get(JAVA_INT, 0));
         } catch (NativeCallException e) {
@@ -252,29 +249,29 @@ public final class Watchdog {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, values);
             long written =
-                    NativeCalls.checked(
+                    NativeCalls.callChecked(
                             errno ->
                                     (long)
                                             WRITE.invokeExact(
                                                     errno, descriptor, bytes, bytes.byteSize()));
             return written == values.length
                     ? new Outcome.Done()
-                    : failed("write to", "short write");
+                    : failure("write to", "short write");
         } catch (NativeCallException e) {
-            return failed("write to", e.getMessage());
+            return failure("write to", e.getMessage());
         }
     }
 
-    private Outcome failed(String what, String cause) {
+    private Outcome failure(String operation, String cause) {
         return new Outcome.Failed(
-                "cannot %s watchdog device %s: %s".formatted(what, device, cause));
+                "cannot %s watchdog device %s: %s".formatted(operation, device, cause));
     }
 
     /** Disarms and closes the device; a driver with nowayout stays armed. */
     public Outcome disarm() {
-        Outcome told = write(DISARM);
+        Outcome magicClose = write(DISARM);
         Outcome closed = close();
-        return told instanceof Outcome.Failed ? told : closed;
+        return magicClose instanceof Outcome.Failed ? magicClose : closed;
     }
 
     /** Closes the device without disarming: it resets the host unless it is reopened in time. */
@@ -283,7 +280,7 @@ public final class Watchdog {
             Libc.close(descriptor);
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return failed("close", e.getMessage());
+            return failure("close", e.getMessage());
         }
     }
 }

@@ -19,9 +19,9 @@ final class WatchdogFeeder {
     private int actualSeconds;
 
     /** Continues with a device that is already open, if there is one. */
-    WatchdogFeeder(Supplier<Moment> clock, Optional<Watchdog> open) {
+    WatchdogFeeder(Supplier<Moment> clock, Optional<Watchdog> openWatchdog) {
         this.clock = clock;
-        this.watchdog = open;
+        this.watchdog = openWatchdog;
     }
 
     Optional<Watchdog> watchdog() {
@@ -30,13 +30,13 @@ final class WatchdogFeeder {
 
     /** Returns empty when the deadline has passed. */
     Optional<Event.WatchdogReport> feed(String device, Action.FeedWatchdog feed) {
-        if (clock.get().reached(feed.deadline())) {
+        if (clock.get().hasReached(feed.deadline())) {
             return Optional.empty();
         }
         Optional<Event.WatchdogReport> report = Optional.empty();
         while (report.isEmpty()) {
             report = nextCall(device, feed.timeoutSeconds());
-            if (clock.get().reached(feed.deadline())) {
+            if (clock.get().hasReached(feed.deadline())) {
                 // The call may have been late and used up the one extra timeout that peers allow
                 // for. Closing now keeps a later kill of the daemon from adding another.
                 close();
@@ -54,13 +54,13 @@ final class WatchdogFeeder {
         if (requestedSeconds != seconds) {
             return setTimeout(watchdog.get(), seconds);
         }
-        if (watchdog.get().feed() instanceof Outcome.Failed(String why)) {
+        if (watchdog.get().feed() instanceof Outcome.Failed(String reason)) {
             close();
-            return failed(why);
+            return failureReport(reason);
         }
         Optional<String> defect = watchdog.get().defect();
         if (defect.isPresent()) {
-            return failed(defect.get());
+            return failureReport(defect.get());
         }
         return Optional.of(new Event.WatchdogFed(seconds, actualSeconds));
     }
@@ -71,30 +71,30 @@ final class WatchdogFeeder {
                 watchdog = Optional.of(opened);
                 yield Optional.empty();
             }
-            case Watchdog.Opened.Failed(String why) ->
-                    failed("cannot open %s: %s".formatted(device, why));
+            case Watchdog.Opened.Failed(String reason) ->
+                    failureReport("cannot open %s: %s".formatted(device, reason));
         };
     }
 
-    private Optional<Event.WatchdogReport> setTimeout(Watchdog open, int seconds) {
-        return switch (open.limit(seconds)) {
+    private Optional<Event.WatchdogReport> setTimeout(Watchdog openWatchdog, int seconds) {
+        return switch (openWatchdog.setTimeout(seconds)) {
             case Watchdog.Limit.Set(int actual) -> {
                 requestedSeconds = seconds;
                 actualSeconds = actual;
                 yield Optional.empty();
             }
-            case Watchdog.Limit.Unchanged(String why) -> {
+            case Watchdog.Limit.Unchanged(String reason) -> {
                 // Its timer may be running all the same.
-                if (open.feed() instanceof Outcome.Failed) {
+                if (openWatchdog.feed() instanceof Outcome.Failed) {
                     close();
                 }
-                yield failed(why);
+                yield failureReport(reason);
             }
         };
     }
 
-    private static Optional<Event.WatchdogReport> failed(String why) {
-        return Optional.of(new Event.WatchdogFailed(why));
+    private static Optional<Event.WatchdogReport> failureReport(String reason) {
+        return Optional.of(new Event.WatchdogFailed(reason));
     }
 
     private void close() {

@@ -34,11 +34,11 @@ public final class WatchdogManager {
     private Optional<WatchdogFeeder> feeder = Optional.empty();
 
     private String device = "";
-    private String reason = "";
+    private String statusDetail = "";
     private boolean timeoutDue;
     private int timeoutSeconds;
     private Moment feedOverdueAt = Moment.LONG_AGO;
-    private boolean starved;
+    private boolean feedingStopped;
     private boolean keptArmed;
 
     public WatchdogManager(DaemonContext context, SystemdNotifier systemd) {
@@ -52,7 +52,7 @@ public final class WatchdogManager {
         if (configuration.quorum().selfFence()) {
             // Not opened here: that would feed a device which is about to reset this machine.
             if (!configuration.quorum().witnesses().contains(configuration.self())) {
-                feeder();
+                ensureFeeder();
             }
             return;
         }
@@ -64,21 +64,22 @@ public final class WatchdogManager {
             case Watchdog.Opened.Armed(Watchdog armed) -> {
                 watchdog = Optional.of(armed);
                 context.log(Level.INFO, "Using watchdog device: " + device);
-                armed.defect().ifPresent(why -> context.log(Level.ERROR, "The watchdog " + why));
+                armed.defect()
+                        .ifPresent(cause -> context.log(Level.ERROR, "The watchdog " + cause));
                 // The rest of the start gets more time; the first heartbeat sets the real timeout.
-                armed.limit(Watchdog.secondsAbove(configuration.timing().deadtime()));
+                armed.setTimeout(Watchdog.timeoutSecondsAbove(configuration.timing().deadtime()));
                 timeoutDue = true;
             }
-            case Watchdog.Opened.Failed(String why) ->
-                    disable("Cannot open watchdog device: " + device, why);
+            case Watchdog.Opened.Failed(String cause) ->
+                    disable("Cannot open watchdog device: " + device, cause);
         }
     }
 
-    private void disable(String line, String why) {
-        Log.write(new Notice(Level.ERROR, line, why));
+    private void disable(String line, String cause) {
+        Log.write(new Notice(Level.ERROR, line, cause));
         watchdog = Optional.empty();
-        reason = why;
-        systemd.outlast(Duration.ZERO);
+        statusDetail = cause;
+        systemd.setDeviceTimeout(Duration.ZERO);
     }
 
     public boolean isOpen() {
@@ -86,21 +87,21 @@ public final class WatchdogManager {
     }
 
     /** Sets the timeout again after a reload, which may have changed deadtime. */
-    public void changed() {
+    public void onConfigurationChanged() {
         timeoutDue = true;
         feed();
     }
 
     /** Stops feeding the device, so that it resets this host. */
     public void stopFeeding() {
-        starved = true;
+        feedingStopped = true;
     }
 
     // ---- fed with each heartbeat ----
 
     /** Called when the event loop has sent a heartbeat. */
     public void feed() {
-        if (starved || watchdog.isEmpty()) {
+        if (feedingStopped || watchdog.isEmpty()) {
             return;
         }
         Watchdog armed = watchdog.get();
@@ -108,17 +109,19 @@ public final class WatchdogManager {
             timeoutDue = false;
             setTimeout(armed, context.configuration().timing());
         }
-        if (armed.feed() instanceof Outcome.Failed(String why)) {
-            disable("Watchdog write failure: closing " + device + "!", why);
+        if (armed.feed() instanceof Outcome.Failed(String cause)) {
+            disable("Watchdog write failure: closing " + device + "!", cause);
             logFailure(armed.close());
         }
     }
 
     private void setTimeout(Watchdog armed, Timing timing) {
-        switch (armed.limit(Watchdog.secondsFor(timing.keepalive(), timing.deadtime()))) {
+        switch (armed.setTimeout(
+                Watchdog.timeoutSecondsFor(timing.keepalive(), timing.deadtime()))) {
             case Watchdog.Limit.Set(int seconds) -> {
-                reason = "resets this machine %d s after its last heartbeat".formatted(seconds);
-                timeoutSet(seconds);
+                statusDetail =
+                        "resets this machine %d s after its last heartbeat".formatted(seconds);
+                recordTimeout(seconds);
                 if (Duration.ofSeconds(seconds).compareTo(timing.deadtime()) >= 0) {
                     context.log(
                             Level.WARN,
@@ -126,26 +129,26 @@ public final class WatchdogManager {
                                     + " resources before this node is reset; raise deadtime");
                 }
             }
-            case Watchdog.Limit.Unchanged(String why) -> {
-                reason = "uses its own timeout: " + why;
-                systemd.outlast(timing.deadtime());
+            case Watchdog.Limit.Unchanged(String cause) -> {
+                statusDetail = "uses its own timeout: " + cause;
+                systemd.setDeviceTimeout(timing.deadtime());
                 context.log(
                         Level.WARN,
                         "WDIOC_SETTIMEOUT: the watchdog %s keeps its own timeout: %s"
-                                .formatted(device, why));
+                                .formatted(device, cause));
             }
         }
     }
 
-    private void timeoutSet(int seconds) {
+    private void recordTimeout(int seconds) {
         timeoutSeconds = seconds;
-        systemd.outlast(Duration.ofSeconds(seconds));
+        systemd.setDeviceTimeout(Duration.ofSeconds(seconds));
         context.log(Level.INFO, "Set watchdog timer to %d seconds.".formatted(seconds));
     }
 
     // ---- self-fencing ----
 
-    private WatchdogFeeder feeder() {
+    private WatchdogFeeder ensureFeeder() {
         if (feeder.isEmpty()) {
             feeder = Optional.of(new WatchdogFeeder(context::now, watchdog));
             watchdog = Optional.empty();
@@ -159,37 +162,38 @@ public final class WatchdogManager {
     }
 
     /** Returns empty when the device was not fed. */
-    public Optional<Event.WatchdogReport> selfFence(Action.FeedWatchdog feed) {
-        WatchdogFeeder current = feeder();
+    public Optional<Event.WatchdogReport> feedForSelfFence(Action.FeedWatchdog feed) {
+        WatchdogFeeder current = ensureFeeder();
         Optional<Event.WatchdogReport> report =
-                starved ? Optional.empty() : current.feed(device, feed);
-        report.ifPresent(this::reported);
+                feedingStopped ? Optional.empty() : current.feed(device, feed);
+        report.ifPresent(this::recordReport);
         return report;
     }
 
-    private void reported(Event.WatchdogReport report) {
+    private void recordReport(Event.WatchdogReport report) {
         switch (report) {
             case Event.WatchdogFed(_, int seconds) -> {
-                feedOverdueAt = context.now().plus(Durations.part(Duration.ofSeconds(seconds), 2));
+                feedOverdueAt =
+                        context.now().plus(Durations.divide(Duration.ofSeconds(seconds), 2));
                 if (seconds != timeoutSeconds) {
-                    timeoutSet(seconds);
+                    recordTimeout(seconds);
                 }
             }
             case Event.WatchdogFailed _ -> {
                 timeoutSeconds = 0;
-                systemd.outlast(Duration.ZERO);
+                systemd.setDeviceTimeout(Duration.ZERO);
             }
         }
     }
 
     /** The directive was removed: the device is fed with each heartbeat from now on. */
     public void endSelfFence() {
-        watchdog = feeder().watchdog();
+        watchdog = ensureFeeder().watchdog();
         feeder = Optional.empty();
         if (watchdog.isEmpty()) {
             open();
         }
-        changed();
+        onConfigurationChanged();
     }
 
     /** The daemon ends while groups may be running. */
@@ -209,45 +213,47 @@ public final class WatchdogManager {
     }
 
     private void logFailure(Outcome outcome) {
-        if (outcome instanceof Outcome.Failed(String why)) {
-            context.log(Level.ERROR, why);
+        if (outcome instanceof Outcome.Failed(String cause)) {
+            context.log(Level.ERROR, cause);
         }
     }
 
     /**
      * The row for {@code ha status}; empty when no watchdog is needed.
      *
-     * @param unarmed why the core does not accept the device for self-fencing
+     * @param unarmedReason why the core does not accept the device for self-fencing
      */
-    public Optional<StatusDocument.Helper> view(Optional<String> unarmed) {
+    public Optional<StatusDocument.Helper> view(Optional<String> unarmedReason) {
         if (device.isEmpty()) {
             return Optional.empty();
         }
         Optional<String> defect = watchdog.flatMap(Watchdog::defect);
         if (defect.isPresent()) {
-            return line(HelperStatus.NOT_ARMED, defect.get(), true);
+            return statusRow(HelperStatus.NOT_ARMED, defect.get(), true);
         }
         if (feeder.isEmpty()) {
-            return line(
+            return statusRow(
                     watchdog.isPresent() ? HelperStatus.ARMED : HelperStatus.NOT_USED,
-                    reason,
+                    statusDetail,
                     watchdog.isEmpty());
         }
-        if (unarmed.isPresent()) {
-            return line(HelperStatus.NOT_ARMED, unarmed.get(), true);
+        if (unarmedReason.isPresent()) {
+            return statusRow(HelperStatus.NOT_ARMED, unarmedReason.get(), true);
         }
-        return context.now().reached(feedOverdueAt)
-                ? line(
+        return context.now().hasReached(feedOverdueAt)
+                ? statusRow(
                         HelperStatus.NOT_FED,
                         "groups run here without the votes of a majority",
                         true)
-                : line(
+                : statusRow(
                         HelperStatus.ARMED,
                         "self_fence, timeout %d s".formatted(timeoutSeconds),
                         false);
     }
 
-    private Optional<StatusDocument.Helper> line(HelperStatus state, String detail, boolean bad) {
-        return Optional.of(new StatusDocument.Helper("watchdog " + device, state, detail, bad));
+    private Optional<StatusDocument.Helper> statusRow(
+            HelperStatus state, String detail, boolean attention) {
+        return Optional.of(
+                new StatusDocument.Helper("watchdog " + device, state, detail, attention));
     }
 }

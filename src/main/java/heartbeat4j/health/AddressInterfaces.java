@@ -27,19 +27,19 @@ import java.util.function.Predicate;
  * ha.cf. Used on the event loop's thread.
  */
 final class AddressInterfaces {
-    private final KnownInterfaces known;
+    private final KnownInterfaces knownInterfaces;
     private final Predicate<String> emptyBridge;
 
     /** The interface index found for each address that names none; bounded by haresources. */
-    private final Map<AddressResource, Integer> places = new LinkedHashMap<>();
+    private final Map<AddressResource, Integer> interfaceIndexes = new LinkedHashMap<>();
 
     /**
      * Starts with no interface known.
      *
      * @param emptyBridge whether the bridge of that name has no ports
      */
-    AddressInterfaces(KnownInterfaces known, Predicate<String> emptyBridge) {
-        this.known = known;
+    AddressInterfaces(KnownInterfaces knownInterfaces, Predicate<String> emptyBridge) {
+        this.knownInterfaces = knownInterfaces;
         this.emptyBridge = emptyBridge;
     }
 
@@ -63,30 +63,35 @@ final class AddressInterfaces {
      * Records the lookup results. An address stays assigned to an interface without carrier,
      * although the remaining routes may now point to another one.
      */
-    void found(Collection<AddressResource> asked, Map<AddressResource, Integer> now) {
-        places.keySet().retainAll(asked);
-        for (AddressResource address : asked) {
-            boolean kept = known(places.get(address)).filter(at -> !at.carrier()).isPresent();
-            Integer place = now.get(address);
-            if (!kept && place != null) {
-                places.put(address, place);
+    void recordLookup(Collection<AddressResource> requested, Map<AddressResource, Integer> found) {
+        interfaceIndexes.keySet().retainAll(requested);
+        for (AddressResource address : requested) {
+            boolean kept =
+                    interfaceWithIndex(interfaceIndexes.get(address))
+                            .filter(state -> !state.carrier())
+                            .isPresent();
+            Integer index = found.get(address);
+            if (!kept && index != null) {
+                interfaceIndexes.put(address, index);
             }
         }
     }
 
-    private Optional<InterfaceState> known(Integer index) {
-        return known.all().stream().filter(it -> index != null && index == it.index()).findFirst();
+    private Optional<InterfaceState> interfaceWithIndex(Integer index) {
+        return knownInterfaces.all().stream()
+                .filter(it -> index != null && index == it.index())
+                .findFirst();
     }
 
     /** One health check per existing interface, for the groups that have an address on it. */
-    List<HealthConfig.Watch> watches(List<Group> groups, HealthConfig config) {
+    List<HealthConfig.Watch> implicitChecks(List<Group> groups, HealthConfig config) {
         Map<String, Set<GroupName>> needed = new LinkedHashMap<>();
-        for (Group group : config.addressInterfaces() ? groups : List.<Group>of()) {
+        for (Group group : config.trackAddressInterfaces() ? groups : List.<Group>of()) {
             for (AddressResource address : addresses(group)) {
-                place(address)
+                interfaceOf(address)
                         .map(this::uplink)
-                        .filter(at -> !at.loopback())
-                        .map(at -> configuredName(at, config))
+                        .filter(state -> !state.loopback())
+                        .map(state -> configuredName(state, config))
                         .filter(CheckName::isValid)
                         .ifPresent(
                                 name ->
@@ -96,36 +101,48 @@ final class AddressInterfaces {
         }
         List<HealthConfig.Watch> watches = new ArrayList<>();
         needed.forEach(
-                (name, its) -> {
-                    List<GroupName> some =
-                            its.size() == groups.size() ? List.of() : List.copyOf(its);
+                (name, groupNames) -> {
+                    List<GroupName> affectedGroups =
+                            groupNames.size() == groups.size()
+                                    ? List.of()
+                                    : List.copyOf(groupNames);
                     watches.add(
                             new HealthConfig.Watch(
                                     new Probe.Interface(name),
                                     new Check(
-                                            new CheckName(name), 1, 1, OptionalInt.empty(), some)));
+                                            new CheckName(name),
+                                            1,
+                                            1,
+                                            OptionalInt.empty(),
+                                            affectedGroups)));
                 });
         return watches;
     }
 
-    private Optional<InterfaceState> place(AddressResource address) {
+    private Optional<InterfaceState> interfaceOf(AddressResource address) {
         return address.interfaceName().isPresent()
-                ? InterfaceState.named(address.interfaceName().get(), known.all())
-                : known(places.get(address));
+                ? InterfaceState.findByName(address.interfaceName().get(), knownInterfaces.all())
+                : interfaceWithIndex(interfaceIndexes.get(address));
     }
 
-    /** A bond survives the loss of a port, whereas guests keep the carrier of a bridge up. */
-    private InterfaceState uplink(InterfaceState at) {
-        return known(at.master()).filter(master -> !master.kind().equals("bridge")).orElse(at);
+    /**
+     * Returns the interface to monitor. For a port of a bond that is the bond, which survives the
+     * loss of a port. For a port of a bridge it is the port itself, because guests keep the carrier
+     * of the bridge up.
+     */
+    private InterfaceState uplink(InterfaceState state) {
+        return interfaceWithIndex(state.master())
+                .filter(master -> !master.kind().equals("bridge"))
+                .orElse(state);
     }
 
     /** The name that ha.cf uses for the interface, or else its primary name. */
-    private static String configuredName(InterfaceState at, HealthConfig config) {
+    private static String configuredName(InterfaceState state, HealthConfig config) {
         return config.watches().stream()
                 .flatMap(watch -> name(watch.probe()).stream())
-                .filter(at::isCalled)
+                .filter(state::hasName)
                 .findFirst()
-                .orElse(at.name());
+                .orElse(state.name());
     }
 
     private static Optional<String> name(Probe probe) {
@@ -136,21 +153,25 @@ final class AddressInterfaces {
      * Relaxes an implicit check so that it does not block a group which activates the interface
      * itself, by bringing it up, opening the tunnel or starting the guests on the bridge.
      */
-    HealthProbe.Result lenient(String name, HealthProbe.Result seen) {
-        boolean waits =
-                InterfaceState.named(name, known.all()).filter(this::awaitsItsGroup).isPresent();
-        return seen.good() || !waits ? seen : new HealthProbe.Result(true, seen.detail());
+    HealthProbe.Result relax(String name, HealthProbe.Result result) {
+        boolean activatedByGroup =
+                InterfaceState.findByName(name, knownInterfaces.all())
+                        .filter(this::isActivatedByGroup)
+                        .isPresent();
+        return result.healthy() || !activatedByGroup
+                ? result
+                : new HealthProbe.Result(true, result.detail());
     }
 
-    private boolean awaitsItsGroup(InterfaceState state) {
+    private boolean isActivatedByGroup(InterfaceState state) {
         return switch (state.kind()) {
             case "tun" -> true;
-            case "bridge" -> emptyBridge.test(state.name()) || neverUp(state);
-            default -> neverUp(state);
+            case "bridge" -> emptyBridge.test(state.name()) || wasNeverUp(state);
+            default -> wasNeverUp(state);
         };
     }
 
-    private boolean neverUp(InterfaceState state) {
-        return !state.up() && !known.wasUp(state);
+    private boolean wasNeverUp(InterfaceState state) {
+        return !state.up() && !knownInterfaces.wasUp(state);
     }
 }

@@ -34,18 +34,23 @@ final class FailbackWindowTimer {
     /** Replaces the window; without one nothing is reported. */
     void configure(Optional<Window> changed) {
         if (!changed.equals(window)) {
-            end();
+            stop();
             window = changed;
-            thread = changed.map(hours -> Thread.ofPlatform().daemon().start(() -> report(hours)));
+            thread =
+                    changed.map(
+                            failbackWindow ->
+                                    Thread.ofPlatform()
+                                            .daemon()
+                                            .start(() -> reportPeriodically(failbackWindow)));
         }
     }
 
-    private void report(Window hours) {
+    private void reportPeriodically(Window failbackWindow) {
         try {
             while (true) {
                 LocalTime now = clock.get();
-                listener.accept(hours.contains(now));
-                Thread.sleep(pause(hours, now));
+                listener.accept(failbackWindow.contains(now));
+                Thread.sleep(sleepTime(failbackWindow, now));
             }
         } catch (InterruptedException _) {
             // The window was replaced, or the daemon is stopping.
@@ -54,14 +59,14 @@ final class FailbackWindowTimer {
     }
 
     /** The time until the window opens or closes, at most {@link #SLEEP_MAX}. */
-    static Duration pause(Window hours, LocalTime now) {
-        LocalTime edge = hours.contains(now) ? hours.to() : hours.from();
+    static Duration sleepTime(Window failbackWindow, LocalTime now) {
+        LocalTime edge = failbackWindow.contains(now) ? failbackWindow.to() : failbackWindow.from();
         Duration left = Duration.between(now, edge);
         Duration ahead = left.isPositive() ? left : left.plusDays(1);
         return ahead.compareTo(SLEEP_MAX) < 0 ? ahead : SLEEP_MAX;
     }
 
-    void end() {
+    void stop() {
         thread.ifPresent(Thread::interrupt);
     }
 }

@@ -19,19 +19,19 @@ final class HealthCheckLoop {
     /** Receives the results, on any thread. */
     @FunctionalInterface
     interface Listener {
-        void answered(CheckName name, HealthProbe.Result answer);
+        void onResult(CheckName name, HealthProbe.Result result);
     }
 
-    private static final long NOW = -1;
+    private static final long RUNNING = -1;
 
     private final HealthProbe probe;
     private final Duration interval;
     private final Listener listener;
     private final AtomicReference<List<CheckName>> names;
-    private final AtomicReference<Optional<HealthProbe.Result>> last =
+    private final AtomicReference<Optional<HealthProbe.Result>> lastResult =
             new AtomicReference<>(Optional.empty());
     // When the next run is due, in nanoseconds since start; NOW while one is running.
-    private final AtomicLong next = new AtomicLong(NOW);
+    private final AtomicLong nextRunNanos = new AtomicLong(RUNNING);
     private final long start = System.nanoTime();
     private final Semaphore trigger = new Semaphore(0);
     private final Thread thread;
@@ -55,24 +55,25 @@ final class HealthCheckLoop {
     private void run() {
         try {
             while (true) {
-                long begun = System.nanoTime();
-                next.set(NOW);
-                HealthProbe.Result answer = answer();
-                last.set(Optional.of(answer));
-                names.get().forEach(name -> listener.answered(name, answer));
-                long rest = Math.max(0, interval.toNanos() - (System.nanoTime() - begun));
-                next.set(System.nanoTime() - start + rest);
-                boolean unused = trigger.tryAcquire(rest, TimeUnit.NANOSECONDS);
+                long runStartNanos = System.nanoTime();
+                nextRunNanos.set(RUNNING);
+                HealthProbe.Result result = runProbe();
+                lastResult.set(Optional.of(result));
+                names.get().forEach(name -> listener.onResult(name, result));
+                long remainingNanos =
+                        Math.max(0, interval.toNanos() - (System.nanoTime() - runStartNanos));
+                nextRunNanos.set(System.nanoTime() - start + remainingNanos);
+                boolean unused = trigger.tryAcquire(remainingNanos, TimeUnit.NANOSECONDS);
                 trigger.drainPermits();
             }
         } catch (InterruptedException _) {
-            // Stopped by end().
+            // The thread was interrupted by stop().
             Thread.currentThread().interrupt();
         }
     }
 
     /** An unexpected exception fails this run without ending the loop. */
-    private HealthProbe.Result answer() throws InterruptedException {
+    private HealthProbe.Result runProbe() throws InterruptedException {
         try {
             return probe.run();
         } catch (RuntimeException e) {
@@ -86,30 +87,31 @@ final class HealthCheckLoop {
     }
 
     /** Replaces the checks that share this probe; new ones get the last result immediately. */
-    void serve(List<CheckName> changed) {
+    void setCheckNames(List<CheckName> changed) {
         List<CheckName> before = names.getAndSet(List.copyOf(changed));
-        repeat(changed.stream().filter(name -> !before.contains(name)).toList());
+        reportLastResult(changed.stream().filter(name -> !before.contains(name)).toList());
     }
 
     /** Reports the last result again for all checks, after the core has lost its state. */
-    void repeat() {
-        repeat(names.get());
+    void reportLastResult() {
+        reportLastResult(names.get());
     }
 
     /** Uses a new thread, because the listener may block. */
-    private void repeat(List<CheckName> checks) {
-        last.get()
+    private void reportLastResult(List<CheckName> checks) {
+        lastResult
+                .get()
                 .filter(_ -> !checks.isEmpty())
                 .ifPresent(
-                        answer ->
+                        result ->
                                 Thread.ofPlatform()
                                         .daemon()
                                         .start(
                                                 () ->
                                                         checks.forEach(
                                                                 name ->
-                                                                        listener.answered(
-                                                                                name, answer))));
+                                                                        listener.onResult(
+                                                                                name, result))));
     }
 
     boolean serves(CheckName name) {
@@ -117,15 +119,15 @@ final class HealthCheckLoop {
     }
 
     /** The time until the next run; empty while one is running. */
-    OptionalLong nextMillis() {
-        long at = next.get();
-        return at == NOW
+    OptionalLong millisUntilNextRun() {
+        long at = nextRunNanos.get();
+        return at == RUNNING
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.max(0, (at - (System.nanoTime() - start)) / 1_000_000));
     }
 
     /** Stops the loop and kills a running script. */
-    void end() {
+    void stop() {
         thread.interrupt();
     }
 }

@@ -23,7 +23,7 @@ public final class HealthCheckScheduler {
      * An interface's state is reported when it changes and again at this interval, so that its
      * consecutive results accumulate over time as those of other checks do.
      */
-    static final Duration REPEAT = Duration.ofSeconds(1);
+    static final Duration INTERFACE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final OperatorCommands commands;
     private final Function<Probe.Interface, HealthProbe> interfaces;
@@ -51,51 +51,52 @@ public final class HealthCheckScheduler {
     /**
      * Replaces the set of checks; unchanged ones continue undisturbed.
      *
-     * @param changed environment of the next scripts
+     * @param newEnvironment environment of the next scripts
      */
-    void configure(List<HealthConfig.Watch> watches, Map<String, String> changed) {
-        environment.set(Map.copyOf(changed));
+    void configure(List<HealthConfig.Watch> watches, Map<String, String> newEnvironment) {
+        environment.set(Map.copyOf(newEnvironment));
         Map<Probe, List<CheckName>> wanted = new LinkedHashMap<>();
         for (HealthConfig.Watch watch : watches) {
             wanted.computeIfAbsent(watch.probe(), _ -> new ArrayList<>()).add(watch.check().name());
         }
         for (Probe probe : List.copyOf(loops.keySet())) {
             if (!wanted.containsKey(probe)) {
-                loops.remove(probe).end();
+                loops.remove(probe).stop();
             }
         }
         wanted.forEach(
                 (probe, names) -> {
-                    HealthCheckLoop known = loops.get(probe);
-                    if (known == null) {
-                        loops.put(probe, begin(probe, names));
+                    HealthCheckLoop loop = loops.get(probe);
+                    if (loop == null) {
+                        loops.put(probe, startLoop(probe, names));
                     } else {
-                        known.serve(names);
+                        loop.setCheckNames(names);
                     }
                 });
     }
 
-    private HealthCheckLoop begin(Probe probe, List<CheckName> names) {
+    private HealthCheckLoop startLoop(Probe probe, List<CheckName> names) {
         return switch (probe) {
             case Probe.Script script ->
-                    begin(
+                    startLoop(
                             HealthProbe.script(commands, script, environment::get),
                             script.interval(),
                             names);
             case Probe.Program program ->
-                    begin(HealthProbe.program(program), program.interval(), names);
-            case Probe.File file -> begin(HealthProbe.file(file), file.interval(), names);
-            case Probe.Interface nic -> begin(interfaces.apply(nic), REPEAT, names);
+                    startLoop(HealthProbe.program(program), program.interval(), names);
+            case Probe.File file -> startLoop(HealthProbe.file(file), file.interval(), names);
+            case Probe.Interface nic ->
+                    startLoop(interfaces.apply(nic), INTERFACE_CHECK_INTERVAL, names);
         };
     }
 
-    private HealthCheckLoop begin(
+    private HealthCheckLoop startLoop(
             HealthProbe healthProbe, Duration interval, List<CheckName> names) {
         return new HealthCheckLoop(healthProbe, interval, names, listener);
     }
 
     /** Checks an interface immediately, because its state has changed. */
-    void changed(String name) {
+    void onInterfaceChanged(String name) {
         HealthCheckLoop loop = loops.get(new Probe.Interface(name));
         if (loop != null) {
             loop.trigger();
@@ -103,21 +104,21 @@ public final class HealthCheckScheduler {
     }
 
     /** Reports the last results again. */
-    void repeat() {
-        loops.values().forEach(HealthCheckLoop::repeat);
+    void reportLastResults() {
+        loops.values().forEach(HealthCheckLoop::reportLastResult);
     }
 
     /** The time until the check's next run; empty while it is running. */
-    public OptionalLong nextMillis(CheckName name) {
+    public OptionalLong millisUntilNextRun(CheckName name) {
         return loops.values().stream()
                 .filter(loop -> loop.serves(name))
                 .findFirst()
-                .map(HealthCheckLoop::nextMillis)
+                .map(HealthCheckLoop::millisUntilNextRun)
                 .orElse(OptionalLong.empty());
     }
 
     /** Stops all checks and kills their scripts. */
-    void end() {
+    void stop() {
         configure(List.of(), Map.of());
     }
 }

@@ -47,38 +47,39 @@ public final class HealthManager implements AutoCloseable {
     private static final int PRIORITY_MAX = 100;
 
     private final DaemonContext context;
-    private final OperatorCommands checks;
-    private final HealthCheckScheduler watches;
+    private final OperatorCommands checkCommands;
+    private final HealthCheckScheduler scheduler;
     private final InterfaceMonitor interfaces = new InterfaceMonitor();
-    private final AddressInterfaces places;
+    private final AddressInterfaces addressInterfaces;
     private final AtomicBoolean lookupPending = new AtomicBoolean();
     private final FailbackWindowTimer failbackTimer;
     private final NotifyRunner notifier;
-    private List<HealthConfig.Watch> implicit = List.of();
+    private List<HealthConfig.Watch> implicitChecks = List.of();
 
     /** The virtual IPs that name no interface; it is found by their subnet. */
     private List<AddressResource> withoutInterface = List.of();
 
     private boolean joined;
-    private boolean leaving;
+    private boolean shuttingDown;
 
-    public HealthManager(DaemonContext context, KnownInterfaces interfaces, Path run, Path state) {
+    public HealthManager(
+            DaemonContext context, KnownInterfaces interfaces, Path runDirectory, Path state) {
         this.context = context;
-        places = new AddressInterfaces(interfaces, Bridge::isEmpty);
-        checks = new OperatorCommands(state, run.resolve("checks"));
-        watches =
+        addressInterfaces = new AddressInterfaces(interfaces, Bridge::isEmpty);
+        checkCommands = new OperatorCommands(state, runDirectory.resolve("checks"));
+        scheduler =
                 new HealthCheckScheduler(
-                        checks,
-                        nic -> () -> look(nic),
-                        (name, answer) ->
+                        checkCommands,
+                        nic -> () -> checkInterfaces(nic),
+                        (name, result) ->
                                 context.loop()
                                         .post(
                                                 engine ->
-                                                        engine.checkCompleted(
+                                                        engine.onCheckFinished(
                                                                 context.now(),
                                                                 name,
-                                                                answer.good(),
-                                                                answer.detail())));
+                                                                result.healthy(),
+                                                                result.detail())));
         failbackTimer =
                 new FailbackWindowTimer(
                         LocalHours::now,
@@ -86,46 +87,46 @@ public final class HealthManager implements AutoCloseable {
                                 context.loop()
                                         .post(
                                                 engine ->
-                                                        engine.failbackWindow(
+                                                        engine.setFailbackWindowOpen(
                                                                 context.now(), open)));
-        OperatorCommands commands = new OperatorCommands(state, run.resolve("notify"));
+        OperatorCommands commands = new OperatorCommands(state, runDirectory.resolve("notify"));
         notifier = new NotifyRunner(commands, Log::write, NotifyRunner.STOP_MAX);
-        checks.endedAtStart().forEach(context::logOrphan);
-        commands.endedAtStart().forEach(context::logOrphan);
+        checkCommands.reapedOrphans().forEach(context::logOrphan);
+        commands.reapedOrphans().forEach(context::logOrphan);
     }
 
     /** Blocks the check's thread, because the interface state belongs to the event loop. */
-    private HealthProbe.Result look(Probe.Interface nic) throws InterruptedException {
-        CompletableFuture<HealthProbe.Result> answer = new CompletableFuture<>();
-        context.loop().post(_ -> answer.complete(answer(nic)));
+    private HealthProbe.Result checkInterfaces(Probe.Interface nic) throws InterruptedException {
+        CompletableFuture<HealthProbe.Result> result = new CompletableFuture<>();
+        context.loop().post(_ -> result.complete(interfaceHealth(nic)));
         try {
-            return answer.get();
+            return result.get();
         } catch (ExecutionException e) {
             throw new IllegalStateException("an answer is never exceptional", e);
         }
     }
 
-    private HealthProbe.Result answer(Probe.Interface nic) {
-        HealthProbe.Result seen = interfaces.answer(context.now(), nic.name());
-        return configured(nic) ? seen : places.lenient(nic.name(), seen);
+    private HealthProbe.Result interfaceHealth(Probe.Interface nic) {
+        HealthProbe.Result result = interfaces.health(context.now(), nic.name());
+        return isConfigured(nic) ? result : addressInterfaces.relax(nic.name(), result);
     }
 
     /** Whether a directive of ha.cf configures this probe. */
-    private boolean configured(Probe probe) {
+    private boolean isConfigured(Probe probe) {
         return context.configuration().health().watches().stream()
                 .anyMatch(watch -> watch.probe().equals(probe));
     }
 
     /** At the start, and after each reload. */
-    public void changed() {
+    public void onConfigurationChanged() {
         Configuration configuration = context.configuration();
         withoutInterface = AddressInterfaces.withoutInterface(configuration.groups());
-        if (!leaving) {
-            watchAddresses();
+        if (!shuttingDown) {
+            refreshAddressInterfaces();
             updateChecks();
             failbackTimer.configure(configuration.health().failbackWindow());
         }
-        notifier.configure(notifies(configuration, environment()));
+        notifier.configure(notifyConfig(configuration, environment()));
     }
 
     private Map<String, String> environment() {
@@ -135,13 +136,13 @@ public final class HealthManager implements AutoCloseable {
     /** Updates the running checks; interface checks wait for the kernel's first interface list. */
     private void updateChecks() {
         List<HealthConfig.Watch> configured = context.configuration().health().watches();
-        watches.configure(
+        scheduler.configure(
                 Stream.concat(
                                 configured.stream(),
-                                implicit.stream().filter(it -> !configured(it.probe())))
+                                implicitChecks.stream().filter(it -> !isConfigured(it.probe())))
                         .filter(
                                 it ->
-                                        interfaces.initialized()
+                                        interfaces.isInitialized()
                                                 || !(it.probe() instanceof Probe.Interface))
                         .toList(),
                 environment());
@@ -150,9 +151,9 @@ public final class HealthManager implements AutoCloseable {
     // ---- the interfaces of virtual IPs ----
 
     /** Looks up the interfaces again after haresources or the network has changed. */
-    private void watchAddresses() {
+    private void refreshAddressInterfaces() {
         scheduleLookup();
-        arrange();
+        scheduleImplicitCheckUpdate();
     }
 
     private void scheduleLookup() {
@@ -160,28 +161,28 @@ public final class HealthManager implements AutoCloseable {
     }
 
     /** Looks up the interfaces after a delay; calls during the delay are coalesced. */
-    private void scheduleLookup(Duration pause) {
-        List<AddressResource> asked = withoutInterface;
-        if (!asked.isEmpty() && lookupPending.compareAndSet(false, true)) {
-            Executor thread =
+    private void scheduleLookup(Duration delay) {
+        List<AddressResource> addresses = withoutInterface;
+        if (!addresses.isEmpty() && lookupPending.compareAndSet(false, true)) {
+            Executor executor =
                     work -> Thread.ofPlatform().daemon().name("places of addresses").start(work);
-            CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS, thread)
+            CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, executor)
                     .execute(
                             () -> {
                                 lookupPending.set(false);
-                                findInterfaces(asked);
+                                findInterfaces(addresses);
                             });
         }
     }
 
-    private void findInterfaces(List<AddressResource> asked) {
+    private void findInterfaces(List<AddressResource> addresses) {
         try {
-            Map<AddressResource, Integer> found = AddressInterfaceLookup.find(asked);
+            Map<AddressResource, Integer> found = AddressInterfaceLookup.find(addresses);
             context.loop()
                     .post(
                             _ -> {
-                                places.found(asked, found);
-                                arrange();
+                                addressInterfaces.recordLookup(addresses, found);
+                                scheduleImplicitCheckUpdate();
                             });
         } catch (IOException e) {
             context.log(
@@ -190,21 +191,21 @@ public final class HealthManager implements AutoCloseable {
         }
     }
 
-    private void arrange() {
-        context.loop().later(this::arrange);
+    private void scheduleImplicitCheckUpdate() {
+        context.loop().postAsync(this::updateImplicitChecks);
     }
 
-    private void arrange(Engine engine) {
-        if (leaving || !interfaces.initialized() || !context.options().manageResources()) {
+    private void updateImplicitChecks(Engine engine) {
+        if (shuttingDown || !interfaces.isInitialized() || !context.options().manageResources()) {
             return;
         }
         Configuration configuration = context.configuration();
         List<HealthConfig.Watch> next =
-                places.watches(configuration.groups(), configuration.health());
-        if (!next.equals(implicit)) {
-            implicit = next;
+                addressInterfaces.implicitChecks(configuration.groups(), configuration.health());
+        if (!next.equals(implicitChecks)) {
+            implicitChecks = next;
             // Register the checks first, because the core discards results of unknown checks.
-            engine.watchInterfaces(
+            engine.setInterfaceChecks(
                     context.now(), next.stream().map(HealthConfig.Watch::check).toList());
             updateChecks();
         }
@@ -214,24 +215,24 @@ public final class HealthManager implements AutoCloseable {
     public void handle(NetworkEvent event) {
         switch (event) {
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
-                update(state);
-                arrange();
+                onInterfaceChanged(state);
+                scheduleImplicitCheckUpdate();
             }
             case NetworkEvent.InterfaceUp(InterfaceState state) -> {
-                update(state);
+                onInterfaceChanged(state);
                 scheduleLookup();
             }
-            case NetworkEvent.MasterChanged _ -> arrange();
-            case NetworkEvent.InterfaceDown(InterfaceState state) -> update(state);
-            case NetworkEvent.InterfaceRemoved(InterfaceState state) -> gone(state);
+            case NetworkEvent.MasterChanged _ -> scheduleImplicitCheckUpdate();
+            case NetworkEvent.InterfaceDown(InterfaceState state) -> onInterfaceChanged(state);
+            case NetworkEvent.InterfaceRemoved(InterfaceState state) -> onInterfaceRemoved(state);
             case NetworkEvent.InterfaceRenamed(InterfaceState before, InterfaceState state) -> {
                 if (!before.name().equals(state.name())) {
-                    gone(before);
+                    onInterfaceRemoved(before);
                 }
-                update(state);
-                arrange();
+                onInterfaceChanged(state);
+                scheduleImplicitCheckUpdate();
             }
-            case NetworkEvent.Resync(String _, var all, var _) -> look(all);
+            case NetworkEvent.Resync(String _, var all, var _) -> checkInterfaces(all);
             // The new address adds a route, which may determine the interface of a virtual IP.
             case NetworkEvent.AddressAdded _ -> scheduleLookup(VipManager.ADD_BATCH_DELAY);
             case NetworkEvent.MacChanged _,
@@ -240,36 +241,36 @@ public final class HealthManager implements AutoCloseable {
         }
     }
 
-    private void update(InterfaceState state) {
+    private void onInterfaceChanged(InterfaceState state) {
         interfaces.update(context.now(), state);
-        state.names().forEach(watches::changed);
+        state.names().forEach(scheduler::onInterfaceChanged);
     }
 
-    private void gone(InterfaceState state) {
+    private void onInterfaceRemoved(InterfaceState state) {
         interfaces.remove(state);
-        state.names().forEach(watches::changed);
-        arrange();
+        state.names().forEach(scheduler::onInterfaceChanged);
+        scheduleImplicitCheckUpdate();
     }
 
-    private void look(List<InterfaceState> all) {
-        boolean first = !interfaces.initialized();
+    private void checkInterfaces(List<InterfaceState> all) {
+        boolean first = !interfaces.isInitialized();
         interfaces.replaceAll(context.now(), all);
         if (first) {
-            changed();
+            onConfigurationChanged();
         } else {
-            watchAddresses();
+            refreshAddressInterfaces();
         }
         for (HealthConfig.Watch watch : context.configuration().health().watches()) {
             if (watch.probe() instanceof Probe.Interface(String name)) {
-                watches.changed(name);
+                scheduler.onInterfaceChanged(name);
             }
         }
     }
 
     /** Called at each join; a new generation has no check results, so they are repeated. */
-    public void joined() {
+    public void onJoined() {
         if (joined) {
-            watches.repeat();
+            scheduler.reportLastResults();
         }
         joined = true;
     }
@@ -280,29 +281,29 @@ public final class HealthManager implements AutoCloseable {
 
     // ---- status ----
 
-    public HealthCheckScheduler watches() {
-        return watches;
+    public HealthCheckScheduler scheduler() {
+        return scheduler;
     }
 
     /** The last command of each group, in the order of haresources. */
-    public List<NotifyStatus> notified() {
+    public List<NotifyStatus> notifyStatuses() {
         return context.configuration().groups().stream()
-                .flatMap(group -> notifier.last(group.name()).stream())
+                .flatMap(group -> notifier.lastStatus(group.name()).stream())
                 .toList();
     }
 
     /** Stops the health checks and the failback timer when the daemon begins to shut down. */
-    public void leave() {
-        leaving = true;
-        watches.end();
-        failbackTimer.end();
+    public void beginShutdown() {
+        shuttingDown = true;
+        scheduler.stop();
+        failbackTimer.stop();
     }
 
     /** Kills the checks and waits a limited time for the final notify commands. */
     @Override
     public void close() {
-        leave();
-        checks.close();
+        beginShutdown();
+        checkCommands.close();
         notifier.close();
     }
 
@@ -311,14 +312,14 @@ public final class HealthManager implements AutoCloseable {
      *
      * @param environment of all commands
      */
-    private static NotifyRunner.Config notifies(
+    private static NotifyRunner.Config notifyConfig(
             Configuration configuration, Map<String, String> environment) {
         Policy policy = configuration.policy();
         String peers = policy.peers().stream().map(NodeName::text).collect(joining(" "));
         Map<GroupName, Integer> priorities = new LinkedHashMap<>();
         for (Group group : policy.groups()) {
-            int place = policy.candidates(group).indexOf(policy.self());
-            priorities.put(group.name(), place < 0 ? 0 : Math.max(1, PRIORITY_MAX - place));
+            int rank = policy.candidates(group).indexOf(policy.self());
+            priorities.put(group.name(), rank < 0 ? 0 : Math.max(1, PRIORITY_MAX - rank));
         }
         Map<String, String> all = new LinkedHashMap<>(environment);
         all.put("HA_PEER", peers);

@@ -26,7 +26,7 @@ interface HealthProbe {
      *
      * @param detail a description for operators; may be empty
      */
-    record Result(boolean good, String detail) {}
+    record Result(boolean healthy, String detail) {}
 
     Result run() throws InterruptedException;
 
@@ -56,14 +56,14 @@ interface HealthProbe {
                 int running = count.count(probe.quorum());
                 return running >= probe.quorum()
                         ? new Result(true, probe.name() + " is running")
-                        : new Result(false, missing(probe, running));
+                        : new Result(false, describeShortfall(probe, running));
             } catch (IOException e) {
                 return new Result(false, "cannot list processes: " + e.getMessage());
             }
         };
     }
 
-    private static String missing(Probe.Program probe, int running) {
+    private static String describeShortfall(Probe.Program probe, int running) {
         return running == 0
                 ? "no process " + probe.name() + " is running"
                 : "only %d of %d %s processes are running"
@@ -94,7 +94,8 @@ interface HealthProbe {
 
     private static Result evaluate(Path file, String text) {
         String line = text.lines().findFirst().orElse("").strip();
-        boolean good = text.isBlank() || text.strip().equals("0");
-        return new Result(good, text.isBlank() ? file + " is empty" : file + " contains " + line);
+        boolean healthy = text.isBlank() || text.strip().equals("0");
+        return new Result(
+                healthy, text.isBlank() ? file + " is empty" : file + " contains " + line);
     }
 }

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 
 /**
  * Derives the health of network interfaces from the kernel's link events. An interface is unhealthy
- * as soon as it loses its carrier, and healthy again only after {@link #STEADY} with carrier, so
- * that a flapping one stays unhealthy. Used on the event loop's thread.
+ * as soon as it loses its carrier, and healthy again only after {@link #CARRIER_HOLD_TIME} with
+ * carrier, so that a flapping one stays unhealthy. Used on the event loop's thread.
  */
 final class InterfaceMonitor {
     /** Longer than the flaps of a loose cable, yet short enough not to delay recovery. */
-    static final Duration STEADY = Duration.ofSeconds(2);
+    static final Duration CARRIER_HOLD_TIME = Duration.ofSeconds(2);
 
     // By primary name; bounded by the number of interfaces.
     private final Map<String, Link> links = new TreeMap<>();
@@ -25,10 +25,11 @@ final class InterfaceMonitor {
     /**
      * An interface.
      *
-     * @param lost it has lost its carrier at least once
-     * @param back when the carrier returned; empty if it was never lost
+     * @param carrierLost it has lost its carrier at least once
+     * @param carrierRegainedAt when the carrier returned; empty if it was never lost
      */
-    private record Link(InterfaceState state, boolean lost, Optional<Moment> back) {}
+    private record Link(
+            InterfaceState state, boolean carrierLost, Optional<Moment> carrierRegainedAt) {}
 
     /** Replaces all known interfaces. */
     void replaceAll(Moment now, List<InterfaceState> states) {
@@ -40,10 +41,14 @@ final class InterfaceMonitor {
     /** Records the current state of an interface. */
     void update(Moment now, InterfaceState state) {
         Link before = links.get(state.name());
-        boolean had = before != null && before.state().carrier();
-        boolean lost = (before != null && before.lost()) || (had && !state.carrier());
-        Optional<Moment> back = had ? before.back() : lost ? Optional.of(now) : Optional.empty();
-        links.put(state.name(), new Link(state, lost, back));
+        boolean hadCarrier = before != null && before.state().carrier();
+        boolean carrierLost =
+                (before != null && before.carrierLost()) || (hadCarrier && !state.carrier());
+        Optional<Moment> carrierRegainedAt =
+                hadCarrier
+                        ? before.carrierRegainedAt()
+                        : carrierLost ? Optional.of(now) : Optional.empty();
+        links.put(state.name(), new Link(state, carrierLost, carrierRegainedAt));
     }
 
     /** Forgets a removed or renamed interface, unless another one has already taken its name. */
@@ -55,13 +60,13 @@ final class InterfaceMonitor {
     }
 
     /** Whether the kernel's first interface list has arrived. */
-    boolean initialized() {
+    boolean isInitialized() {
         return initialized;
     }
 
-    HealthProbe.Result answer(Moment now, String name) {
+    HealthProbe.Result health(Moment now, String name) {
         Link link =
-                InterfaceState.named(name, links.values().stream().map(Link::state).toList())
+                InterfaceState.findByName(name, links.values().stream().map(Link::state).toList())
                         .map(state -> links.get(state.name()))
                         .orElse(null);
         if (link == null) {
@@ -73,12 +78,17 @@ final class InterfaceMonitor {
         if (!link.state().carrier()) {
             return new HealthProbe.Result(false, name + " has no carrier");
         }
-        boolean steady = link.back().map(back -> now.reached(back.plus(STEADY))).orElse(true);
-        return steady
+        boolean stable =
+                link.carrierRegainedAt()
+                        .map(
+                                carrierRegainedAt ->
+                                        now.hasReached(carrierRegainedAt.plus(CARRIER_HOLD_TIME)))
+                        .orElse(true);
+        return stable
                 ? new HealthProbe.Result(true, name + " has carrier")
                 : new HealthProbe.Result(
                         false,
                         "%s regained carrier less than %d s ago"
-                                .formatted(name, STEADY.toSeconds()));
+                                .formatted(name, CARRIER_HOLD_TIME.toSeconds()));
     }
 }

@@ -10,46 +10,57 @@ import java.util.Optional;
  * newest change is queued: if BACKUP and then MASTER arrive while the commands for MASTER run,
  * nothing more is reported.
  *
- * @param before the role reported before {@code told}
- * @param told the role last reported, or being reported
+ * @param previousRole the role reported before {@code reported}
+ * @param reported the role last reported, or being reported
  * @param busy commands run, or are about to
- * @param catchUp a reload has changed the commands, so some may not know {@code told}
+ * @param catchUp a reload has changed the commands, so some may not have run for {@code reported}
  */
 record NotificationState(
-        Optional<Role> before,
-        Optional<Action.NotifyRole> told,
-        Optional<Action.NotifyRole> waiting,
+        Optional<Role> previousRole,
+        Optional<Action.NotifyRole> reported,
+        Optional<Action.NotifyRole> queued,
         boolean busy,
         boolean catchUp) {
     static final NotificationState NONE =
             new NotificationState(
                     Optional.empty(), Optional.empty(), Optional.empty(), false, false);
 
-    NotificationState changed(Action.NotifyRole change) {
-        boolean known = told.map(it -> it.role() == change.role()).orElse(false);
+    NotificationState withChange(Action.NotifyRole change) {
+        boolean alreadyReported = reported.map(it -> it.role() == change.role()).orElse(false);
         return new NotificationState(
-                before, told, known ? Optional.empty() : Optional.of(change), true, catchUp);
+                previousRole,
+                reported,
+                alreadyReported ? Optional.empty() : Optional.of(change),
+                true,
+                catchUp);
     }
 
-    NotificationState reloaded() {
-        return new NotificationState(before, told, waiting, true, true);
+    NotificationState afterReload() {
+        return new NotificationState(previousRole, reported, queued, true, true);
     }
 
-    /** The state after the commands for {@code told}: the next change, a catch-up, or idle. */
+    /**
+     * The state after the commands for {@code reported} have run: the next change, a catch-up, or
+     * idle.
+     */
     NotificationState next() {
-        return waiting.isPresent()
+        return queued.isPresent()
                 ? new NotificationState(
-                        told.map(Action.NotifyRole::role), waiting, Optional.empty(), true, false)
-                : new NotificationState(before, told, Optional.empty(), catchUp, false);
+                        reported.map(Action.NotifyRole::role),
+                        queued,
+                        Optional.empty(),
+                        true,
+                        false)
+                : new NotificationState(previousRole, reported, Optional.empty(), catchUp, false);
     }
 
     /** The newest role, unless that is STOP, which is not a state to catch up with. */
-    Optional<Role> current() {
-        return waiting.or(() -> told).map(Action.NotifyRole::role).filter(it -> it != Role.STOP);
+    Optional<Role> currentRole() {
+        return queued.or(() -> reported).map(Action.NotifyRole::role).filter(it -> it != Role.STOP);
     }
 
     /** Whether the final STOP notification is queued or running. */
-    boolean stopping() {
-        return busy && waiting.or(() -> told).map(it -> it.role() == Role.STOP).orElse(false);
+    boolean isStopping() {
+        return busy && queued.or(() -> reported).map(it -> it.role() == Role.STOP).orElse(false);
     }
 }

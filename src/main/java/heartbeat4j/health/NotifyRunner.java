@@ -45,16 +45,16 @@ final class NotifyRunner implements AutoCloseable {
     // One entry for each group of haresources.
     private final Map<GroupName, AtomicReference<NotificationState>> states =
             new ConcurrentHashMap<>();
-    private final Map<GroupName, LastRun> last = new ConcurrentHashMap<>();
+    private final Map<GroupName, LastRun> lastRuns = new ConcurrentHashMap<>();
 
     /** An entry is used only by the thread that currently runs its group's commands. */
     private final Map<GroupName, Delivery> deliveries = new ConcurrentHashMap<>();
 
     /** The last role of a group, and the lines that have been run for it. */
-    private record Delivery(Role role, long sequence, List<Notify> informed) {
+    private record Delivery(Role role, long sequence, List<Notify> notified) {
         /** A line whose timeout or groups were edited is still the same command. */
         boolean includes(Notify notify) {
-            return informed.stream()
+            return notified.stream()
                     .anyMatch(
                             it ->
                                     it.role().equals(notify.role())
@@ -95,10 +95,10 @@ final class NotifyRunner implements AutoCloseable {
         // Groups that have left haresources have no priority.
         for (GroupName group : changed.priorities().keySet()) {
             AtomicReference<NotificationState> state = states.get(group);
-            if (state != null && state.get().current().isPresent()) {
-                NotificationState before = state.getAndUpdate(NotificationState::reloaded);
+            if (state != null && state.get().currentRole().isPresent()) {
+                NotificationState before = state.getAndUpdate(NotificationState::afterReload);
                 if (!before.busy()) {
-                    begin(state, before.told().orElseThrow());
+                    startDelivery(state, before.reported().orElseThrow());
                 }
             }
         }
@@ -109,27 +109,30 @@ final class NotifyRunner implements AutoCloseable {
         AtomicReference<NotificationState> state =
                 states.computeIfAbsent(
                         change.group(), _ -> new AtomicReference<>(NotificationState.NONE));
-        if (!state.getAndUpdate(now -> now.changed(change)).busy()) {
-            begin(state, change);
+        if (!state.getAndUpdate(current -> current.withChange(change)).busy()) {
+            startDelivery(state, change);
         }
     }
 
-    private void begin(AtomicReference<NotificationState> state, Action.NotifyRole change) {
-        if (concerned(config.get().notifies(), change).isEmpty()) {
+    private void startDelivery(AtomicReference<NotificationState> state, Action.NotifyRole change) {
+        if (matchingCommands(config.get().notifies(), change).isEmpty()) {
             // Nothing is run, and a takeover of hundreds of groups needs no thread for each.
-            work(state);
+            deliverQueued(state);
         } else {
-            Thread.ofPlatform().daemon().name("notify " + change.group()).start(() -> work(state));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("notify " + change.group())
+                    .start(() -> deliverQueued(state));
         }
     }
 
-    private void work(AtomicReference<NotificationState> state) {
+    private void deliverQueued(AtomicReference<NotificationState> state) {
         try {
-            for (NotificationState now = state.updateAndGet(NotificationState::next);
-                    now.busy();
-                    now = state.updateAndGet(NotificationState::next)) {
-                if (now.told().isPresent()) {
-                    report(now.told().get(), now.before());
+            for (NotificationState current = state.updateAndGet(NotificationState::next);
+                    current.busy();
+                    current = state.updateAndGet(NotificationState::next)) {
+                if (current.reported().isPresent()) {
+                    deliver(current.reported().get(), current.previousRole());
                 }
             }
         } catch (InterruptedException _) {
@@ -137,34 +140,34 @@ final class NotifyRunner implements AutoCloseable {
         }
     }
 
-    private void report(Action.NotifyRole change, Optional<Role> before)
+    private void deliver(Action.NotifyRole change, Optional<Role> before)
             throws InterruptedException {
-        Config now = config.get();
+        Config current = config.get();
         Delivery earlier = deliveries.get(change.group());
         // Consecutive changes differ in their role, so the same role means a reload.
         boolean catchUp = earlier != null && earlier.role() == change.role();
         long number = catchUp ? earlier.sequence() : sequence.incrementAndGet();
-        List<Notify> concerned = concerned(now.notifies(), change);
-        deliveries.put(change.group(), new Delivery(change.role(), number, concerned));
-        int priority = now.priorities().getOrDefault(change.group(), 0);
-        Map<String, String> environment = new LinkedHashMap<>(now.environment());
+        List<Notify> matching = matchingCommands(current.notifies(), change);
+        deliveries.put(change.group(), new Delivery(change.role(), number, matching));
+        int priority = current.priorities().getOrDefault(change.group(), 0);
+        Map<String, String> environment = new LinkedHashMap<>(current.environment());
         environment.put("HA_GROUP", change.group().text());
         environment.put("HA_ROLE", change.role().name());
         environment.put("HA_OLD_ROLE", catchUp ? "" : before.map(Role::name).orElse(""));
-        environment.put("HA_REASON", ScriptText.reveal(change.because()));
+        environment.put("HA_REASON", ScriptText.reveal(change.reason()));
         environment.put("HA_SEQUENCE", Long.toString(number));
-        for (Notify notify : concerned) {
+        for (Notify notify : matching) {
             if (catchUp && earlier.includes(notify)) {
                 continue;
             }
-            List<String> further =
+            List<String> extraArguments =
                     notify.role().isPresent() ? List.of() : arguments(change, priority);
-            run(notify, change, further, environment);
+            run(notify, change, extraArguments, environment);
         }
     }
 
     /** The commands for this role, then those for all roles, each in ha.cf order. */
-    private static List<Notify> concerned(List<Notify> notifies, Action.NotifyRole change) {
+    private static List<Notify> matchingCommands(List<Notify> notifies, Action.NotifyRole change) {
         List<Notify> specific = new ArrayList<>();
         List<Notify> general = new ArrayList<>();
         for (Notify notify : notifies) {
@@ -192,20 +195,21 @@ final class NotifyRunner implements AutoCloseable {
     private void run(
             Notify notify,
             Action.NotifyRole change,
-            List<String> further,
+            List<String> extraArguments,
             Map<String, String> environment)
             throws InterruptedException {
-        String what = "%s (%s is %s)".formatted(notify.command(), change.group(), change.role());
-        log.accept(new Notice(Notice.Level.INFO, "Running " + what, change.because()));
-        last.put(change.group(), new LastRun(change.role(), notify.command(), "", false, 0));
+        String description =
+                "%s (%s is %s)".formatted(notify.command(), change.group(), change.role());
+        log.accept(new Notice(Notice.Level.INFO, "Running " + description, change.reason()));
+        lastRuns.put(change.group(), new LastRun(change.role(), notify.command(), "", false, 0));
         Command command = new Command(notify.command(), notify.user());
-        ScriptResult result = commands.run(command, further, environment, notify.timeout());
+        ScriptResult result = commands.run(command, extraArguments, environment, notify.timeout());
         String detail = OperatorCommands.describe(result);
         if (!result.succeeded()) {
             result.errorNotices(notify.command()).forEach(log);
-            log.accept(new Notice(Notice.Level.WARN, what + " failed", detail));
+            log.accept(new Notice(Notice.Level.WARN, description + " failed", detail));
         }
-        last.put(
+        lastRuns.put(
                 change.group(),
                 new LastRun(
                         change.role(),
@@ -216,20 +220,20 @@ final class NotifyRunner implements AutoCloseable {
     }
 
     /** The last command run for that group. */
-    Optional<NotifyStatus> last(GroupName group) {
-        return Optional.ofNullable(last.get(group)).map(lastRun -> view(group, lastRun));
+    Optional<NotifyStatus> lastStatus(GroupName group) {
+        return Optional.ofNullable(lastRuns.get(group)).map(lastRun -> view(group, lastRun));
     }
 
     private static NotifyStatus view(GroupName group, LastRun lastRun) {
-        boolean runs = lastRun.outcome().isEmpty();
-        long ago = (System.nanoTime() - lastRun.endedNanos()) / 1_000_000;
+        boolean running = lastRun.outcome().isEmpty();
+        long ageMillis = (System.nanoTime() - lastRun.endedNanos()) / 1_000_000;
         return new NotifyStatus(
                 group.text(),
                 lastRun.role().name(),
                 lastRun.command(),
                 lastRun.outcome(),
                 lastRun.failed(),
-                runs ? OptionalLong.empty() : OptionalLong.of(ago));
+                running ? OptionalLong.empty() : OptionalLong.of(ageMillis));
     }
 
     /** Returns when the STOP notifications have finished or timed out. */
@@ -237,10 +241,10 @@ final class NotifyRunner implements AutoCloseable {
     public void close() {
         try {
             if (!awaitStop()) {
-                log.accept(late("killing them"));
+                log.accept(timeoutNotice("killing them"));
                 commands.killAll();
                 if (!awaitStop()) {
-                    log.accept(late("skipping the remaining ones"));
+                    log.accept(timeoutNotice("skipping the remaining ones"));
                 }
             }
         } catch (InterruptedException _) {
@@ -249,14 +253,14 @@ final class NotifyRunner implements AutoCloseable {
         commands.close();
     }
 
-    private Notice late(String then) {
+    private Notice timeoutNotice(String consequence) {
         String line = "notify commands timed out after %d s during shutdown; %s";
-        return new Notice(Notice.Level.WARN, line.formatted(stopMax.toSeconds(), then), "");
+        return new Notice(Notice.Level.WARN, line.formatted(stopMax.toSeconds(), consequence), "");
     }
 
     private boolean awaitStop() throws InterruptedException {
         long start = System.nanoTime();
-        while (states.values().stream().anyMatch(state -> state.get().stopping())) {
+        while (states.values().stream().anyMatch(state -> state.get().isStopping())) {
             if (System.nanoTime() - start >= stopMax.toNanos()) {
                 return false;
             }

@@ -19,10 +19,10 @@ public record ClockReading(long boot, long uptimeMillis, long wallMillis) {
 
     /** The clocks of this host. */
     public static Supplier<ClockReading> system() {
-        long boot = bootId();
+        long bootId = bootId();
         return () ->
                 new ClockReading(
-                        boot, BootClock.now().nanos() / 1_000_000, System.currentTimeMillis());
+                        bootId, BootClock.now().nanos() / 1_000_000, System.currentTimeMillis());
     }
 
     /** Without a boot ID each process counts as a boot, which only costs precision. */

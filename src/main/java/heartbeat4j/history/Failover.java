@@ -68,9 +68,12 @@ public record Failover(
         return steps.getFirst().millis();
     }
 
-    /** Orders failovers, since all attempts to end one outage have the same beginning. */
+    /**
+     * The time of the acquisition. Failovers are sorted by it, because all attempts to end one
+     * outage have the same start time.
+     */
     long acquiredMillis() {
-        return last(EventKind.GROUP_ACQUIRED).orElseGet(this::startMillis);
+        return lastTimeOf(EventKind.GROUP_ACQUIRED).orElseGet(this::startMillis);
     }
 
     public long durationMillis() {
@@ -81,8 +84,8 @@ public record Failover(
     public Map<Stage, Long> stages() {
         Map<Stage, Long> stages = new EnumMap<>(Stage.class);
         for (Stage stage : Stage.values()) {
-            Optional<Long> begin = last(stage.begin);
-            Optional<Long> end = last(stage.end);
+            Optional<Long> begin = lastTimeOf(stage.begin);
+            Optional<Long> end = lastTimeOf(stage.end);
             if (begin.isPresent() && end.isPresent()) {
                 // An operator may fence a node before it is declared dead.
                 stages.put(stage, Math.max(0, end.get() - begin.get()));
@@ -91,15 +94,15 @@ public record Failover(
         return Collections.unmodifiableMap(stages);
     }
 
-    private Optional<Long> last(EventKind kind) {
+    private Optional<Long> lastTimeOf(EventKind kind) {
         return steps.reversed().stream()
                 .filter(step -> step.is(kind))
                 .findFirst()
                 .map(TimedEvent::millis);
     }
 
-    Failover shifted(long millis) {
-        List<TimedEvent> moved = steps.stream().map(step -> step.shifted(millis)).toList();
+    Failover shiftedBy(long millis) {
+        List<TimedEvent> moved = steps.stream().map(step -> step.shiftedBy(millis)).toList();
         return new Failover(group, from, to, reason, result, moved);
     }
 }

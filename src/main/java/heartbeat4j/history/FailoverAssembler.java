@@ -24,7 +24,7 @@ final class FailoverAssembler {
     /** Further fence attempts and operations are left out of a timeline. */
     private static final int STEPS_MAX = 200;
 
-    private final Consumer<Failover> completed;
+    private final Consumer<Failover> onCompleted;
 
     /** By node: how it was declared dead and fenced, since it was last up. */
     private final Map<String, List<TimedEvent>> failures = new HashMap<>();
@@ -40,21 +40,21 @@ final class FailoverAssembler {
         final List<TimedEvent> steps;
         Failover.Result result = Failover.Result.INCOMPLETE;
 
-        Takeover(TimedEvent acquired, List<TimedEvent> before) {
+        Takeover(TimedEvent acquired, List<TimedEvent> earlierSteps) {
             this.acquired = acquired;
-            this.steps = new ArrayList<>(before);
+            this.steps = new ArrayList<>(earlierSteps);
             steps.add(acquired);
         }
 
-        boolean ended() {
+        boolean hasEnded() {
             return result != Failover.Result.INCOMPLETE;
         }
 
-        boolean endedBefore(long millis) {
-            return ended() && millis - steps.getLast().millis() > ANNOUNCE_MILLIS;
+        boolean hasEndedBefore(long millis) {
+            return hasEnded() && millis - steps.getLast().millis() > ANNOUNCE_MILLIS;
         }
 
-        Failover failover() {
+        Failover toFailover() {
             TimedEvent first = steps.getFirst();
             boolean planned = first.is(EventKind.GROUP_RELEASED);
             return new Failover(
@@ -79,22 +79,22 @@ final class FailoverAssembler {
                                     it.is(EventKind.GROUP_RELEASED)
                                             || it.is(EventKind.GROUP_ACQUIRED))
                     .filter(it -> it.event().millis() > 0)
-                    .map(TimedEvent::outageBegan)
+                    .map(TimedEvent::outageStart)
                     .filter(it -> it.millis() < first.millis())
                     .min(Comparator.comparingLong(TimedEvent::millis));
         }
     }
 
-    FailoverAssembler(Consumer<Failover> completed) {
-        this.completed = completed;
+    FailoverAssembler(Consumer<Failover> onCompleted) {
+        this.onCompleted = onCompleted;
     }
 
     /** All failovers among these events, in the order of their acquisitions. */
-    static List<Failover> of(List<TimedEvent> events) {
+    static List<Failover> assemble(List<TimedEvent> events) {
         List<Failover> all = new ArrayList<>();
         FailoverAssembler assembler = new FailoverAssembler(all::add);
         events.forEach(assembler::add);
-        all.addAll(assembler.open());
+        all.addAll(assembler.openFailovers());
         all.sort(Comparator.comparingLong(Failover::acquiredMillis));
         return all;
     }
@@ -111,9 +111,9 @@ final class FailoverAssembler {
                 complete(timed);
                 releases.put(event.group(), new ArrayList<>(List.of(timed)));
             }
-            case RESOURCE_STOP, GROUP_STOPPED -> stopped(timed);
-            case GROUP_ACQUIRED -> acquired(timed);
-            case RESOURCE_START, GROUP_RUNNING, ADDRESS_ANNOUNCED -> started(timed);
+            case RESOURCE_STOP, GROUP_STOPPED -> onStopStep(timed);
+            case GROUP_ACQUIRED -> onAcquired(timed);
+            case RESOURCE_START, GROUP_RUNNING, ADDRESS_ANNOUNCED -> onStartStep(timed);
             default -> {}
         }
     }
@@ -125,14 +125,14 @@ final class FailoverAssembler {
         steps.add(step);
     }
 
-    private void stopped(TimedEvent step) {
+    private void onStopStep(TimedEvent step) {
         List<TimedEvent> release = releases.get(step.event().group());
         if (release != null && release.getFirst().node().equals(step.node())) {
             append(release, step);
         }
     }
 
-    private void acquired(TimedEvent acquired) {
+    private void onAcquired(TimedEvent acquired) {
         complete(acquired);
         HistoryEvent event = acquired.event();
         List<TimedEvent> release =
@@ -141,14 +141,14 @@ final class FailoverAssembler {
                         .filter(it -> acquired.millis() - it.getLast().millis() < HANDOVER_MILLIS)
                         .orElse(List.of());
         if (event.reason().equals(OwnershipReason.NODE_FAILURE.code())) {
-            takeovers.put(key(acquired), new Takeover(acquired, failure(acquired)));
+            takeovers.put(key(acquired), new Takeover(acquired, failureSteps(acquired)));
         } else if (!event.reason().equals(OwnershipReason.ALREADY_RUNNING.code())) {
             takeovers.put(key(acquired), new Takeover(acquired, release));
         }
     }
 
     /** The detection by the new owner, and the fencing by any node. */
-    private List<TimedEvent> failure(TimedEvent acquired) {
+    private List<TimedEvent> failureSteps(TimedEvent acquired) {
         List<TimedEvent> steps = new ArrayList<>();
         for (TimedEvent step : failures.getOrDefault(acquired.event().peer(), List.of())) {
             if (step.node().equals(acquired.node()) || !step.is(EventKind.NODE_DEAD)) {
@@ -162,13 +162,13 @@ final class FailoverAssembler {
         return steps;
     }
 
-    private void started(TimedEvent step) {
+    private void onStartStep(TimedEvent step) {
         Takeover takeover = takeovers.get(key(step));
         if (takeover == null) {
             return;
         }
-        boolean late = takeover.ended() && !step.is(EventKind.ADDRESS_ANNOUNCED);
-        if (late || takeover.endedBefore(step.millis())) {
+        boolean late = takeover.hasEnded() && !step.is(EventKind.ADDRESS_ANNOUNCED);
+        if (late || takeover.hasEndedBefore(step.millis())) {
             complete(step);
             return;
         }
@@ -188,26 +188,26 @@ final class FailoverAssembler {
     private void complete(TimedEvent next) {
         Takeover takeover = takeovers.remove(key(next));
         if (takeover != null) {
-            completed.accept(takeover.failover());
+            onCompleted.accept(takeover.toFailover());
         }
     }
 
-    private void complete(Predicate<Takeover> rule) {
-        takeovers.values().stream().filter(rule).toList().forEach(it -> complete(it.acquired));
+    private void complete(Predicate<Takeover> predicate) {
+        takeovers.values().stream().filter(predicate).toList().forEach(it -> complete(it.acquired));
     }
 
     /** Completes the timelines to which no event can be added at that time. */
     void advance(long millis) {
-        complete(takeover -> takeover.endedBefore(millis));
+        complete(takeover -> takeover.hasEndedBefore(millis));
     }
 
     /** Whether {@link #advance} will complete a timeline without a further event. */
-    boolean pending() {
-        return takeovers.values().stream().anyMatch(Takeover::ended);
+    boolean hasPendingCompletions() {
+        return takeovers.values().stream().anyMatch(Takeover::hasEnded);
     }
 
     /** The timelines that are not complete yet. */
-    List<Failover> open() {
-        return takeovers.values().stream().map(Takeover::failover).toList();
+    List<Failover> openFailovers() {
+        return takeovers.values().stream().map(Takeover::toFailover).toList();
     }
 }

@@ -29,12 +29,12 @@ final class GroupOutages {
      */
     private record LastRun(List<NodeName> owners, Optional<Moment> end, boolean ownerDied) {
         LastRun endedBy(Moment moment, boolean died) {
-            return end.filter(moment::reached).isPresent()
+            return end.filter(moment::hasReached).isPresent()
                     ? this
                     : new LastRun(owners, Optional.of(moment), died);
         }
 
-        boolean ranOnlyOn(NodeName node) {
+        boolean hasRunOnlyOn(NodeName node) {
             return owners.equals(List.of(node));
         }
     }
@@ -55,15 +55,16 @@ final class GroupOutages {
         runs = current;
     }
 
-    void nodeDied(NodeName node, Moment lastHeartbeat) {
-        runs.replaceAll((_, run) -> run.ranOnlyOn(node) ? run.endedBy(lastHeartbeat, true) : run);
+    void onNodeDied(NodeName node, Moment lastHeartbeat) {
+        runs.replaceAll(
+                (_, run) -> run.hasRunOnlyOn(node) ? run.endedBy(lastHeartbeat, true) : run);
     }
 
     /**
      * Returns for how many milliseconds the group had been down when this node acquired or released
      * it, or {@link HistoryEvent#NO_DURATION}.
      */
-    long ownerChanged(Moment now, GroupName group, StateChange.OwnerChanged change) {
+    long recordOwnerChange(Moment now, GroupName group, StateChange.OwnerChanged change) {
         if (!runs.containsKey(group) || change.reason() == OwnershipReason.ALREADY_RUNNING) {
             return HistoryEvent.NO_DURATION;
         }
@@ -72,7 +73,7 @@ final class GroupOutages {
         boolean datedByLastHeartbeat =
                 run.ownerDied()
                         && change.reason() == OwnershipReason.NODE_FAILURE
-                        && change.peer().filter(run::ranOnlyOn).isPresent();
+                        && change.peer().filter(run::hasRunOnlyOn).isPresent();
         return datedByLastHeartbeat
                 ? HistoryEvent.NO_DURATION
                 : now.since(run.end().orElseThrow()).toMillis();

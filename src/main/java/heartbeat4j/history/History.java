@@ -37,10 +37,10 @@ public final class History implements AutoCloseable {
     /** Receives this daemon's events on the history thread; must not block. */
     public interface Listener {
         /** Called for every event, such as {@link EventKind#GROUP_RELEASED} with its reason. */
-        default void recorded(HistoryEvent event) {}
+        default void onEventRecorded(HistoryEvent event) {}
 
         /** Called about a second after a group that this node acquired has started or failed. */
-        default void completed(Failover failover) {}
+        default void onFailoverCompleted(Failover failover) {}
     }
 
     private final String node;
@@ -55,11 +55,11 @@ public final class History implements AutoCloseable {
     private final AtomicBoolean errorReported = new AtomicBoolean();
 
     // Guarded by this.
-    private final Map<String, MessageId> newest = new HashMap<>();
+    private final Map<String, MessageId> newestByPeer = new HashMap<>();
     private Map<String, MessageId> received = new TreeMap<>();
-    private MessageId sent = MessageId.NONE;
-    private long dropped;
-    private long queued;
+    private MessageId lastSent = MessageId.NONE;
+    private long droppedCount;
+    private long queuedCount;
 
     private volatile boolean closed;
 
@@ -88,7 +88,7 @@ public final class History implements AutoCloseable {
                         files,
                         buffer,
                         retryDelay,
-                        earlier -> guarded(() -> failovers.load(node, earlier, clock.get())),
+                        earlier -> runGuarded(() -> failovers.load(node, earlier, clock.get())),
                         warnings);
     }
 
@@ -107,7 +107,7 @@ public final class History implements AutoCloseable {
     }
 
     /** Runs code that only feeds the history, so that a bug in it cannot end the calling thread. */
-    public void guarded(Runnable recording) {
+    public void runGuarded(Runnable recording) {
         try {
             recording.run();
         } catch (RuntimeException e) {
@@ -122,38 +122,39 @@ public final class History implements AutoCloseable {
 
     public synchronized void record(HistoryEvent event) {
         recordGap();
-        if (dropped > 0 || !enqueue(event)) {
-            dropped++;
+        if (droppedCount > 0 || !enqueue(event)) {
+            droppedCount++;
         }
     }
 
     private synchronized void recordGap() {
-        if (dropped > 0 && enqueue(gap(dropped, "queue_full"))) {
-            dropped = 0;
+        if (droppedCount > 0 && enqueue(gapEvent(droppedCount, "queue_full"))) {
+            droppedCount = 0;
         }
     }
 
     private boolean enqueue(HistoryEvent event) {
-        boolean room = queue.offer(new StoredEvent(node, clock.get(), sent, received, event));
-        if (room) {
+        boolean accepted =
+                queue.offer(new StoredEvent(node, clock.get(), lastSent, received, event));
+        if (accepted) {
             received = new TreeMap<>();
-            queued++;
+            queuedCount++;
         }
-        return room;
+        return accepted;
     }
 
-    static HistoryEvent gap(long count, String reason) {
+    static HistoryEvent gapEvent(long count, String reason) {
         return HistoryEvent.of(EventKind.GAP).withSubject(Long.toString(count)).withReason(reason);
     }
 
-    synchronized void messageSent(MessageId id) {
-        sent = id;
+    synchronized void onMessageSent(MessageId id) {
+        lastSent = id;
     }
 
-    synchronized void messageReceived(String from, MessageId id) {
-        MessageId before = newest.get(from);
-        if (before == null ? newest.size() < PEERS_MAX : before.compareTo(id) < 0) {
-            newest.put(from, id);
+    synchronized void onMessageReceived(String from, MessageId id) {
+        MessageId before = newestByPeer.get(from);
+        if (before == null ? newestByPeer.size() < PEERS_MAX : before.compareTo(id) < 0) {
+            newestByPeer.put(from, id);
             received.put(from, id);
         }
     }
@@ -161,15 +162,15 @@ public final class History implements AutoCloseable {
     private void run() {
         try {
             while (!closed) {
-                long wait = failovers.pending() ? POLL_MILLIS : Long.MAX_VALUE;
+                long wait = failovers.hasPendingCompletions() ? POLL_MILLIS : Long.MAX_VALUE;
                 StoredEvent next = queue.poll(wait, TimeUnit.MILLISECONDS);
                 if (next != null) {
-                    guarded(() -> store(next.with(next.event().sanitized())));
+                    runGuarded(() -> store(next.withEvent(next.event().sanitized())));
                 }
                 if (queue.isEmpty()) {
                     recordGap();
                     for (Failover failover : failovers.takeCompleted(clock.get())) {
-                        listeners.forEach(it -> guarded(() -> it.completed(failover)));
+                        listeners.forEach(it -> runGuarded(() -> it.onFailoverCompleted(failover)));
                     }
                 }
             }
@@ -182,7 +183,7 @@ public final class History implements AutoCloseable {
         failovers.add(stored);
         buffer.add(RecordFormat.encode(stored));
         writer.wake();
-        listeners.forEach(it -> guarded(() -> it.recorded(stored.event())));
+        listeners.forEach(it -> runGuarded(() -> it.onEventRecorded(stored.event())));
     }
 
     /**
@@ -201,30 +202,34 @@ public final class History implements AutoCloseable {
      * @param groups the configured groups
      */
     public String redactedPage(long seconds, long before, List<Group> groups) {
-        UnaryOperator<String> labels = ResourceLabels.tagged(groups);
+        UnaryOperator<String> labels = ResourceLabels.taggingLabeler(groups);
         return page(seconds, before, event -> event.redacted(labels));
     }
 
     private String page(long seconds, long before, UnaryOperator<HistoryEvent> filter) {
-        RecordBuffer.Slice slice = buffer.before(before, HistoryPage.RECORD_BYTES);
-        List<StoredEvent> events = new ArrayList<>(HistoryPage.events(slice.records()));
-        events.replaceAll(it -> it.with(filter.apply(it.event())));
+        RecordBuffer.Slice slice = buffer.sliceBefore(before, HistoryPage.RECORD_BYTES);
+        List<StoredEvent> events = new ArrayList<>(HistoryPage.decodeEvents(slice.records()));
+        events.replaceAll(it -> it.withEvent(filter.apply(it.event())));
         ClockReading now = clock.get();
         boolean more =
-                !buffer.before(slice.first(), 1).records().isEmpty()
-                        && (events.isEmpty() || minimumAge(events.getFirst(), now) <= seconds);
+                !buffer.sliceBefore(slice.first(), 1).records().isEmpty()
+                        && (events.isEmpty()
+                                || minimumAgeSeconds(events.getFirst(), now) <= seconds);
         return new HistoryPage(now, startedAt, slice.first(), more, writer.problem(), events)
                 .encode();
     }
 
-    /** In seconds; independent of the wall clock. */
-    private static long minimumAge(StoredEvent event, ClockReading now) {
+    /**
+     * A lower bound on the event's age that does not depend on the wall clock. An event of an
+     * earlier boot is at least as old as the current boot.
+     */
+    private static long minimumAgeSeconds(StoredEvent event, ClockReading now) {
         long uptime = event.at().boot() == now.boot() ? event.at().uptimeMillis() : 0;
         return (now.uptimeMillis() - uptime) / 1000;
     }
 
-    private synchronized long queued() {
-        return queued;
+    private synchronized long queuedCount() {
+        return queuedCount;
     }
 
     /** Waits briefly for the last events to be written. */
@@ -232,7 +237,7 @@ public final class History implements AutoCloseable {
     public void close() {
         long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
         try {
-            while (buffer.end() < queued() && System.nanoTime() - deadline < 0) {
+            while (buffer.nextNumber() < queuedCount() && System.nanoTime() - deadline < 0) {
                 Thread.sleep(1);
             }
             writer.close(Duration.ofNanos(deadline - System.nanoTime()));

@@ -56,7 +56,7 @@ public final class HistoryCollector {
         List<HistoryPage> received = new ArrayList<>();
         String problem;
         try {
-            ClockSample sample = sample(pages);
+            ClockSample sample = sampleClocks(pages);
             try {
                 problem = fetch(pages, seconds, received);
             } catch (IOException e) {
@@ -65,9 +65,9 @@ public final class HistoryCollector {
             List<StoredEvent> events =
                     received.reversed().stream()
                             .flatMap(page -> page.events().stream())
-                            .map(it -> it.with(it.event().renamed(names)))
+                            .map(it -> it.withEvent(it.event().withMappedNames(names)))
                             .toList();
-            nodes.add(sample.dating(node, received, events));
+            nodes.add(sample.toNodeEvents(node, received, events));
         } catch (IOException e) {
             problem = String.valueOf(e.getMessage());
         }
@@ -75,21 +75,24 @@ public final class HistoryCollector {
     }
 
     /** A node's clocks and the reader's at the same instant, within half the round trip. */
-    private record ClockSample(ClockReading node, long readerMillis, long roundTrip) {
+    private record ClockSample(ClockReading node, long readerMillis, long roundTripMillis) {
         /** Advances the sample to the newest page, which no event is later than. */
-        NodeEvents dating(String name, List<HistoryPage> pages, List<StoredEvent> events) {
+        NodeEvents toNodeEvents(String name, List<HistoryPage> pages, List<StoredEvent> events) {
             ClockReading now = pages.isEmpty() ? node : pages.getFirst().now();
             long elapsed = now.uptimeMillis() - node.uptimeMillis();
             return new NodeEvents(name, now, readerMillis + elapsed, events);
         }
     }
 
-    /** The fastest of a few requests for an empty page, since the first ones run cold. */
-    private ClockSample sample(Pages pages) throws IOException {
+    /**
+     * Samples the clocks with up to four requests for an empty page, and keeps the fastest. The
+     * first requests are slow because the code is not warmed up.
+     */
+    private ClockSample sampleClocks(Pages pages) throws IOException {
         ClockSample best = sampleOnce(pages);
-        for (int i = 0; i < 3 && best.roundTrip() > 2; i++) {
+        for (int i = 0; i < 3 && best.roundTripMillis() > 2; i++) {
             ClockSample next = sampleOnce(pages);
-            best = next.roundTrip() < best.roundTrip() ? next : best;
+            best = next.roundTripMillis() < best.roundTripMillis() ? next : best;
         }
         return best;
     }
@@ -99,7 +102,7 @@ public final class HistoryCollector {
         String text = pages.get(0, Long.MIN_VALUE);
         ClockReading after = clock.get();
         ClockReading node = decode(text).now();
-        long roundTrip = after.uptimeMillis() - before.uptimeMillis();
+        long roundTripMillis = after.uptimeMillis() - before.uptimeMillis();
         // The local daemon shares the reader's monotonic clock, so its events are dated exactly.
         boolean sameClock =
                 node.boot() == after.boot()
@@ -107,18 +110,18 @@ public final class HistoryCollector {
                         && node.uptimeMillis() <= after.uptimeMillis();
         return sameClock
                 ? new ClockSample(node, after.bootMillis() + node.uptimeMillis(), 0)
-                : new ClockSample(node, after.wallMillis() - roundTrip / 2, roundTrip);
+                : new ClockSample(node, after.wallMillis() - roundTripMillis / 2, roundTripMillis);
     }
 
     /** Returns the node's own problem, if any. */
     private String fetch(Pages pages, long seconds, List<HistoryPage> received) throws IOException {
         received.add(decode(pages.get(seconds, NEWEST)));
-        while (received.getLast().more()) {
+        while (received.getLast().hasMore()) {
             if (received.size() == pagesPerNode) {
                 throw new IOException("the cluster has more events than one command reads");
             }
             HistoryPage page = decode(pages.get(seconds, received.getLast().first()));
-            if (page.daemon() != received.getFirst().daemon()) {
+            if (page.daemonId() != received.getFirst().daemonId()) {
                 throw new IOException("its daemon has restarted; run the command again");
             }
             received.add(page);
@@ -139,14 +142,14 @@ public final class HistoryCollector {
      *
      * @throws IOException with a message for the operator
      */
-    public void read(Path directory) throws IOException {
+    public void readFiles(Path directory) throws IOException {
         List<StoredEvent> events;
         try {
-            events = HistoryPage.events(new HistoryFiles(directory).read());
+            events = HistoryPage.decodeEvents(new HistoryFiles(directory).read());
         } catch (AccessDeniedException e) {
             throw new IOException("permission denied on " + e.getFile() + "; use sudo", e);
         } catch (IOException e) {
-            throw new IOException(HistoryWriter.reason(e), e);
+            throw new IOException(HistoryWriter.describeError(e), e);
         }
         if (!events.isEmpty()) {
             ClockReading now = clock.get();
@@ -158,6 +161,6 @@ public final class HistoryCollector {
 
     public HistoryReport report() {
         List<TimedEvent> events = HistoryMerger.merge(nodes);
-        return new HistoryReport(sources, groups, events, FailoverAssembler.of(events));
+        return new HistoryReport(sources, groups, events, FailoverAssembler.assemble(events));
     }
 }

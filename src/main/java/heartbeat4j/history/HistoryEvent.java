@@ -84,17 +84,19 @@ public record HistoryEvent(
                 kind, peer, group, resource, subject, outcome, reason, user, millis, value);
     }
 
-    /** A copy without resource arguments and script output; see {@link ResourceLabels#plain}. */
+    /**
+     * A copy without resource arguments and script output; see {@link ResourceLabels#plainLabel}.
+     */
     public HistoryEvent redacted() {
-        return redacted(ResourceLabels::plain);
+        return redacted(ResourceLabels::plainLabel);
     }
 
     /** A copy without the free text, in which group and resource are replaced by their labels. */
     public HistoryEvent redacted(UnaryOperator<String> labels) {
-        return renamed(labels).withDetail("");
+        return withMappedNames(labels).withDetail("");
     }
 
-    HistoryEvent renamed(UnaryOperator<String> names) {
+    HistoryEvent withMappedNames(UnaryOperator<String> names) {
         return withGroup(group.isEmpty() ? "" : names.apply(group))
                 .withResource(resource.isEmpty() ? "" : names.apply(resource));
     }
@@ -129,12 +131,13 @@ public record HistoryEvent(
         return switch (kind) {
             case DAEMON_STARTED -> "daemon started, version " + subject;
             case DAEMON_STOPPING -> "daemon is shutting down";
-            case DAEMON_STOPPED -> "daemon stopped" + optional(" for a ", reason);
+            case DAEMON_STOPPED -> "daemon stopped" + prefixIfPresent(" for a ", reason);
             case REJOINING -> "rejoining the cluster";
             case REBOOTING -> "rebooting";
             case RELOADED -> "configuration reloaded";
-            case COMMAND -> (user.isEmpty() ? "a local program" : user) + " ran " + command();
-            case COMMAND_FAILED -> command() + " " + outcome;
+            case COMMAND ->
+                    (user.isEmpty() ? "a local program" : user) + " ran " + describeCommand();
+            case COMMAND_FAILED -> describeCommand() + " " + outcome;
             case NODE_STATUS -> "node " + peer + " is " + outcome;
             case NODE_LEFT -> "node " + peer + " shut down";
             case LAST_HEARTBEAT -> "last heartbeat from " + peer;
@@ -146,37 +149,39 @@ public record HistoryEvent(
             case HEALTH_CHECK -> "health check " + subject + " " + outcome;
             case FENCE_STARTED -> "fencing " + peer;
             case FENCE_FAILED -> "fencing of " + peer + " " + outcome;
-            case FENCED -> "node " + peer + " fenced" + optional(", confirmed by ", reason);
+            case FENCED -> "node " + peer + " fenced" + prefixIfPresent(", confirmed by ", reason);
             case OUTAGE_BEGAN -> "outage of group " + group + " began";
-            case GROUP_RELEASED -> "releasing group " + group + optional(" to ", peer) + cause();
-            case GROUP_ACQUIRED -> "acquiring group " + group + optional(" from ", peer) + cause();
+            case GROUP_RELEASED ->
+                    "releasing group " + group + prefixIfPresent(" to ", peer) + reasonSuffix();
+            case GROUP_ACQUIRED ->
+                    "acquiring group " + group + prefixIfPresent(" from ", peer) + reasonSuffix();
             case GROUP_RUNNING -> "group " + group + " is running";
             case GROUP_STOPPED -> "group " + group + " is stopped";
             case GROUP_FAULT -> "group " + group + " has a fault";
             case GROUP_HEALTH -> "this node is " + outcome + " for group " + group;
-            case RESOURCE_START -> operation("start", "started");
-            case RESOURCE_STOP -> operation("stop", "stopped");
-            case RESOURCE_FAILED -> "resource " + resource + " failed" + cause();
+            case RESOURCE_START -> describeOperation("start", "started");
+            case RESOURCE_STOP -> describeOperation("stop", "stopped");
+            case RESOURCE_FAILED -> "resource " + resource + " failed" + reasonSuffix();
             case ADDRESS_ANNOUNCED -> "announced " + resource;
-            case GAP -> subject + " events were lost" + cause();
+            case GAP -> subject + " events were lost" + reasonSuffix();
         };
     }
 
-    private String command() {
-        return subject + optional(" ", group) + optional(" ", peer);
+    private String describeCommand() {
+        return subject + prefixIfPresent(" ", group) + prefixIfPresent(" ", peer);
     }
 
-    private String cause() {
+    private String reasonSuffix() {
         return reason.isEmpty() ? "" : " (" + reason.replace('_', ' ') + ")";
     }
 
-    private String operation(String verb, String done) {
+    private String describeOperation(String verb, String pastTense) {
         return outcome.equals(OK)
-                ? done + " " + resource + " in " + millis + " ms"
+                ? pastTense + " " + resource + " in " + millis + " ms"
                 : verb + " of " + resource + " failed (" + outcome + ")";
     }
 
-    private static String optional(String prefix, String value) {
+    private static String prefixIfPresent(String prefix, String value) {
         return value.isEmpty() ? "" : prefix + value;
     }
 }

@@ -39,7 +39,7 @@ final class HistoryFiles {
     private long size;
 
     private boolean hasHeader;
-    private boolean torn;
+    private boolean lastLineIncomplete;
 
     HistoryFiles(Path directory) {
         current = directory.resolve("history");
@@ -59,12 +59,12 @@ final class HistoryFiles {
     }
 
     private void read(Path file, List<byte[]> records) throws IOException {
-        byte[] bytes = contents(file);
+        byte[] bytes = readContents(file);
         size = bytes.length;
-        torn = size > 0 && bytes[bytes.length - 1] != '\n';
+        lastLineIncomplete = size > 0 && bytes[bytes.length - 1] != '\n';
         hasHeader = false;
-        for (byte[] line : RecordFormat.lines(bytes)) {
-            List<String> fields = RecordFormat.fields(line);
+        for (byte[] line : RecordFormat.splitLines(bytes)) {
+            List<String> fields = RecordFormat.parseFields(line);
             Optional<String> version = RecordFormat.version(fields);
             if (version.isPresent() && !version.get().equals(RecordFormat.VERSION)) {
                 throw new IOException(
@@ -78,7 +78,7 @@ final class HistoryFiles {
         }
     }
 
-    private static byte[] contents(Path file) throws IOException {
+    private static byte[] readContents(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file, NOFOLLOW_LINKS)) {
             return in.readNBytes(FILE_BYTES_MAX);
         } catch (NoSuchFileException _) {
@@ -99,13 +99,13 @@ final class HistoryFiles {
             if (Files.exists(current, NOFOLLOW_LINKS)) {
                 Files.move(current, previous, StandardCopyOption.ATOMIC_MOVE);
             }
-            restart();
+            resetPosition();
         }
         try (FileChannel file = open()) {
             if (file.size() < size) {
                 // An operator has removed or emptied the file.
                 file.truncate(0);
-                restart();
+                resetPosition();
             }
             ByteBuffer buffer = ByteBuffer.wrap(withPrefix(records));
             while (buffer.hasRemaining()) {
@@ -113,19 +113,19 @@ final class HistoryFiles {
             }
             size += buffer.limit();
             hasHeader = true;
-            torn = false;
+            lastLineIncomplete = false;
         }
     }
 
-    private void restart() {
+    private void resetPosition() {
         size = 0;
         hasHeader = false;
-        torn = false;
+        lastLineIncomplete = false;
     }
 
     private byte[] withPrefix(List<byte[]> records) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        if (torn) {
+        if (lastLineIncomplete) {
             bytes.write('\n');
         }
         if (!hasHeader) {

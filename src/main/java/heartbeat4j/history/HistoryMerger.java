@@ -43,7 +43,7 @@ final class HistoryMerger {
             return boot.origin + stored.at().uptimeMillis();
         }
 
-        boolean blocked() {
+        boolean isBlocked() {
             return causes.stream().anyMatch(cause -> !cause.placed);
         }
     }
@@ -135,24 +135,24 @@ final class HistoryMerger {
         if (boot.anchored) {
             return;
         }
-        long least = Long.MIN_VALUE;
-        long most = Long.MAX_VALUE;
+        long minShift = Long.MIN_VALUE;
+        long maxShift = Long.MAX_VALUE;
         for (Constraint it : boot.constraints) {
             long slack = it.effect().millis() - it.cause().millis();
             if (it.cause().boot.anchored) {
-                least = Math.max(least, -slack);
+                minShift = Math.max(minShift, -slack);
             } else if (it.effect().boot.anchored) {
-                most = Math.min(most, slack);
+                maxShift = Math.min(maxShift, slack);
             }
         }
-        boot.origin += Math.min(Math.max(0, least), most);
+        boot.origin += Math.min(Math.max(0, minShift), maxShift);
         boot.anchored = true;
     }
 
     /** Repeatedly takes the earliest of the nodes' next events whose causes have been placed. */
     private static List<TimedEvent> interleave(List<List<Entry>> logs) {
         Comparator<Entry> order =
-                Comparator.comparing(Entry::blocked).thenComparingLong(Entry::millis);
+                Comparator.comparing(Entry::isBlocked).thenComparingLong(Entry::millis);
         int[] next = new int[logs.size()];
         int total = logs.stream().mapToInt(List::size).sum();
         List<TimedEvent> merged = new ArrayList<>();

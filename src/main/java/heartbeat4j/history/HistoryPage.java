@@ -17,17 +17,17 @@ import java.util.zip.InflaterInputStream;
  * events to the oldest.
  *
  * @param now the node's clocks when it built the page
- * @param daemon identifies the daemon process; record numbers are valid only for that one
+ * @param daemonId identifies the daemon process; record numbers are valid only for that one
  * @param first the number of the oldest record, with which the next page is requested
- * @param more whether an older page may hold requested events
+ * @param hasMore whether an older page may hold requested events
  * @param problem why the node's history is incomplete; may be empty
  * @param events oldest first
  */
 record HistoryPage(
         ClockReading now,
-        long daemon,
+        long daemonId,
         long first,
-        boolean more,
+        boolean hasMore,
         String problem,
         List<StoredEvent> events) {
     /** A page ends with the record that reaches this size. */
@@ -43,14 +43,14 @@ record HistoryPage(
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new DeflaterOutputStream(bytes)) {
             out.write(
-                    RecordFormat.line(
+                    RecordFormat.encodeLine(
                             RecordFormat.VERSION,
                             Long.toString(now.boot()),
                             Long.toString(now.uptimeMillis()),
                             Long.toString(now.wallMillis()),
-                            Long.toString(daemon),
+                            Long.toString(daemonId),
                             Long.toString(first),
-                            Boolean.toString(more),
+                            Boolean.toString(hasMore),
                             problem));
             for (StoredEvent event : events) {
                 out.write(RecordFormat.encode(event));
@@ -66,8 +66,9 @@ record HistoryPage(
         try (InputStream in =
                 new InflaterInputStream(
                         new ByteArrayInputStream(Base64.getDecoder().decode(text)))) {
-            List<byte[]> lines = RecordFormat.lines(in.readNBytes(INFLATED_BYTES_MAX));
-            List<String> header = lines.isEmpty() ? List.of() : RecordFormat.fields(lines.get(0));
+            List<byte[]> lines = RecordFormat.splitLines(in.readNBytes(INFLATED_BYTES_MAX));
+            List<String> header =
+                    lines.isEmpty() ? List.of() : RecordFormat.parseFields(lines.get(0));
             if (header.size() < HEADER_FIELDS || !header.get(0).equals(RecordFormat.VERSION)) {
                 return Optional.empty();
             }
@@ -81,13 +82,13 @@ record HistoryPage(
                             Long.parseLong(header.get(5)),
                             Boolean.parseBoolean(header.get(6)),
                             HistoryEvent.boundedLine(header.get(7)),
-                            events(lines)));
+                            decodeEvents(lines)));
         } catch (IOException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }
 
-    static List<StoredEvent> events(List<byte[]> records) {
+    static List<StoredEvent> decodeEvents(List<byte[]> records) {
         return records.stream().flatMap(it -> RecordFormat.decode(it).stream()).toList();
     }
 }

@@ -77,8 +77,8 @@ public record HistoryReport(
      * occur only in the events.
      */
     public List<String> findGroups(String name) {
-        List<Group> found = GroupFinder.matches(groups, name);
-        return (found.isEmpty() ? GroupFinder.matches(recordedGroups(), name) : found)
+        List<Group> found = GroupFinder.findMatches(groups, name);
+        return (found.isEmpty() ? GroupFinder.findMatches(recordedGroups(), name) : found)
                 .stream().map(group -> group.name().text()).toList();
     }
 

@@ -55,9 +55,9 @@ final class HistoryWriter {
         try {
             while (!stopped) {
                 wakeups.drainPermits();
-                if (!attempt()) {
+                if (!tryFlush()) {
                     Thread.sleep(retryDelay);
-                } else if (written == buffer.end()) {
+                } else if (written == buffer.nextNumber()) {
                     var _ =
                             wakeups.tryAcquire(
                                     unsynced ? SYNC_NANOS : Long.MAX_VALUE, TimeUnit.NANOSECONDS);
@@ -68,7 +68,7 @@ final class HistoryWriter {
         }
     }
 
-    private boolean attempt() {
+    private boolean tryFlush() {
         busySince = System.nanoTime();
         busy = true;
         try {
@@ -78,7 +78,7 @@ final class HistoryWriter {
             error = "";
         } catch (IOException e) {
             boolean first = error.isEmpty();
-            error = "events are kept in memory only: " + reason(e);
+            error = "events are kept in memory only: " + describeError(e);
             if (first) {
                 warnings.accept("Cannot write the history; " + error);
             }
@@ -88,7 +88,7 @@ final class HistoryWriter {
     }
 
     /** The message of a subclass is often only the file name. */
-    static String reason(IOException e) {
+    static String describeError(IOException e) {
         return e.getClass() == IOException.class ? String.valueOf(e.getMessage()) : e.toString();
     }
 
@@ -102,22 +102,25 @@ final class HistoryWriter {
     }
 
     private void write() throws IOException {
-        RecordBuffer.Slice slice = buffer.from(written, BATCH_BYTES);
+        RecordBuffer.Slice slice = buffer.sliceFrom(written, BATCH_BYTES);
         if (slice.records().isEmpty() || stopped) {
             return;
         }
         List<byte[]> records = new ArrayList<>(slice.records());
         if (slice.first() > written) {
-            HistoryEvent gap = History.gap(slice.first() - written, "disk_unavailable");
+            HistoryEvent gap = History.gapEvent(slice.first() - written, "disk_unavailable");
             RecordFormat.decode(records.getFirst())
-                    .ifPresent(next -> records.addFirst(RecordFormat.encode(next.with(gap))));
+                    .ifPresent(next -> records.addFirst(RecordFormat.encode(next.withEvent(gap))));
         }
         files.append(records);
         written = slice.first() + slice.records().size();
         unsynced = true;
     }
 
-    /** Not at shutdown: a process cannot exit while one of its threads waits for the disk. */
+    /**
+     * Syncs the file at most once a second. It is skipped at shutdown, because a process cannot
+     * exit while one of its threads waits for the disk.
+     */
     private void sync() throws IOException {
         if (unsynced && !closing && System.nanoTime() - syncedAt >= SYNC_NANOS) {
             files.sync();
@@ -134,13 +137,13 @@ final class HistoryWriter {
 
     /** Why the history in memory or on disk is incomplete; empty if it is not. */
     String problem() {
-        if (hung()) {
+        if (isHung()) {
             return "events are kept in memory only: the disk does not respond";
         }
         return loaded || !error.isEmpty() ? error : "earlier events have not been loaded yet";
     }
 
-    private boolean hung() {
+    private boolean isHung() {
         return busy && System.nanoTime() - busySince > HUNG_NANOS;
     }
 
@@ -148,9 +151,9 @@ final class HistoryWriter {
     void close(Duration timeout) throws InterruptedException {
         closing = true;
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (written < buffer.end()
+        while (written < buffer.nextNumber()
                 && error.isEmpty()
-                && !hung()
+                && !isHung()
                 && System.nanoTime() - deadline < 0) {
             Thread.sleep(1);
         }

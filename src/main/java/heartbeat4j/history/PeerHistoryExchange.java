@@ -34,7 +34,7 @@ public final class PeerHistoryExchange {
     private static final int PARTS_MAX = 256;
 
     /** The pause after each part, which limits the load on links and event loops. */
-    private static final Duration PACE = Duration.ofMillis(2);
+    private static final Duration PART_INTERVAL = Duration.ofMillis(2);
 
     /** The request is repeated after this time without a part. */
     private static final long RETRY_MILLIS = 200;
@@ -73,8 +73,8 @@ public final class PeerHistoryExchange {
 
     private volatile Optional<Fetch> fetch = Optional.empty();
 
-    /** By peer, its newest request; confined to the thread that calls {@link #received}. */
-    private final Map<String, Request> newest = new HashMap<>();
+    /** By peer, its newest request; confined to the thread that calls {@link #onMessage}. */
+    private final Map<String, Request> newestRequests = new HashMap<>();
 
     /** Rises with each fetch. It begins at random, so that no earlier daemon's reply matches. */
     private final AtomicLong lastId =
@@ -87,7 +87,7 @@ public final class PeerHistoryExchange {
     }
 
     private record Request(MessageId id, long attempt) {
-        boolean follows(Request other) {
+        boolean isNewerThan(Request other) {
             int order = id.compareTo(other.id);
             return order != 0 ? order > 0 : attempt > other.attempt;
         }
@@ -110,47 +110,49 @@ public final class PeerHistoryExchange {
     }
 
     /** Handles an authenticated message from a cluster node; never blocks. */
-    public void received(String peer, long generation, List<Message.Text> fields) {
+    public void onMessage(String peer, long generation, List<Message.Text> fields) {
         if (!Message.text(fields, TO).orElse("").equals(self)) {
             return;
         }
         if (Message.text(fields, DATA).isEmpty()) {
             Request request =
                     new Request(
-                            new MessageId(generation, number(fields, ID)), number(fields, ATTEMPT));
+                            new MessageId(generation, readNumber(fields, ID)),
+                            readNumber(fields, ATTEMPT));
             // Anything else is a replay, or a duplicate from another link.
-            if (!newest.containsKey(peer) || request.follows(newest.get(peer))) {
-                newest.put(peer, request);
+            if (!newestRequests.containsKey(peer)
+                    || request.isNewerThan(newestRequests.get(peer))) {
+                newestRequests.put(peer, request);
                 server.execute(() -> serve(peer, fields));
             }
         } else {
-            fetch.filter(it -> it.peer().equals(peer) && it.id() == number(fields, ID))
+            fetch.filter(it -> it.peer().equals(peer) && it.id() == readNumber(fields, ID))
                     .ifPresent(it -> it.parts().offer(fields));
         }
     }
 
     private void serve(String peer, List<Message.Text> request) {
-        long id = number(request, ID);
+        long id = readNumber(request, ID);
         Served last = served.get(peer);
         String page =
                 last != null && last.id() == id
                         ? last.page()
-                        : pages.page(number(request, SECONDS), number(request, BEFORE));
+                        : pages.page(readNumber(request, SECONDS), readNumber(request, BEFORE));
         served.put(peer, new Served(id, page));
         int count = Math.ceilDiv(page.length(), PART_CHARS);
-        String have = Message.text(request, HAVE).orElse("");
+        String receivedParts = Message.text(request, HAVE).orElse("");
         try {
             for (int i = 0; i < count; i++) {
-                if (have.startsWith("1", i)) {
+                if (receivedParts.startsWith("1", i)) {
                     continue;
                 }
                 int end = Math.min(page.length(), (i + 1) * PART_CHARS);
-                List<Message.Text> part = fields(peer, id);
+                List<Message.Text> part = addressFields(peer, id);
                 part.add(field(INDEX, i));
                 part.add(field(COUNT, count));
                 part.add(new Message.Text(DATA, page.substring(i * PART_CHARS, end)));
                 sender.accept(part);
-                Thread.sleep(PACE);
+                Thread.sleep(PART_INTERVAL);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -171,17 +173,17 @@ public final class PeerHistoryExchange {
             TreeMap<Long, String> parts = new TreeMap<>();
             long deadline = System.nanoTime() + timeout.toNanos();
             for (int attempt = 0; System.nanoTime() - deadline < 0; attempt++) {
-                StringBuilder have = new StringBuilder();
+                StringBuilder receivedParts = new StringBuilder();
                 for (long i = 0; i == 0 || parts.ceilingKey(i) != null; i++) {
-                    have.append(parts.containsKey(i) ? '1' : '0');
+                    receivedParts.append(parts.containsKey(i) ? '1' : '0');
                 }
-                List<Message.Text> request = fields(peer, id);
-                request.add(new Message.Text(HAVE, have.toString()));
+                List<Message.Text> request = addressFields(peer, id);
+                request.add(new Message.Text(HAVE, receivedParts.toString()));
                 request.add(field(ATTEMPT, attempt));
                 request.add(field(SECONDS, seconds));
                 request.add(field(BEFORE, before));
                 sender.accept(request);
-                if (collect(current, parts, deadline)) {
+                if (collectParts(current, parts, deadline)) {
                     return Optional.of(String.join("", parts.values()));
                 }
             }
@@ -192,15 +194,15 @@ public final class PeerHistoryExchange {
     }
 
     /** Returns true when the page is complete, and false when parts have stopped arriving. */
-    private static boolean collect(Fetch current, Map<Long, String> parts, long deadline)
+    private static boolean collectParts(Fetch current, Map<Long, String> parts, long deadline)
             throws InterruptedException {
         while (System.nanoTime() - deadline < 0) {
             List<Message.Text> part = current.parts().poll(RETRY_MILLIS, TimeUnit.MILLISECONDS);
             if (part == null) {
                 return false;
             }
-            long index = number(part, INDEX);
-            long count = number(part, COUNT);
+            long index = readNumber(part, INDEX);
+            long count = readNumber(part, COUNT);
             String data = Message.text(part, DATA).orElse("");
             if (0 <= index && index < count && count <= PARTS_MAX && data.length() <= PART_CHARS) {
                 parts.put(index, data);
@@ -212,7 +214,7 @@ public final class PeerHistoryExchange {
         return false;
     }
 
-    private static List<Message.Text> fields(String to, long id) {
+    private static List<Message.Text> addressFields(String to, long id) {
         return new ArrayList<>(List.of(new Message.Text(TO, to), field(ID, id)));
     }
 
@@ -221,7 +223,7 @@ public final class PeerHistoryExchange {
     }
 
     /** 0 if the field is missing or malformed. */
-    private static long number(List<Message.Text> fields, String name) {
+    private static long readNumber(List<Message.Text> fields, String name) {
         try {
             return Long.parseLong(Message.text(fields, name).orElse(""));
         } catch (NumberFormatException _) {

@@ -18,13 +18,13 @@ final class RecentFailovers {
 
     private final List<Failover> recent = new ArrayList<>();
     private final List<Failover> unreported = new ArrayList<>();
-    private final FailoverAssembler assembler = new FailoverAssembler(this::completed);
+    private final FailoverAssembler assembler = new FailoverAssembler(this::onFailoverCompleted);
 
     /** Adds the takeovers of earlier daemons. */
     void load(String node, List<byte[]> records, ClockReading now) {
-        List<StoredEvent> events = HistoryPage.events(last(records, LOADED_RECORDS_MAX));
+        List<StoredEvent> events = HistoryPage.decodeEvents(last(records, LOADED_RECORDS_MAX));
         NodeEvents local = new NodeEvents(node, now, now.uptimeMillis(), events);
-        List<Failover> earlier = FailoverAssembler.of(HistoryMerger.merge(List.of(local)));
+        List<Failover> earlier = FailoverAssembler.assemble(HistoryMerger.merge(List.of(local)));
         synchronized (this) {
             recent.addAll(0, last(earlier, FAILOVERS_MAX - recent.size()));
         }
@@ -34,7 +34,7 @@ final class RecentFailovers {
         assembler.add(new TimedEvent(stored.node(), stored.at().uptimeMillis(), stored.event()));
     }
 
-    private void completed(Failover failover) {
+    private void onFailoverCompleted(Failover failover) {
         unreported.add(failover);
         recent.add(failover);
         if (recent.size() > FAILOVERS_MAX) {
@@ -43,14 +43,15 @@ final class RecentFailovers {
     }
 
     /** Whether {@link #takeCompleted} is due again without a further event. */
-    synchronized boolean pending() {
-        return assembler.pending();
+    synchronized boolean hasPendingCompletions() {
+        return assembler.hasPendingCompletions();
     }
 
     /** The takeovers that have been completed since the last call. */
     synchronized List<Failover> takeCompleted(ClockReading now) {
         assembler.advance(now.uptimeMillis());
-        List<Failover> taken = unreported.stream().map(it -> it.shifted(now.bootMillis())).toList();
+        List<Failover> taken =
+                unreported.stream().map(it -> it.shiftedBy(now.bootMillis())).toList();
         unreported.clear();
         return taken;
     }
@@ -58,10 +59,10 @@ final class RecentFailovers {
     /** Includes those in progress. */
     synchronized List<Failover> list(ClockReading now) {
         List<Failover> all =
-                Stream.concat(recent.stream(), assembler.open().stream())
+                Stream.concat(recent.stream(), assembler.openFailovers().stream())
                         .sorted(Comparator.comparingLong(Failover::acquiredMillis))
                         .toList();
-        return last(all, FAILOVERS_MAX).stream().map(it -> it.shifted(now.bootMillis())).toList();
+        return last(all, FAILOVERS_MAX).stream().map(it -> it.shiftedBy(now.bootMillis())).toList();
     }
 
     private static <T> List<T> last(List<T> all, int count) {

@@ -46,27 +46,27 @@ final class RecordBuffer {
     }
 
     /** The number of the next record. */
-    synchronized long end() {
+    synchronized long nextNumber() {
         return next;
     }
 
     /** The oldest records from that number on, up to about that size. */
-    synchronized Slice from(long number, int bytesMax) {
+    synchronized Slice sliceFrom(long number, int bytesMax) {
         NavigableMap<Long, byte[]> tail = records.tailMap(number, true);
         return new Slice(tail.isEmpty() ? number : tail.firstKey(), take(tail, bytesMax));
     }
 
     /** The newest records before that number, up to about that size. */
-    synchronized Slice before(long number, int bytesMax) {
+    synchronized Slice sliceBefore(long number, int bytesMax) {
         NavigableMap<Long, byte[]> head = records.headMap(number, false);
         List<byte[]> taken = take(head.descendingMap(), bytesMax).reversed();
         return new Slice(head.isEmpty() ? number : head.lastKey() + 1 - taken.size(), taken);
     }
 
-    private static List<byte[]> take(NavigableMap<Long, byte[]> some, int bytesMax) {
+    private static List<byte[]> take(NavigableMap<Long, byte[]> source, int bytesMax) {
         List<byte[]> taken = new ArrayList<>();
         long total = 0;
-        for (byte[] record : some.values()) {
+        for (byte[] record : source.values()) {
             if (total >= bytesMax) {
                 break;
             }

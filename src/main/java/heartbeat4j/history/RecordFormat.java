@@ -28,7 +28,7 @@ final class RecordFormat {
     private RecordFormat() {}
 
     static byte[] header() {
-        return line(MAGIC, VERSION);
+        return encodeLine(MAGIC, VERSION);
     }
 
     /** The version, if this is an intact header. */
@@ -42,13 +42,13 @@ final class RecordFormat {
         HistoryEvent event = stored.event();
         StringJoiner received = new StringJoiner("=");
         // No node name contains an equals sign.
-        stored.received().forEach((node, id) -> received.add(node).add(text(id)));
-        return line(
+        stored.received().forEach((node, id) -> received.add(node).add(formatMessageId(id)));
+        return encodeLine(
                 Long.toString(stored.at().wallMillis()),
                 Long.toString(stored.at().boot()),
                 Long.toString(stored.at().uptimeMillis()),
                 stored.node(),
-                text(stored.sent()),
+                formatMessageId(stored.sent()),
                 received.toString(),
                 event.kind().code(),
                 event.peer(),
@@ -62,28 +62,28 @@ final class RecordFormat {
                 event.detail());
     }
 
-    private static String text(MessageId id) {
+    private static String formatMessageId(MessageId id) {
         return Long.toHexString(id.generation()) + "." + Long.toHexString(id.sequence());
     }
 
     /** Empty for a damaged record, a header and an unknown kind of event. */
     static Optional<StoredEvent> decode(byte[] line) {
-        List<String> fields = fields(line);
+        List<String> fields = parseFields(line);
         if (fields.size() < EVENT_FIELDS) {
             return Optional.empty();
         }
         try {
-            return EventKind.of(fields.get(6)).map(kind -> stored(kind, fields));
+            return EventKind.of(fields.get(6)).map(kind -> parseEvent(kind, fields));
         } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }
 
-    private static StoredEvent stored(EventKind kind, List<String> fields) {
+    private static StoredEvent parseEvent(EventKind kind, List<String> fields) {
         Map<String, MessageId> received = new TreeMap<>();
         String[] pairs = fields.get(5).split("=", -1);
         for (int i = 0; i + 1 < pairs.length; i += 2) {
-            received.put(pairs[i], messageId(pairs[i + 1]));
+            received.put(pairs[i], parseMessageId(pairs[i + 1]));
         }
         HistoryEvent event =
                 new HistoryEvent(
@@ -105,12 +105,12 @@ final class RecordFormat {
         return new StoredEvent(
                 HistoryEvent.boundedLine(fields.get(3)),
                 at,
-                messageId(fields.get(4)),
+                parseMessageId(fields.get(4)),
                 received,
                 event.sanitized());
     }
 
-    private static MessageId messageId(String text) {
+    private static MessageId parseMessageId(String text) {
         int dot = Math.max(0, text.indexOf('.'));
         return new MessageId(
                 Long.parseUnsignedLong(text, 0, dot, 16),
@@ -118,7 +118,7 @@ final class RecordFormat {
     }
 
     /** One record, with checksum and newline. */
-    static byte[] line(String... fields) {
+    static byte[] encodeLine(String... fields) {
         StringJoiner joined = new StringJoiner("\t");
         for (String field : fields) {
             joined.add(field.replace('\t', ' ').replace('\n', ' '));
@@ -128,8 +128,8 @@ final class RecordFormat {
         return (checksum + "\t" + new String(body, UTF_8) + "\n").getBytes(UTF_8);
     }
 
-    /** The fields of one of {@link #lines}; none if it is damaged. */
-    static List<String> fields(byte[] line) {
+    /** The fields of one of {@link #splitLines}; none if it is damaged. */
+    static List<String> parseFields(byte[] line) {
         int start = CHECKSUM_CHARS + 1;
         int length = line.length - 1 - start;
         boolean intact =
@@ -146,7 +146,7 @@ final class RecordFormat {
     }
 
     /** Splits after each newline; a last line without one is completed. */
-    static List<byte[]> lines(byte[] bytes) {
+    static List<byte[]> splitLines(byte[] bytes) {
         List<byte[]> lines = new ArrayList<>();
         int start = 0;
         for (int end = 0; end <= bytes.length; end++) {

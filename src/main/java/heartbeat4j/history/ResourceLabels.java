@@ -33,7 +33,7 @@ public final class ResourceLabels {
     private ResourceLabels() {}
 
     /** A virtual IP as written; for any other resource the name of its script. */
-    public static String plain(String text) {
+    public static String plainLabel(String text) {
         if (!isResource(text)) {
             return text;
         }
@@ -47,11 +47,11 @@ public final class ResourceLabels {
      * it, as with the checksum in every heartbeat. Other tags are salted at random, so that nobody
      * can test a guess at a former password.
      */
-    static UnaryOperator<String> tagged(List<Group> groups) {
+    static UnaryOperator<String> taggingLabeler(List<Group> groups) {
         SortedSet<String> configured = texts(groups);
         byte[] shared = digest(new byte[0], String.join(" ", configured));
         return text -> {
-            String plain = plain(text);
+            String plain = plainLabel(text);
             if (plain.equals(text)) {
                 return text;
             }
@@ -60,9 +60,12 @@ public final class ResourceLabels {
         };
     }
 
-    /** Reverses {@link #tagged} for the resources of these groups, unless a label is ambiguous. */
+    /**
+     * Reverses {@link #taggingLabeler} for the resources of these groups, unless a label is
+     * ambiguous.
+     */
     static UnaryOperator<String> resolver(List<Group> groups) {
-        UnaryOperator<String> labels = tagged(groups);
+        UnaryOperator<String> labels = taggingLabeler(groups);
         Map<String, String> names = new HashMap<>();
         for (String text : texts(groups)) {
             String label = labels.apply(text);

@@ -55,19 +55,19 @@ public final class StepRecorder {
     }
 
     /** Records the first event of this daemon. */
-    public void started(long generation, String version) {
-        history.messageSent(new MessageId(generation, 0));
+    public void onDaemonStarted(long generation, String version) {
+        history.onMessageSent(new MessageId(generation, 0));
         history.record(HistoryEvent.of(EventKind.DAEMON_STARTED).withSubject(version));
     }
 
     /** Notes which groups are running in the cluster. */
-    public void observed(Moment now, List<GroupPlacement> placements) {
-        history.guarded(() -> outages.observe(now, placements));
+    public void observePlacements(Moment now, List<GroupPlacement> placements) {
+        history.runGuarded(() -> outages.observe(now, placements));
     }
 
     /** Records one step of the core, before its actions are performed. */
-    public void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
-        history.guarded(() -> recordStep(now, input, changes, actions));
+    public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+        history.runGuarded(() -> recordStep(now, input, changes, actions));
     }
 
     private void recordStep(
@@ -82,7 +82,7 @@ public final class StepRecorder {
         // Last, because every event of the step precedes its messages.
         for (Action action : actions) {
             if (action instanceof Action.Send(Message sent) && sent.header().sequence() > 0) {
-                history.messageSent(id(sent));
+                history.onMessageSent(id(sent));
             }
         }
     }
@@ -95,20 +95,20 @@ public final class StepRecorder {
     private void record(Moment now, Event input) {
         if (input instanceof Event.MessageArrived(Message message, _, _)) {
             if (message.header().sequence() > 0) {
-                history.messageReceived(message.header().source().text(), id(message));
+                history.onMessageReceived(message.header().source().text(), id(message));
             }
         } else if (input instanceof Event.ScriptEnds ends) {
-            ends.all().forEach(end -> finished(now, end.job(), end.result()));
+            ends.all().forEach(end -> onScriptFinished(now, end.job(), end.result()));
         } else if (input instanceof Event.FenceFinished(FenceId attempt, FenceResult result)) {
-            fenceFinished(attempt, result);
+            onFenceFinished(attempt, result);
         } else if (input instanceof Event.AddressLost lost) {
             history.record(
-                    of(EventKind.RESOURCE_FAILED, lost.group())
+                    newEvent(EventKind.RESOURCE_FAILED, lost.group())
                             .withResource(lost.address())
                             .withReason("address_lost")
                             .withDetail(lost.how()));
-        } else if (input instanceof Event.ShutdownRequested(String why)) {
-            history.record(HistoryEvent.of(EventKind.DAEMON_STOPPING).withDetail(why));
+        } else if (input instanceof Event.ShutdownRequested(String reason)) {
+            history.record(HistoryEvent.of(EventKind.DAEMON_STOPPING).withDetail(reason));
         } else if (input instanceof Event.PolicyChanged) {
             history.record(HistoryEvent.of(EventKind.RELOADED));
         } else if (input instanceof Event.ScriptMessage(List<Message.Text> texts)) {
@@ -122,18 +122,18 @@ public final class StepRecorder {
     private void record(Moment now, StateChange change) {
         switch (change) {
             case StateChange.PeerStatus(NodeName node, String state) ->
-                    history.record(of(EventKind.NODE_STATUS, node).withOutcome(state));
+                    history.record(newEvent(EventKind.NODE_STATUS, node).withOutcome(state));
             case StateChange.PeerLeft(NodeName node) ->
-                    history.record(of(EventKind.NODE_LEFT, node));
+                    history.record(newEvent(EventKind.NODE_LEFT, node));
             case StateChange.PeerDead(NodeName node, Optional<Duration> silence) -> {
                 long millis = silence.map(Duration::toMillis).orElse(HistoryEvent.NO_DURATION);
-                history.record(of(EventKind.NODE_DEAD, node).withMillis(millis));
+                history.record(newEvent(EventKind.NODE_DEAD, node).withMillis(millis));
                 silence.ifPresent(
-                        it -> outages.nodeDied(node, new Moment(now.nanos() - it.toNanos())));
+                        it -> outages.onNodeDied(node, new Moment(now.nanos() - it.toNanos())));
             }
             case StateChange.FenceConfirmed(NodeName node, boolean byOperator) ->
                     history.record(
-                            of(EventKind.FENCED, node)
+                            newEvent(EventKind.FENCED, node)
                                     .withOutcome(HistoryEvent.OK)
                                     .withReason(byOperator ? "operator" : "peer"));
             case StateChange.QuorumChanged(boolean present, String detail) ->
@@ -149,20 +149,20 @@ public final class StepRecorder {
                                     .withDetail(it.detail()));
             case StateChange.GroupHealth(GroupName group, boolean healthy, String detail) ->
                     history.record(
-                            of(EventKind.GROUP_HEALTH, group)
+                            newEvent(EventKind.GROUP_HEALTH, group)
                                     .withOutcome(healthy ? "healthy" : "unhealthy")
                                     .withDetail(detail));
             case StateChange.MonitorFailed(GroupName group, Resource resource, String detail) ->
                     history.record(
-                            of(EventKind.RESOURCE_FAILED, group)
+                            newEvent(EventKind.RESOURCE_FAILED, group)
                                     .withResource(resource.text())
                                     .withReason("monitor")
                                     .withDetail(detail));
-            case StateChange.OwnerChanged it -> ownerChanged(now, it);
+            case StateChange.OwnerChanged it -> onOwnerChanged(now, it);
         }
     }
 
-    private void ownerChanged(Moment now, StateChange.OwnerChanged change) {
+    private void onOwnerChanged(Moment now, StateChange.OwnerChanged change) {
         HistoryEvent event =
                 HistoryEvent.of(
                                 change.acquired()
@@ -172,32 +172,32 @@ public final class StepRecorder {
                         .withReason(change.reason().code())
                         .withDetail(change.detail());
         for (GroupName group : change.groups()) {
-            long downMillis = outages.ownerChanged(now, group, change);
+            long downMillis = outages.recordOwnerChange(now, group, change);
             history.record(event.withGroup(group.text()).withMillis(downMillis));
         }
     }
 
     private void record(Moment now, Action action) {
         if (action instanceof Action.RunScript job) {
-            begin(now, job);
+            onScriptStarted(now, job);
         } else if (action instanceof Action.NotifyRole role) {
-            roleChanged(role);
+            onRoleChanged(role);
         } else if (action instanceof Action.NotifyLink link) {
             history.record(
-                    of(EventKind.LINK, link.node())
+                    newEvent(EventKind.LINK, link.node())
                             .withSubject(link.link().text())
                             .withOutcome(link.up() ? "up" : "down"));
         } else if (action instanceof Action.Fence fence) {
             fences.put(fence.attempt(), fence.node());
-            history.record(of(EventKind.FENCE_STARTED, fence.node()));
+            history.record(newEvent(EventKind.FENCE_STARTED, fence.node()));
         } else if (action instanceof Action.CancelFence(FenceId attempt)) {
             if (fences.containsKey(attempt)) {
                 cancelled.add(attempt);
             }
-        } else if (action instanceof Action.Reboot(String why)) {
-            history.record(HistoryEvent.of(EventKind.REBOOTING).withDetail(why));
-        } else if (action instanceof Action.Rejoin(_, String why)) {
-            history.record(HistoryEvent.of(EventKind.REJOINING).withDetail(why));
+        } else if (action instanceof Action.Reboot(String reason)) {
+            history.record(HistoryEvent.of(EventKind.REBOOTING).withDetail(reason));
+        } else if (action instanceof Action.Rejoin(_, String reason)) {
+            history.record(HistoryEvent.of(EventKind.REJOINING).withDetail(reason));
         } else if (action instanceof Action.LeaveRunning) {
             history.record(HistoryEvent.of(EventKind.DAEMON_STOPPED).withReason("restart"));
         } else if (action instanceof Action.Exit) {
@@ -205,7 +205,7 @@ public final class StepRecorder {
         }
     }
 
-    private void begin(Moment now, Action.RunScript job) {
+    private void onScriptStarted(Moment now, Action.RunScript job) {
         if (job.verb() == Verb.STATUS) {
             return;
         }
@@ -217,7 +217,7 @@ public final class StepRecorder {
         }
     }
 
-    private void finished(Moment now, JobId id, ScriptResult result) {
+    private void onScriptFinished(Moment now, JobId id, ScriptResult result) {
         Operation operation = operations.remove(id);
         if (operation == null) {
             return;
@@ -225,7 +225,7 @@ public final class StepRecorder {
         Action.RunScript job = operation.job();
         String failure = result.timedOut() ? "timeout" : "exit " + result.exitCode();
         history.record(
-                of(
+                newEvent(
                                 job.verb() == Verb.START
                                         ? EventKind.RESOURCE_START
                                         : EventKind.RESOURCE_STOP,
@@ -234,52 +234,53 @@ public final class StepRecorder {
                         .withMillis(now.since(operation.since()).toMillis())
                         .withDetail(result.succeeded() ? "" : result.errorLine()));
         if (announcedEarly.remove(id)) {
-            history.record(of(EventKind.ADDRESS_ANNOUNCED, job));
+            history.record(newEvent(EventKind.ADDRESS_ANNOUNCED, job));
         }
     }
 
     /** The first announcement of a virtual IP has been sent. */
-    public void announced(Resource address) {
+    public void onAddressAnnounced(Resource address) {
         Action.RunScript start = unannounced.remove(address.key().what());
         if (start != null && operations.containsKey(start.job())) {
             announcedEarly.add(start.job());
         } else if (start != null) {
-            history.record(of(EventKind.ADDRESS_ANNOUNCED, start));
+            history.record(newEvent(EventKind.ADDRESS_ANNOUNCED, start));
         }
     }
 
-    private void fenceFinished(FenceId attempt, FenceResult result) {
+    private void onFenceFinished(FenceId attempt, FenceResult result) {
         NodeName node = fences.remove(attempt);
         String failure = cancelled.remove(attempt) ? "cancelled" : "failed";
         if (node != null) {
             history.record(
                     result.verdict() == FenceResult.Verdict.OK
-                            ? of(EventKind.FENCED, node).withOutcome(HistoryEvent.OK)
-                            : of(EventKind.FENCE_FAILED, node)
+                            ? newEvent(EventKind.FENCED, node).withOutcome(HistoryEvent.OK)
+                            : newEvent(EventKind.FENCE_FAILED, node)
                                     .withOutcome(failure)
                                     .withDetail(result.reason()));
         }
     }
 
-    private void roleChanged(Action.NotifyRole change) {
+    private void onRoleChanged(Action.NotifyRole change) {
         if (change.role() == Role.MASTER) {
-            history.record(of(EventKind.GROUP_RUNNING, change.group()));
+            history.record(newEvent(EventKind.GROUP_RUNNING, change.group()));
         } else if (change.role() == Role.FAULT) {
-            history.record(of(EventKind.GROUP_FAULT, change.group()).withDetail(change.because()));
+            history.record(
+                    newEvent(EventKind.GROUP_FAULT, change.group()).withDetail(change.reason()));
         } else if (change.before().equals(Optional.of(Role.MASTER))) {
-            history.record(of(EventKind.GROUP_STOPPED, change.group()));
+            history.record(newEvent(EventKind.GROUP_STOPPED, change.group()));
         }
     }
 
-    private static HistoryEvent of(EventKind kind, NodeName peer) {
+    private static HistoryEvent newEvent(EventKind kind, NodeName peer) {
         return HistoryEvent.of(kind).withPeer(peer.text());
     }
 
-    private static HistoryEvent of(EventKind kind, GroupName group) {
+    private static HistoryEvent newEvent(EventKind kind, GroupName group) {
         return HistoryEvent.of(kind).withGroup(group.text());
     }
 
-    private static HistoryEvent of(EventKind kind, Action.RunScript job) {
-        return of(kind, job.group()).withResource(job.resource().text());
+    private static HistoryEvent newEvent(EventKind kind, Action.RunScript job) {
+        return newEvent(kind, job.group()).withResource(job.resource().text());
     }
 }

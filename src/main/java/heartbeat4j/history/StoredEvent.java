@@ -15,7 +15,7 @@ record StoredEvent(
         MessageId sent,
         Map<String, MessageId> received,
         HistoryEvent event) {
-    StoredEvent with(HistoryEvent changed) {
+    StoredEvent withEvent(HistoryEvent changed) {
         return new StoredEvent(node, at, sent, received, changed);
     }
 }

@@ -14,7 +14,7 @@ public record TimedEvent(String node, long millis, HistoryEvent event) {
     }
 
     /** The beginning of the outage that this release or acquisition has recorded. */
-    TimedEvent outageBegan() {
+    TimedEvent outageStart() {
         HistoryEvent began = HistoryEvent.of(EventKind.OUTAGE_BEGAN).withGroup(event.group());
         return new TimedEvent(node, millis - event.millis(), began);
     }
@@ -27,7 +27,7 @@ public record TimedEvent(String node, long millis, HistoryEvent event) {
         return event.kind() == kind;
     }
 
-    TimedEvent shifted(long by) {
-        return new TimedEvent(node, millis + by, event);
+    TimedEvent shiftedBy(long offsetMillis) {
+        return new TimedEvent(node, millis + offsetMillis, event);
     }
 }

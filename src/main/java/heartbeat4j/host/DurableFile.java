@@ -20,16 +20,16 @@ public final class DurableFile {
     public static void replace(Path file, byte[] content) throws IOException {
         Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Files.createDirectories(directory);
-        Path fresh = temporary(file);
+        Path temporary = temporaryPath(file);
         try {
-            write(fresh, content);
+            write(temporary, content);
             Files.move(
-                    fresh,
+                    temporary,
                     file,
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            removeQuietly(fresh);
+            removeQuietly(temporary);
             throw e;
         }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
@@ -37,23 +37,24 @@ public final class DurableFile {
         }
     }
 
-    private static void write(Path fresh, byte[] content) throws IOException {
-        Files.deleteIfExists(fresh);
+    private static void write(Path temporary, byte[] content) throws IOException {
+        Files.deleteIfExists(temporary);
         try (FileChannel channel =
-                FileChannel.open(fresh, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                FileChannel.open(
+                        temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
             // Mode 0644 regardless of the umask, as in Heartbeat.
-            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
             channel.force(true);
         }
     }
 
-    private static void removeQuietly(Path fresh) {
+    private static void removeQuietly(Path temporary) {
         try {
-            Files.deleteIfExists(fresh);
+            Files.deleteIfExists(temporary);
         } catch (IOException e) {
             // The caller reports the original failure.
             return;
@@ -61,14 +62,14 @@ public final class DurableFile {
     }
 
     /** Returns a path in the same directory, so that the rename stays within one file system. */
-    public static Path temporary(Path file) {
+    public static Path temporaryPath(Path file) {
         return file.resolveSibling(file.getFileName() + ".new");
     }
 
     /** Describes the cause and remedy of a failed write, for the log. */
-    public static String explain(Path file, IOException failure) {
+    public static String describeFailure(Path file, IOException failure) {
         String cause = cause(failure);
-        return "cannot write " + file + ": " + cause + "; " + fix(file, cause);
+        return "cannot write " + file + ": " + cause + "; " + remedy(file, cause);
     }
 
     /** The cause of a failed write, without the file's name. */
@@ -76,13 +77,14 @@ public final class DurableFile {
         String cause = String.valueOf(failure.getMessage());
         if (failure instanceof AccessDeniedException) {
             cause = "permission denied";
-        } else if (failure instanceof FileSystemException about && about.getReason() != null) {
-            cause = about.getReason();
+        } else if (failure instanceof FileSystemException fileError
+                && fileError.getReason() != null) {
+            cause = fileError.getReason();
         }
         return cause;
     }
 
-    private static String fix(Path file, String cause) {
+    private static String remedy(Path file, String cause) {
         return switch (cause) {
             case "permission denied", "Operation not permitted" -> "start heartbeat as root";
             case "No space left on device", "Disk quota exceeded" ->

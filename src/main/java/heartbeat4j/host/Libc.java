@@ -40,32 +40,33 @@ public final class Libc {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private static final MethodHandle KILL =
-            NativeCalls.capturing("kill", NativeCalls.intOfTwoInts());
+            NativeCalls.bindWithErrno("kill", NativeCalls.intOfTwoInts());
     private static final MethodHandle MLOCKALL =
-            NativeCalls.capturing("mlockall", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+            NativeCalls.bindWithErrno("mlockall", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle SCHED_SETSCHEDULER =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "sched_setscheduler",
                     FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
     private static final MethodHandle SCHED_GETSCHEDULER =
-            NativeCalls.capturing("sched_getscheduler", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+            NativeCalls.bindWithErrno(
+                    "sched_getscheduler", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle SETPRIORITY =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
     private static final MethodHandle CLOCK_GETTIME =
-            NativeCalls.plain("clock_gettime", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
+            NativeCalls.bind("clock_gettime", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
     private static final MethodHandle CLOSE =
-            NativeCalls.capturing("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+            NativeCalls.bindWithErrno("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
     private Libc() {}
 
     /** Returns the effective user ID; 0 is root. */
     public static int userId() {
-        MethodHandle geteuid = NativeCalls.plain("geteuid", FunctionDescriptor.of(JAVA_INT));
+        MethodHandle geteuid = NativeCalls.bind("geteuid", FunctionDescriptor.of(JAVA_INT));
         try {
             return (int) geteuid.invokeExact();
         } catch (Throwable e) {
-            throw NativeCalls.impossible(e);
+            throw NativeCalls.unexpectedFailure(e);
         }
     }
 
@@ -87,15 +88,19 @@ public final class Libc {
         int descriptor = Descriptors.of(socket);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment text = arena.allocateFrom(device);
-            NativeSocket.set(descriptor, NativeSocket.SOL_SOCKET, SO_BINDTODEVICE, text);
+            NativeSocket.setOption(descriptor, NativeSocket.SOL_SOCKET, SO_BINDTODEVICE, text);
         } catch (NativeCallException e) {
             throw new IOException(
-                    "cannot bind a socket to interface " + device + ": " + e.getMessage() + fix(e),
+                    "cannot bind a socket to interface "
+                            + device
+                            + ": "
+                            + e.getMessage()
+                            + remedy(e),
                     e);
         }
     }
 
-    private static String fix(NativeCallException cause) {
+    private static String remedy(NativeCallException cause) {
         return switch (cause.errno()) {
             case NativeCallException.ENODEV ->
                     "; check \"ip link\" and correct the interface name in ha.cf";
@@ -107,17 +112,17 @@ public final class Libc {
     /** Keeps the process in memory, so that paging does not delay a heartbeat. */
     public static Outcome lockMemory() {
         try {
-            NativeCalls.checked(
+            NativeCalls.callChecked(
                     errno -> (int) MLOCKALL.invokeExact(errno, MCL_CURRENT_FUTURE_ONFAULT));
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return refused("lock memory", "LimitMEMLOCK=infinity", e);
+            return failure("lock memory", "LimitMEMLOCK=infinity", e);
         }
     }
 
     /** Gives the calling thread a realtime round-robin priority, 1 to 99. */
-    public static Outcome realtime(int priority) {
-        return realtime(CALLING_THREAD, priority);
+    public static Outcome setRealtimePriority(int priority) {
+        return setRealtimePriority(CALLING_THREAD, priority);
     }
 
     /**
@@ -136,7 +141,10 @@ public final class Libc {
             for (Path thread : threads) {
                 int id = Integer.parseInt("" + thread.getFileName());
                 if (hasDefaultPolicy(id)) {
-                    Outcome outcome = isCollector(thread) ? realtime(id, priority) : prioritize(id);
+                    Outcome outcome =
+                            isCollector(thread)
+                                    ? setRealtimePriority(id, priority)
+                                    : prioritize(id);
                     if (outcome instanceof Outcome.Failed && Files.exists(thread)) {
                         return outcome;
                     }
@@ -150,7 +158,8 @@ public final class Libc {
 
     private static boolean hasDefaultPolicy(int thread) {
         try {
-            return NativeCalls.checked(errno -> (int) SCHED_GETSCHEDULER.invokeExact(errno, thread))
+            return NativeCalls.callChecked(
+                            errno -> (int) SCHED_GETSCHEDULER.invokeExact(errno, thread))
                     == SCHED_OTHER;
         } catch (NativeCallException _) {
             // The thread has just exited.
@@ -167,30 +176,31 @@ public final class Libc {
         }
     }
 
-    private static Outcome realtime(int thread, int priority) {
+    private static Outcome setRealtimePriority(int thread, int priority) {
         try {
-            schedule(thread, SCHED_ROUND_ROBIN, priority);
+            setScheduler(thread, SCHED_ROUND_ROBIN, priority);
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return refused("set realtime priority " + priority, "LimitRTPRIO=99", e);
+            return failure("set realtime priority " + priority, "LimitRTPRIO=99", e);
         }
     }
 
     private static Outcome prioritize(int thread) {
         try {
-            schedule(thread, SCHED_OTHER | RESET_ON_FORK, 0);
-            NativeCalls.checked(
+            setScheduler(thread, SCHED_OTHER | RESET_ON_FORK, 0);
+            NativeCalls.callChecked(
                     errno -> (int) SETPRIORITY.invokeExact(errno, PRIO_PROCESS, thread, NICE_MIN));
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return refused("raise thread priority", "LimitNICE=-20", e);
+            return failure("raise thread priority", "LimitNICE=-20", e);
         }
     }
 
-    private static void schedule(int thread, int policy, int priority) throws NativeCallException {
+    private static void setScheduler(int thread, int policy, int priority)
+            throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment parameters = arena.allocateFrom(JAVA_INT, priority);
-            NativeCalls.checked(
+            NativeCalls.callChecked(
                     errno ->
                             (int)
                                     SCHED_SETSCHEDULER.invokeExact(
@@ -198,12 +208,12 @@ public final class Libc {
         }
     }
 
-    private static Outcome refused(String what, String unitLine, NativeCallException cause) {
+    private static Outcome failure(String operation, String unitLine, NativeCallException cause) {
         String fix =
                 cause.errno() == NativeCallException.EPERM || cause.errno() == ENOMEM
                         ? "; start as root, or set " + unitLine + " in the systemd unit"
                         : "";
-        return new Outcome.Failed("cannot " + what + ": " + cause.getMessage() + fix);
+        return new Outcome.Failed("cannot " + operation + ": " + cause.getMessage() + fix);
     }
 
     /** Sends a signal to one process, which may have exited already. */
@@ -218,11 +228,11 @@ public final class Libc {
 
     private static void kill(long process, int signal) throws NativeCallException {
         int number = Math.toIntExact(process);
-        NativeCalls.checked(errno -> (int) KILL.invokeExact(errno, number, signal));
+        NativeCalls.callChecked(errno -> (int) KILL.invokeExact(errno, number, signal));
     }
 
     public static void close(int descriptor) throws NativeCallException {
-        NativeCalls.checked(errno -> (int) CLOSE.invokeExact(errno, descriptor));
+        NativeCalls.callChecked(errno -> (int) CLOSE.invokeExact(errno, descriptor));
     }
 
     /** Reads CLOCK_BOOTTIME, which is monotonic and includes time spent in suspend. */
@@ -237,7 +247,7 @@ public final class Libc {
         } catch (IllegalStateException e) {
             throw e;
         } catch (Throwable e) {
-            throw NativeCalls.impossible(e);
+            throw NativeCalls.unexpectedFailure(e);
         }
     }
 

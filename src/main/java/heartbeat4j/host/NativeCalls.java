@@ -33,14 +33,14 @@ public final class NativeCalls {
     /** A native call that stores errno in the given segment. */
     @FunctionalInterface
     public interface Call {
-        long result(MemorySegment errno) throws Throwable;
+        long invoke(MemorySegment errno) throws Throwable;
     }
 
     /** Makes a call that returns a negative value on failure. */
-    public static long checked(Call call) throws NativeCallException {
+    public static long callChecked(Call call) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment capture = arena.allocate(Linker.Option.captureStateLayout());
-            long result = call.result(capture);
+            long result = call.invoke(capture);
             if (result < 0) {
                 throw new NativeCallException((int) ERRNO.get(capture, 0L));
             }
@@ -48,24 +48,24 @@ public final class NativeCalls {
         } catch (NativeCallException e) {
             throw e;
         } catch (Throwable e) {
-            throw impossible(e);
+            throw unexpectedFailure(e);
         }
     }
 
-    /** Binds a function for {@link #checked}; the handle's first argument receives errno. */
-    public static MethodHandle capturing(
+    /** Binds a function for {@link #callChecked}; the handle's first argument receives errno. */
+    public static MethodHandle bindWithErrno(
             String name, FunctionDescriptor signature, Linker.Option... options) {
         Linker.Option[] all = Arrays.copyOf(options, options.length + 1);
         all[options.length] = Linker.Option.captureCallState("errno");
         return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), signature, all);
     }
 
-    static MethodHandle plain(String name, FunctionDescriptor signature, Linker.Option... options) {
+    static MethodHandle bind(String name, FunctionDescriptor signature, Linker.Option... options) {
         return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), signature, options);
     }
 
     /** Returns the address of a C function, for use as a callback. */
-    static MemorySegment function(String name) {
+    static MemorySegment functionAddress(String name) {
         return LINKER.defaultLookup().findOrThrow(name);
     }
 
@@ -74,12 +74,12 @@ public final class NativeCalls {
             MemorySegment text = (MemorySegment) STRERROR.invokeExact(errno);
             return text.reinterpret(MESSAGE_BYTES_MAX).getString(0);
         } catch (Throwable e) {
-            throw impossible(e);
+            throw unexpectedFailure(e);
         }
     }
 
     /** Method handles declare Throwable; a C function itself throws nothing. */
-    static AssertionError impossible(Throwable thrown) {
+    static AssertionError unexpectedFailure(Throwable thrown) {
         return new AssertionError("a native call threw", thrown);
     }
 

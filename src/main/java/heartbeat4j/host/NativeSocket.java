@@ -32,32 +32,32 @@ public final class NativeSocket implements AutoCloseable {
     private static final int EAGAIN = 11;
 
     private static final MethodHandle SOCKET =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
     private static final MethodHandle BIND =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "bind", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle SETSOCKOPT =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "setsockopt",
                     FunctionDescriptor.of(
                             JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle SENDTO =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "sendto",
                     NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle RECVFROM =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "recvfrom",
                     NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, ADDRESS));
 
     private static final MethodHandle PPOLL =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "ppoll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, ADDRESS, ADDRESS));
 
     /** Not {@link Libc#close}: a command that only needs a socket would link all of Libc. */
     private static final MethodHandle CLOSE =
-            NativeCalls.capturing("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+            NativeCalls.bindWithErrno("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
     private final int descriptor;
 
@@ -68,25 +68,25 @@ public final class NativeSocket implements AutoCloseable {
     /** Opens a socket with the arguments of socket(2). */
     public static NativeSocket open(int family, int type, int protocol) throws NativeCallException {
         long descriptor =
-                NativeCalls.checked(
+                NativeCalls.callChecked(
                         errno -> (int) SOCKET.invokeExact(errno, family, type | CLOEXEC, protocol));
         return new NativeSocket((int) descriptor);
     }
 
     public void bind(MemorySegment address) throws NativeCallException {
         int bytes = (int) address.byteSize();
-        NativeCalls.checked(errno -> (int) BIND.invokeExact(errno, descriptor, address, bytes));
+        NativeCalls.callChecked(errno -> (int) BIND.invokeExact(errno, descriptor, address, bytes));
     }
 
-    public void set(int level, int option, MemorySegment value) throws NativeCallException {
-        set(descriptor, level, option, value);
+    public void setOption(int level, int option, MemorySegment value) throws NativeCallException {
+        setOption(descriptor, level, option, value);
     }
 
     /** Sets an option on a socket that was opened elsewhere. */
-    public static void set(int descriptor, int level, int option, MemorySegment value)
+    public static void setOption(int descriptor, int level, int option, MemorySegment value)
             throws NativeCallException {
         int bytes = (int) value.byteSize();
-        NativeCalls.checked(
+        NativeCalls.callChecked(
                 errno ->
                         (int)
                                 SETSOCKOPT.invokeExact(
@@ -94,10 +94,13 @@ public final class NativeSocket implements AutoCloseable {
     }
 
     /** Sets the timeout of {@link #receive}. */
-    public void setReceiveTimeout(Duration limit) throws NativeCallException {
+    public void setReceiveTimeout(Duration timeout) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
-            long micros = limit.toNanosPart() / 1000;
-            set(SOL_SOCKET, SO_RCVTIMEO, arena.allocateFrom(JAVA_LONG, limit.toSeconds(), micros));
+            long micros = timeout.toNanosPart() / 1000;
+            setOption(
+                    SOL_SOCKET,
+                    SO_RCVTIMEO,
+                    arena.allocateFrom(JAVA_LONG, timeout.toSeconds(), micros));
         }
     }
 
@@ -105,17 +108,17 @@ public final class NativeSocket implements AutoCloseable {
      * Waits until the socket is readable; returns false on timeout. Unlike the receive timeout,
      * which is rounded to kernel ticks (5 ms become 12 ms), this timeout is precise.
      */
-    public boolean await(Duration limit) throws NativeCallException {
+    public boolean awaitReadable(Duration timeout) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment watched = arena.allocateFrom(JAVA_INT, descriptor, 0);
-            watched.set(JAVA_SHORT, Integer.BYTES, POLLIN);
+            MemorySegment pollFd = arena.allocateFrom(JAVA_INT, descriptor, 0);
+            pollFd.set(JAVA_SHORT, Integer.BYTES, POLLIN);
             MemorySegment time =
-                    arena.allocateFrom(JAVA_LONG, limit.toSeconds(), limit.toNanosPart());
-            return NativeCalls.checked(
+                    arena.allocateFrom(JAVA_LONG, timeout.toSeconds(), timeout.toNanosPart());
+            return NativeCalls.callChecked(
                             errno ->
                                     (int)
                                             PPOLL.invokeExact(
-                                                    errno, watched, 1L, time, MemorySegment.NULL))
+                                                    errno, pollFd, 1L, time, MemorySegment.NULL))
                     > 0;
         } catch (NativeCallException e) {
             if (e.errno() == EINTR) {
@@ -134,7 +137,7 @@ public final class NativeSocket implements AutoCloseable {
         int addressBytes = (int) to.byteSize();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, message);
-            NativeCalls.checked(
+            NativeCalls.callChecked(
                     errno ->
                             (long)
                                     SENDTO.invokeExact(
@@ -170,7 +173,7 @@ public final class NativeSocket implements AutoCloseable {
             throws NativeCallException {
         try {
             long length =
-                    NativeCalls.checked(
+                    NativeCalls.callChecked(
                             errno ->
                                     (long)
                                             RECVFROM.invokeExact(
@@ -193,7 +196,7 @@ public final class NativeSocket implements AutoCloseable {
     @Override
     public void close() {
         try {
-            NativeCalls.checked(errno -> (int) CLOSE.invokeExact(errno, descriptor));
+            NativeCalls.callChecked(errno -> (int) CLOSE.invokeExact(errno, descriptor));
         } catch (NativeCallException _) {
             // The descriptor is released even on failure, and no data was pending.
         }

@@ -30,14 +30,14 @@ public final class NativeSyslog implements AutoCloseable {
     private static final int OPTION_PROCESS_ID = 1;
 
     private static final MethodHandle OPENLOG =
-            NativeCalls.plain("openlog", FunctionDescriptor.ofVoid(ADDRESS, JAVA_INT, JAVA_INT));
+            NativeCalls.bind("openlog", FunctionDescriptor.ofVoid(ADDRESS, JAVA_INT, JAVA_INT));
     private static final MethodHandle SYSLOG =
-            NativeCalls.plain(
+            NativeCalls.bind(
                     "syslog",
                     FunctionDescriptor.ofVoid(JAVA_INT, ADDRESS, ADDRESS),
                     Linker.Option.firstVariadicArg(2));
     private static final MethodHandle CLOSELOG =
-            NativeCalls.plain("closelog", FunctionDescriptor.ofVoid());
+            NativeCalls.bind("closelog", FunctionDescriptor.ofVoid());
     private static final MemorySegment TEXT_FORMAT = Arena.global().allocateFrom("%s");
 
     private final int facility;
@@ -54,7 +54,7 @@ public final class NativeSyslog implements AutoCloseable {
             OPENLOG.invokeExact(name, OPTION_PROCESS_ID, facility << 3);
             return new NativeSyslog(facility);
         } catch (Throwable e) {
-            throw NativeCalls.impossible(e);
+            throw NativeCalls.unexpectedFailure(e);
         }
     }
 
@@ -64,7 +64,7 @@ public final class NativeSyslog implements AutoCloseable {
             MemorySegment text = arena.allocateFrom(line.replace('\0', ' '));
             SYSLOG.invokeExact(facility << 3 | severity.number, TEXT_FORMAT, text);
         } catch (Throwable e) {
-            throw NativeCalls.impossible(e);
+            throw NativeCalls.unexpectedFailure(e);
         }
     }
 
@@ -73,7 +73,7 @@ public final class NativeSyslog implements AutoCloseable {
         try {
             CLOSELOG.invokeExact();
         } catch (Throwable e) {
-            throw NativeCalls.impossible(e);
+            throw NativeCalls.unexpectedFailure(e);
         }
     }
 }

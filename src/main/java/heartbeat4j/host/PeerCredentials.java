@@ -16,7 +16,7 @@ public record PeerCredentials(int pid, int uid, int gid) {
     private static final int BYTES = 3 * Integer.BYTES;
 
     private static final MethodHandle GETSOCKOPT =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "getsockopt",
                     FunctionDescriptor.of(
                             JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
@@ -27,7 +27,7 @@ public record PeerCredentials(int pid, int uid, int gid) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment numbers = arena.allocate(JAVA_INT, 3);
             MemorySegment length = arena.allocateFrom(JAVA_INT, BYTES);
-            NativeCalls.checked(
+            NativeCalls.callChecked(
                     errno ->
                             (int)
                                     GETSOCKOPT.invokeExact(

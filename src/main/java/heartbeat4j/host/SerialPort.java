@@ -40,23 +40,23 @@ public final class SerialPort implements AutoCloseable {
     private static final int READ_BYTES_MAX = 4096;
 
     private static final MethodHandle OPEN =
-            NativeCalls.capturing(
+            NativeCalls.bindWithErrno(
                     "open",
                     FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
                     Linker.Option.firstVariadicArg(2));
     private static final MethodHandle FLOCK = function("flock", JAVA_INT, JAVA_INT);
     private static final MethodHandle TCGETATTR = function("tcgetattr", JAVA_INT, ADDRESS);
     private static final MethodHandle CFMAKERAW =
-            NativeCalls.plain("cfmakeraw", FunctionDescriptor.ofVoid(ADDRESS));
+            NativeCalls.bind("cfmakeraw", FunctionDescriptor.ofVoid(ADDRESS));
     private static final MethodHandle CFSETSPEED = function("cfsetspeed", ADDRESS, JAVA_INT);
     private static final MethodHandle TCSETATTR =
             function("tcsetattr", JAVA_INT, JAVA_INT, ADDRESS);
     private static final MethodHandle TCFLUSH = function("tcflush", JAVA_INT, JAVA_INT);
     private static final MethodHandle POLL = function("poll", ADDRESS, JAVA_LONG, JAVA_INT);
     private static final MethodHandle READ =
-            NativeCalls.capturing("read", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
+            NativeCalls.bindWithErrno("read", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
     private static final MethodHandle WRITE =
-            NativeCalls.capturing("write", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
+            NativeCalls.bindWithErrno("write", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
 
     private final int descriptor;
     private boolean closed;
@@ -66,7 +66,7 @@ public final class SerialPort implements AutoCloseable {
     }
 
     private static MethodHandle function(String name, MemoryLayout... arguments) {
-        return NativeCalls.capturing(name, FunctionDescriptor.of(JAVA_INT, arguments));
+        return NativeCalls.bindWithErrno(name, FunctionDescriptor.of(JAVA_INT, arguments));
     }
 
     /** Opens and locks the device, and discards the bytes that it has buffered. */
@@ -74,7 +74,7 @@ public final class SerialPort implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment path = arena.allocateFrom(device);
             long opened =
-                    NativeCalls.checked(
+                    NativeCalls.callChecked(
                             errno ->
                                     (int)
                                             OPEN.invokeExact(
@@ -91,9 +91,9 @@ public final class SerialPort implements AutoCloseable {
     }
 
     private void configure(MemorySegment termios, int baud) throws NativeCallException {
-        NativeCalls.checked(errno -> (int) FLOCK.invokeExact(errno, descriptor, LOCK_EX_NB));
-        NativeCalls.checked(errno -> (int) TCGETATTR.invokeExact(errno, descriptor, termios));
-        NativeCalls.checked(
+        NativeCalls.callChecked(errno -> (int) FLOCK.invokeExact(errno, descriptor, LOCK_EX_NB));
+        NativeCalls.callChecked(errno -> (int) TCGETATTR.invokeExact(errno, descriptor, termios));
+        NativeCalls.callChecked(
                 errno -> {
                     CFMAKERAW.invokeExact(termios);
                     termios.setAtIndex(JAVA_INT, C_IFLAG, IGNBRK);
@@ -101,13 +101,13 @@ public final class SerialPort implements AutoCloseable {
                     // glibc accepts the rate itself in place of a constant such as B19200.
                     return (int) CFSETSPEED.invokeExact(errno, termios, baud);
                 });
-        NativeCalls.checked(
+        NativeCalls.callChecked(
                 errno -> (int) TCSETATTR.invokeExact(errno, descriptor, TCSANOW, termios));
         discard(TCIOFLUSH);
     }
 
     private void discard(int queues) throws NativeCallException {
-        NativeCalls.checked(errno -> (int) TCFLUSH.invokeExact(errno, descriptor, queues));
+        NativeCalls.callChecked(errno -> (int) TCFLUSH.invokeExact(errno, descriptor, queues));
     }
 
     /** Returns no bytes after the timeout. Only the thread that closes the port may call this. */
@@ -115,10 +115,11 @@ public final class SerialPort implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment request = arena.allocateFrom(JAVA_INT, descriptor, 0);
             request.set(JAVA_SHORT, Integer.BYTES, POLLIN);
-            NativeCalls.checked(errno -> (int) POLL.invokeExact(errno, request, 1L, timeoutMillis));
+            NativeCalls.callChecked(
+                    errno -> (int) POLL.invokeExact(errno, request, 1L, timeoutMillis));
             MemorySegment buffer = arena.allocate(READ_BYTES_MAX);
             long count =
-                    NativeCalls.checked(
+                    NativeCalls.callChecked(
                             errno ->
                                     (long)
                                             READ.invokeExact(
@@ -143,7 +144,7 @@ public final class SerialPort implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocateFrom(JAVA_BYTE, bytes);
             long count =
-                    NativeCalls.checked(
+                    NativeCalls.callChecked(
                             errno ->
                                     (long)
                                             WRITE.invokeExact(

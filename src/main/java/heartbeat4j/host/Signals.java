@@ -47,7 +47,7 @@ public final class Signals {
      */
     public static Outcome resetIgnored() {
         try {
-            long ignored = ignored();
+            long ignored = readIgnoredMask();
             for (int number = 1; number <= NUMBER_MAX; number++) {
                 if ((ignored >>> (number - 1) & 1) != 0 && !JOB_CONTROL.contains(number)) {
                     reset(number);
@@ -61,18 +61,18 @@ public final class Signals {
 
     private static void reset(int number) {
         // A handler, unlike SIG_IGN, does not survive exec. abs() serves as a no-op.
-        MemorySegment nothing = NativeCalls.function("abs");
+        MemorySegment noOpHandler = NativeCalls.functionAddress("abs");
         MethodHandle signal =
-                NativeCalls.plain("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS));
+                NativeCalls.bind("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS));
         try {
-            MemorySegment unused = (MemorySegment) signal.invokeExact(number, nothing);
+            MemorySegment unused = (MemorySegment) signal.invokeExact(number, noOpHandler);
         } catch (Throwable e) {
-            throw NativeCalls.impossible(e);
+            throw NativeCalls.unexpectedFailure(e);
         }
     }
 
     /** Returns the mask of ignored signals; bit 0 is signal 1. */
-    private static long ignored() throws IOException {
+    private static long readIgnoredMask() throws IOException {
         String name = "SigIgn:";
         return Files.readAllLines(Path.of("/proc/self/status")).stream()
                 .filter(line -> line.startsWith(name))

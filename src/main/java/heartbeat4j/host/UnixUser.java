@@ -13,20 +13,20 @@ public record UnixUser(int userId, Set<Integer> groupIds) {
     /** An unresponsive directory server must not block the start of a node. */
     private static final int SECONDS_MAX = 5;
 
-    private static final String NUMBERS = "id -u -- \"$1\" && id -G -- \"$1\"";
+    private static final String ID_COMMAND = "id -u -- \"$1\" && id -G -- \"$1\"";
 
     public UnixUser {
         groupIds = Set.copyOf(groupIds);
     }
 
     /** Resolves a user through id(1), and so through NSS; empty if the lookup fails. */
-    public static Optional<UnixUser> named(String name) {
+    public static Optional<UnixUser> lookUp(String name) {
         if (name.equals("root")) {
             return Optional.of(new UnixUser(0, Set.of(0)));
         }
         try {
             Process process =
-                    new ProcessBuilder("/bin/sh", "-c", NUMBERS, "sh", name)
+                    new ProcessBuilder("/bin/sh", "-c", ID_COMMAND, "sh", name)
                             .redirectError(ProcessBuilder.Redirect.DISCARD)
                             .start();
             if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
@@ -35,7 +35,7 @@ public record UnixUser(int userId, Set<Integer> groupIds) {
             }
             byte[] output = process.getInputStream().readAllBytes();
             return process.exitValue() == 0
-                    ? Optional.of(read(new String(output, StandardCharsets.US_ASCII)))
+                    ? Optional.of(parse(new String(output, StandardCharsets.US_ASCII)))
                     : Optional.empty();
         } catch (IOException _) {
             return Optional.empty();
@@ -45,7 +45,7 @@ public record UnixUser(int userId, Set<Integer> groupIds) {
         }
     }
 
-    private static UnixUser read(String numbers) {
+    private static UnixUser parse(String numbers) {
         int[] all =
                 Arrays.stream(numbers.strip().split("\\s+")).mapToInt(Integer::parseInt).toArray();
         return new UnixUser(all[0], Arrays.stream(all).skip(1).boxed().collect(Collectors.toSet()));

@@ -25,14 +25,14 @@ public record Device(int index, String name, boolean carrier, List<Address> addr
      */
     public record Address(InetAddress address, int prefix, Optional<InetAddress> broadcast) {
         boolean covers(InetAddress other) {
-            byte[] own = address.getAddress();
-            byte[] asked = other.getAddress();
-            if (own.length != asked.length) {
+            byte[] ownBytes = address.getAddress();
+            byte[] otherBytes = other.getAddress();
+            if (ownBytes.length != otherBytes.length) {
                 return false;
             }
             for (int bit = 0; bit < prefix; bit++) {
                 int mask = 0x80 >> (bit % Byte.SIZE);
-                if (((own[bit / Byte.SIZE] ^ asked[bit / Byte.SIZE]) & mask) != 0) {
+                if (((ownBytes[bit / Byte.SIZE] ^ otherBytes[bit / Byte.SIZE]) & mask) != 0) {
                     return false;
                 }
             }

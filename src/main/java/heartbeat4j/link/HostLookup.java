@@ -50,7 +50,7 @@ final class HostLookup {
 
     /** Starts a new lookup; the previous result stays until it finishes. */
     synchronized void refresh() {
-        Optional<InetAddress> literal = literal();
+        Optional<InetAddress> literal = parseLiteral();
         if (literal.isPresent()) {
             answer = new Answer.Found(literal.get());
         } else if (!resolving) {
@@ -59,7 +59,7 @@ final class HostLookup {
         }
     }
 
-    private Optional<InetAddress> literal() {
+    private Optional<InetAddress> parseLiteral() {
         try {
             return Optional.of(
                     family == StandardProtocolFamily.INET6

@@ -20,7 +20,7 @@ final class IcmpEcho {
     private final boolean v6;
     private final short identifier;
     private final byte[][] sent = new byte[REQUESTS_MAX][];
-    private int next;
+    private int nextSequence;
 
     IcmpEcho(ProtocolFamily family, long identifier) {
         this.v6 = family == StandardProtocolFamily.INET6;
@@ -28,7 +28,7 @@ final class IcmpEcho {
     }
 
     synchronized byte[] request(byte[] payload) {
-        int number = next++ & 0xffff;
+        int number = nextSequence++ & 0xffff;
         sent[number % REQUESTS_MAX] = payload;
         ByteBuffer message = ByteBuffer.allocate(HEADER_BYTES + payload.length);
         message.put((byte) (v6 ? 128 : 8)).put((byte) 0).putShort((short) 0);
@@ -41,17 +41,17 @@ final class IcmpEcho {
     }
 
     /** The request's payload, if the message is a reply to a recent request. */
-    synchronized Optional<byte[]> answered(byte[] message) {
+    synchronized Optional<byte[]> matchReply(byte[] message) {
         if (message.length < HEADER_BYTES) {
             return Optional.empty();
         }
         ByteBuffer buffer = ByteBuffer.wrap(message);
-        boolean answer = buffer.get(0) == (byte) (v6 ? 129 : 0) && buffer.get(1) == 0;
-        if (!answer || buffer.getShort(4) != identifier) {
+        boolean isReply = buffer.get(0) == (byte) (v6 ? 129 : 0) && buffer.get(1) == 0;
+        if (!isReply || buffer.getShort(4) != identifier) {
             return Optional.empty();
         }
         int number = buffer.getShort(6) & 0xffff;
-        int age = (next - 1 - number) & 0xffff;
+        int age = (nextSequence - 1 - number) & 0xffff;
         byte[] payload = sent[number % REQUESTS_MAX];
         boolean same =
                 age < REQUESTS_MAX

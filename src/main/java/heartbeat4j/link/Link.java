@@ -25,9 +25,12 @@ public final class Link {
     /** How long close waits for queued packets to be sent; the rest are lost. */
     private static final long CLOSE_MILLIS_MAX = 1_000;
 
-    private static final long WATCH_MILLIS = 1_000;
+    private static final long MONITOR_INTERVAL_MILLIS = 1_000;
 
-    /** A peer that returns with another address must get heartbeats before its initdead ends. */
+    /**
+     * The interval of name lookups. It is short, because a peer that returns with another address
+     * must get heartbeats before its initdead ends.
+     */
     private static final long LOOKUP_NANOS = 2_000_000_000L;
 
     /** Larger than any datagram, so none is ever cut off unnoticed. */
@@ -41,11 +44,11 @@ public final class Link {
     private final Devices devices;
     private final LinkListener listener;
     private final LongSupplier clock;
-    private final LinkStateTracker condition;
-    private final LinkCounters tally = new LinkCounters();
+    private final LinkStateTracker stateTracker;
+    private final LinkCounters counters = new LinkCounters();
     private final BackOff backOff = new BackOff();
     private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(QUEUE_PACKETS_MAX);
-    private final Semaphore wake = new Semaphore(0);
+    private final Semaphore monitorWakeup = new Semaphore(0);
     private final Thread monitor;
     private final Thread sender;
     private long nextLookupNanos = Long.MIN_VALUE;
@@ -62,8 +65,9 @@ public final class Link {
         this.devices = devices;
         this.listener = listener;
         this.clock = clock;
-        this.condition =
-                new LinkStateTracker(() -> listener.opened(this), f -> listener.failed(this, f));
+        this.stateTracker =
+                new LinkStateTracker(
+                        () -> listener.onOpened(this), f -> listener.onFailed(this, f));
         // A platform thread: the system calls that read interfaces would pin a carrier thread.
         this.monitor =
                 Thread.ofPlatform().daemon().name("watch " + this).unstarted(this::runMonitor);
@@ -81,7 +85,7 @@ public final class Link {
     }
 
     public LinkCounts counts() {
-        return tally.counts();
+        return counters.counts();
     }
 
     /** As in ha.cf. */
@@ -102,19 +106,19 @@ public final class Link {
     void send(byte[] packet) {
         while (!queue.offer(packet)) {
             if (queue.poll() != null) {
-                tally.dropped.increment();
+                counters.dropped.increment();
             }
         }
     }
 
     /** Asks the sender to exit after sending the queued packets. */
-    void finish() {
+    void beginClose() {
         closed = true;
         send(END);
-        wake.release();
+        monitorWakeup.release();
     }
 
-    /** Ends the threads, once {@link #finish} was called. */
+    /** Ends the threads, once {@link #beginClose} was called. */
     void close() throws InterruptedException {
         if (monitor.getState() == Thread.State.NEW) {
             return;
@@ -128,9 +132,9 @@ public final class Link {
     private void runMonitor() {
         try {
             while (!closed) {
-                long pause = sockets == null ? backOff.next().toMillis() : WATCH_MILLIS;
-                if (wake.tryAcquire(pause, TimeUnit.MILLISECONDS)) {
-                    wake.drainPermits();
+                long pause = sockets == null ? backOff.next().toMillis() : MONITOR_INTERVAL_MILLIS;
+                if (monitorWakeup.tryAcquire(pause, TimeUnit.MILLISECONDS)) {
+                    monitorWakeup.drainPermits();
                 }
                 if (!closed) {
                     checkLink();
@@ -157,7 +161,7 @@ public final class Link {
             closeSockets();
             failure = Optional.of(LinkFailures.ofOpening(e, medium));
         }
-        condition.monitored(failure);
+        stateTracker.recordMonitorResult(failure);
         return failure;
     }
 
@@ -194,14 +198,14 @@ public final class Link {
         try {
             while (true) {
                 buffer.clear();
-                SocketAddress sender = from.in().receive(buffer);
+                SocketAddress sender = from.receiveChannel().receive(buffer);
                 long arrived = clock.getAsLong();
-                tally.received.increment();
+                counters.received.increment();
                 buffer.flip();
-                if (buffer.hasRemaining() && sender instanceof InetSocketAddress known) {
+                if (buffer.hasRemaining() && sender instanceof InetSocketAddress source) {
                     byte[] bytes = new byte[buffer.remaining()];
                     buffer.get(bytes);
-                    listener.packet(new Datagram(bytes, name(), known.getAddress(), arrived));
+                    listener.onPacket(new Datagram(bytes, name(), source.getAddress(), arrived));
                 }
             }
         } catch (ClosedChannelException _) {
@@ -219,18 +223,18 @@ public final class Link {
         } catch (IOException _) {
             // It is broken already.
         }
-        wake.release();
+        monitorWakeup.release();
     }
 
     private void sendQueued() {
         listener.onThreadStart();
         try {
             for (byte[] packet = queue.take(); packet != END; packet = queue.take()) {
-                LinkSockets through = sockets;
-                if (through == null) {
-                    tally.dropped.increment();
+                LinkSockets currentSockets = sockets;
+                if (currentSockets == null) {
+                    counters.dropped.increment();
                 } else {
-                    sendToAll(packet, through);
+                    sendToAll(packet, currentSockets);
                 }
             }
         } catch (InterruptedException _) {
@@ -238,25 +242,25 @@ public final class Link {
         }
     }
 
-    private void sendToAll(byte[] packet, LinkSockets through) {
+    private void sendToAll(byte[] packet, LinkSockets currentSockets) {
         Optional<LinkFailure> failure = Optional.empty();
-        for (LinkDestinations.Destination way : through.route().destinations()) {
+        for (LinkDestinations.Destination destination : currentSockets.route().destinations()) {
             try {
-                through.send(packet, way);
-                tally.sent.increment();
+                currentSockets.send(packet, destination);
+                counters.sent.increment();
             } catch (ClosedChannelException _) {
-                tally.dropped.increment();
+                counters.dropped.increment();
                 return;
             } catch (IOException | RuntimeException e) {
-                tally.sendErrors.increment();
-                String address = way.to().getAddress().getHostAddress();
+                counters.sendErrors.increment();
+                String address = destination.to().getAddress().getHostAddress();
                 failure = Optional.of(LinkFailures.ofSending(e, medium, address));
             }
         }
         if (failure.isPresent()) {
             // The interface may be gone: check it now instead of at the next interval.
-            wake.release();
+            monitorWakeup.release();
         }
-        condition.sent(failure);
+        stateTracker.recordSendResult(failure);
     }
 }

@@ -26,7 +26,7 @@ public record LinkFailure(Kind kind, String cause, String fix) {
         }
 
         /** True where waiting cannot help: the operator has to change something. */
-        public boolean fatalAtStart() {
+        public boolean isFatalAtStart() {
             return fatalAtStart;
         }
     }

@@ -18,26 +18,26 @@ final class LinkFailures {
             return known.failure();
         }
         String errorText = errorText(problem);
-        String where = "cannot open " + medium + " on udp port " + medium.port() + ": " + errorText;
-        return switch (kind(errorText)) {
+        String cause = "cannot open " + medium + " on udp port " + medium.port() + ": " + errorText;
+        return switch (classify(errorText)) {
             case PORT_IN_USE ->
                     new LinkFailure(
                             Kind.PORT_IN_USE,
-                            where,
+                            cause,
                             "another program is using the port (see: ss -lnup sport = :"
                                     + medium.port()
                                     + "); stop it, or set another udpport in ha.cf on all nodes");
             case NO_PERMISSION ->
                     new LinkFailure(
                             Kind.NO_PERMISSION,
-                            where,
+                            cause,
                             "start heartbeat as root, or with the capabilities"
                                     + " CAP_NET_BIND_SERVICE and CAP_NET_RAW");
             case NO_INTERFACE -> noInterface(medium.interfaceName());
             case INTERFACE_DOWN -> interfaceDown(medium.interfaceName());
             case NO_ADDRESS -> noAddress(medium, medium.interfaceName());
             case NO_BROADCAST_ADDRESS, UNKNOWN_HOST, SENDING_FAILS, OTHER ->
-                    new LinkFailure(Kind.OTHER, where, "retrying");
+                    new LinkFailure(Kind.OTHER, cause, "retrying");
         };
     }
 
@@ -69,7 +69,7 @@ final class LinkFailures {
     static LinkFailure ofPingSocket(Exception problem, PingTarget target) {
         String errorText = errorText(problem);
         String cause = "cannot open a socket for \"" + target + "\": " + errorText;
-        return kind(errorText) == Kind.NO_PERMISSION
+        return classify(errorText) == Kind.NO_PERMISSION
                 ? new LinkFailure(
                         Kind.NO_PERMISSION,
                         cause,
@@ -117,7 +117,7 @@ final class LinkFailures {
                 "add one (ip addr add ADDRESS/BITS brd + dev " + name + ")");
     }
 
-    private static Kind kind(String errorText) {
+    private static Kind classify(String errorText) {
         String text = errorText.toLowerCase(Locale.ROOT);
         if (text.contains("address already in use")) {
             return Kind.PORT_IN_USE;

@@ -10,11 +10,11 @@ public interface LinkListener {
      */
     default void onThreadStart() {}
 
-    void packet(Datagram packet);
+    void onPacket(Datagram packet);
 
     /** The link has opened or recovered; called once per change. */
-    void opened(Link link);
+    void onOpened(Link link);
 
     /** The link has failed, fully or in part; called once per change, while retries continue. */
-    void failed(Link link, LinkFailure failure);
+    void onFailed(Link link, LinkFailure failure);
 }

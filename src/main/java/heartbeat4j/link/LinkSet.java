@@ -27,13 +27,13 @@ public final class LinkSet implements AutoCloseable {
     public LinkSet(List<Medium> media, Devices devices, LinkListener listener, LongSupplier clock) {
         Map<List<Object>, List<Medium>> grouped = new LinkedHashMap<>();
         for (Medium medium : new LinkedHashSet<>(media)) {
-            grouped.computeIfAbsent(sharing(medium), _ -> new ArrayList<>()).add(medium);
+            grouped.computeIfAbsent(socketKey(medium), _ -> new ArrayList<>()).add(medium);
         }
         links = grouped.values().stream().map(m -> new Link(m, devices, listener, clock)).toList();
     }
 
     /** Media with the same key share sockets; separate sockets would each miss packets. */
-    private static List<Object> sharing(Medium medium) {
+    private static List<Object> socketKey(Medium medium) {
         return switch (medium) {
             case Medium.Ucast ucast -> List.of(ucast.interfaceName(), ucast.port(), ucast.family());
             case Medium.Bcast bcast -> List.of(bcast);
@@ -43,7 +43,7 @@ public final class LinkSet implements AutoCloseable {
 
     /**
      * Tries to open every link once, notifies the listener, and keeps retrying in the background.
-     * The daemon refuses to start on a failure that is {@link LinkFailure.Kind#fatalAtStart}.
+     * The daemon refuses to start on a failure that is {@link LinkFailure.Kind#isFatalAtStart}.
      *
      * @return the links that failed to open, fully or in part
      */
@@ -77,7 +77,7 @@ public final class LinkSet implements AutoCloseable {
     /** Sends what is queued, for a second at most, and closes all sockets. */
     @Override
     public void close() {
-        links.forEach(Link::finish);
+        links.forEach(Link::beginClose);
         for (Link link : links) {
             try {
                 link.close();

@@ -29,8 +29,8 @@ final class LinkSockets implements Closeable {
     private final Device device;
     private final Devices devices;
     private final LinkDestinations route;
-    private final DatagramChannel in;
-    private final Map<Optional<InetAddress>, DatagramChannel> out = new LinkedHashMap<>();
+    private final DatagramChannel receiveChannel;
+    private final Map<Optional<InetAddress>, DatagramChannel> sendChannels = new LinkedHashMap<>();
 
     private LinkSockets(Medium medium, Device device, Devices devices, LinkDestinations route)
             throws IOException {
@@ -38,7 +38,7 @@ final class LinkSockets implements Closeable {
         this.device = device;
         this.devices = devices;
         this.route = route;
-        this.in = DatagramChannel.open(medium.family());
+        this.receiveChannel = DatagramChannel.open(medium.family());
     }
 
     static LinkSockets open(Medium medium, Device device, LinkDestinations route, Devices devices)
@@ -46,9 +46,9 @@ final class LinkSockets implements Closeable {
         LinkSockets sockets = new LinkSockets(medium, device, devices, route);
         try {
             sockets.openForReceiving();
-            for (LinkDestinations.Destination way : route.destinations()) {
-                if (!sockets.out.containsKey(way.from())) {
-                    sockets.openForSending(way.from());
+            for (LinkDestinations.Destination destination : route.destinations()) {
+                if (!sockets.sendChannels.containsKey(destination.from())) {
+                    sockets.openForSending(destination.from());
                 }
             }
             return sockets;
@@ -60,30 +60,31 @@ final class LinkSockets implements Closeable {
 
     private void openForReceiving() throws IOException {
         // Bind to the interface first, so that port conflicts are checked per interface.
-        devices.bind(in, device);
-        in.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-        in.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
+        devices.bind(receiveChannel, device);
+        receiveChannel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+        receiveChannel.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
         switch (medium) {
             case Medium.Ucast _ -> {
-                in.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-                in.bind(new InetSocketAddress(any(), medium.port()));
+                receiveChannel.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+                receiveChannel.bind(new InetSocketAddress(wildcardAddress(), medium.port()));
             }
-            case Medium.Bcast _ -> in.bind(new InetSocketAddress(any(), medium.port()));
+            case Medium.Bcast _ ->
+                    receiveChannel.bind(new InetSocketAddress(wildcardAddress(), medium.port()));
             case Medium.Mcast mcast -> {
-                in.bind(new InetSocketAddress(mcast.group(), mcast.port()));
-                devices.join(in, mcast.group(), device);
+                receiveChannel.bind(new InetSocketAddress(mcast.group(), mcast.port()));
+                devices.join(receiveChannel, mcast.group(), device);
             }
         }
     }
 
-    private InetAddress any() throws IOException {
+    private InetAddress wildcardAddress() throws IOException {
         int bytes = medium.family() == StandardProtocolFamily.INET6 ? 16 : 4;
         return InetAddress.getByAddress(new byte[bytes]);
     }
 
     private void openForSending(Optional<InetAddress> from) throws IOException {
         DatagramChannel channel = DatagramChannel.open(medium.family());
-        out.put(from, channel);
+        sendChannels.put(from, channel);
         devices.bind(channel, device);
         channel.setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES);
         switch (medium) {
@@ -100,7 +101,7 @@ final class LinkSockets implements Closeable {
                 set(channel, StandardSocketOptions.IP_MULTICAST_LOOP, mcast.loop());
             }
         }
-        channel.bind(new InetSocketAddress(from.isPresent() ? from.get() : any(), 0));
+        channel.bind(new InetSocketAddress(from.isPresent() ? from.get() : wildcardAddress(), 0));
     }
 
     private static <T> void set(DatagramChannel channel, SocketOption<T> option, T value)
@@ -112,22 +113,23 @@ final class LinkSockets implements Closeable {
         return route;
     }
 
-    DatagramChannel in() {
-        return in;
+    DatagramChannel receiveChannel() {
+        return receiveChannel;
     }
 
     boolean areOpen() {
-        return in.isOpen() && out.values().stream().allMatch(DatagramChannel::isOpen);
+        return receiveChannel.isOpen()
+                && sendChannels.values().stream().allMatch(DatagramChannel::isOpen);
     }
 
-    void send(byte[] packet, LinkDestinations.Destination way) throws IOException {
-        out.get(way.from()).send(ByteBuffer.wrap(packet), way.to());
+    void send(byte[] packet, LinkDestinations.Destination destination) throws IOException {
+        sendChannels.get(destination.from()).send(ByteBuffer.wrap(packet), destination.to());
     }
 
     @Override
     public void close() throws IOException {
-        try (in) {
-            for (DatagramChannel channel : out.values()) {
+        try (receiveChannel) {
+            for (DatagramChannel channel : sendChannels.values()) {
                 channel.close();
             }
         }

@@ -17,8 +17,8 @@ final class LinkStateTracker {
     /** Consecutive send failures before the link counts as failed; one full buffer is harmless. */
     static final int SENDS_FAILED_MIN = 3;
 
-    private final Runnable opened;
-    private final Consumer<LinkFailure> failed;
+    private final Runnable onOpened;
+    private final Consumer<LinkFailure> onFailed;
     private Optional<LinkFailure> monitorFailure = Optional.empty();
     private Optional<LinkFailure> sendFailure = Optional.empty();
     private int sendsFailed;
@@ -26,24 +26,24 @@ final class LinkStateTracker {
     private Optional<LinkFailure> lastReported = Optional.empty();
 
     /** Takes the callbacks for state changes. */
-    LinkStateTracker(Runnable opened, Consumer<LinkFailure> failed) {
-        this.opened = opened;
-        this.failed = failed;
+    LinkStateTracker(Runnable onOpened, Consumer<LinkFailure> onFailed) {
+        this.onOpened = onOpened;
+        this.onFailed = onFailed;
     }
 
     /** Records the monitor's result. */
-    synchronized void monitored(Optional<LinkFailure> failure) {
+    synchronized void recordMonitorResult(Optional<LinkFailure> failure) {
         if (failure.isPresent() || monitorFailure.isPresent()) {
             // Earlier send failures no longer apply.
             sendFailure = Optional.empty();
             sendsFailed = 0;
         }
         monitorFailure = failure;
-        report();
+        reportIfChanged();
     }
 
     /** Records that a packet was sent to all targets, or failed for one of them. */
-    synchronized void sent(Optional<LinkFailure> failure) {
+    synchronized void recordSendResult(Optional<LinkFailure> failure) {
         if (monitorFailure.isPresent()) {
             return;
         }
@@ -51,17 +51,18 @@ final class LinkStateTracker {
         sendFailure = sendsFailed >= SENDS_FAILED_MIN ? failure : Optional.empty();
         // Report nothing before the monitor's first result.
         if (reported) {
-            report();
+            reportIfChanged();
         }
     }
 
-    private void report() {
-        Optional<LinkFailure> now = monitorFailure.isPresent() ? monitorFailure : sendFailure;
-        if (reported && now.map(LinkFailure::kind).equals(lastReported.map(LinkFailure::kind))) {
+    private void reportIfChanged() {
+        Optional<LinkFailure> current = monitorFailure.isPresent() ? monitorFailure : sendFailure;
+        if (reported
+                && current.map(LinkFailure::kind).equals(lastReported.map(LinkFailure::kind))) {
             return;
         }
         reported = true;
-        lastReported = now;
-        now.ifPresentOrElse(failed, opened);
+        lastReported = current;
+        current.ifPresentOrElse(onFailed, onOpened);
     }
 }

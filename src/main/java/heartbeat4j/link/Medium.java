@@ -81,8 +81,8 @@ public sealed interface Medium {
         }
     }
 
-    private static String directive(String word, ProtocolFamily family) {
-        return family == StandardProtocolFamily.INET6 ? word + "6" : word;
+    private static String directive(String name, ProtocolFamily family) {
+        return family == StandardProtocolFamily.INET6 ? name + "6" : name;
     }
 
     private static void requireInterfaceAndPort(String interfaceName, int port) {
@@ -91,8 +91,8 @@ public sealed interface Medium {
     }
 
     // The parser has already reported configuration errors, so a violation here is a bug.
-    private static void require(boolean holds, String text) {
-        if (!holds) {
+    private static void require(boolean condition, String text) {
+        if (!condition) {
             throw new IllegalArgumentException(text);
         }
     }

@@ -31,12 +31,12 @@ public final class PingLink {
     private final EchoSocket.Opener opener;
     private final PingListener listener;
     private final LongSupplier clock;
-    private final LinkStateTracker condition;
+    private final LinkStateTracker stateTracker;
     private final IcmpEcho echo;
-    private final LinkCounters tally = new LinkCounters();
+    private final LinkCounters counters = new LinkCounters();
     private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(QUEUE_PACKETS_MAX);
     private final Thread sender;
-    private final Object sending = new Object();
+    private final Object socketLock = new Object();
     private Optional<Thread> receiver = Optional.empty();
     private Optional<EchoSocket> socket = Optional.empty();
     private long nextLookup;
@@ -58,8 +58,9 @@ public final class PingLink {
         this.opener = opener;
         this.listener = listener;
         this.clock = clock;
-        this.condition =
-                new LinkStateTracker(() -> listener.opened(this), f -> listener.failed(this, f));
+        this.stateTracker =
+                new LinkStateTracker(
+                        () -> listener.onOpened(this), f -> listener.onFailed(this, f));
         this.echo = new IcmpEcho(target.family(), identifier);
         this.hosts = target.hosts().stream().map(h -> new HostLookup(h, target.family())).toList();
         this.sender =
@@ -72,7 +73,7 @@ public final class PingLink {
     }
 
     public LinkCounts counts() {
-        return tally.counts();
+        return counters.counts();
     }
 
     /** As in ha.cf. */
@@ -93,7 +94,7 @@ public final class PingLink {
     public void send(byte[] packet) {
         while (!queue.offer(packet)) {
             if (queue.poll() != null) {
-                tally.dropped.increment();
+                counters.dropped.increment();
             }
         }
     }
@@ -120,7 +121,7 @@ public final class PingLink {
     /** Opens the socket if there is none. */
     private Optional<LinkFailure> ensureOpen() {
         Optional<LinkFailure> failure = Optional.empty();
-        synchronized (sending) {
+        synchronized (socketLock) {
             if (socket.isEmpty()) {
                 try {
                     EchoSocket opened = opener.open(target.family());
@@ -138,11 +139,11 @@ public final class PingLink {
                 }
             }
         }
-        condition.monitored(failure.isPresent() ? failure : unknownHost());
+        stateTracker.recordMonitorResult(failure.isPresent() ? failure : lookupFailure());
         return failure;
     }
 
-    private Optional<LinkFailure> unknownHost() {
+    private Optional<LinkFailure> lookupFailure() {
         for (HostLookup host : hosts) {
             if (host.answer() instanceof HostLookup.Answer.Unknown(String reason)) {
                 return Optional.of(LinkFailures.unknownHost(target.toString(), reason));
@@ -165,7 +166,7 @@ public final class PingLink {
 
     private void refreshNames() {
         long now = clock.getAsLong();
-        boolean unknown = unknownHost().isPresent();
+        boolean unknown = lookupFailure().isPresent();
         if (now >= nextLookup - (unknown ? LOOKUP_NANOS - RETRY_NANOS : 0)) {
             lookUp();
         }
@@ -178,55 +179,55 @@ public final class PingLink {
                 try {
                     send(address, message);
                 } catch (IOException | RuntimeException e) {
-                    tally.sendErrors.increment();
+                    counters.sendErrors.increment();
                     failure = Optional.of(LinkFailures.ofPing(e, address.getHostAddress()));
                 }
             } else {
-                tally.dropped.increment();
+                counters.dropped.increment();
             }
         }
-        condition.sent(failure);
+        stateTracker.recordSendResult(failure);
     }
 
     private void send(InetAddress to, byte[] message) throws IOException {
-        synchronized (sending) {
+        synchronized (socketLock) {
             if (socket.isEmpty()) {
-                tally.dropped.increment();
+                counters.dropped.increment();
                 return;
             }
             socket.get().send(to, message);
         }
-        tally.sent.increment();
+        counters.sent.increment();
     }
 
     private void receive(EchoSocket from) {
         try {
             while (!closed) {
-                from.receive().ifPresent(this::received);
+                from.receive().ifPresent(this::onReply);
             }
         } catch (IOException | RuntimeException _) {
             // The next ping opens a new socket, and reports it if that fails.
         } finally {
-            synchronized (sending) {
+            synchronized (socketLock) {
                 socket = Optional.empty();
                 from.close();
             }
         }
     }
 
-    private void received(EchoSocket.Received answer) {
-        if (hosts.stream().noneMatch(host -> isAt(host, answer.from()))) {
+    private void onReply(EchoSocket.Received reply) {
+        if (hosts.stream().noneMatch(host -> resolvesTo(host, reply.from()))) {
             return; // The socket receives the replies to all pings from this host.
         }
-        echo.answered(answer.message())
+        echo.matchReply(reply.message())
                 .ifPresent(
                         packet -> {
-                            tally.received.increment();
-                            listener.answered(this, answer.from(), packet);
+                            counters.received.increment();
+                            listener.onReply(this, reply.from(), packet);
                         });
     }
 
-    private static boolean isAt(HostLookup host, InetAddress address) {
+    private static boolean resolvesTo(HostLookup host, InetAddress address) {
         return host.answer() instanceof HostLookup.Answer.Found(InetAddress known)
                 && known.equals(address);
     }

@@ -8,11 +8,11 @@ import java.net.InetAddress;
  */
 public interface PingListener {
     /** A pinged host has returned the payload unchanged. */
-    void answered(PingLink link, InetAddress from, byte[] packet);
+    void onReply(PingLink link, InetAddress from, byte[] packet);
 
     /** Pings can be sent, for the first time or again; called once per change. */
-    void opened(PingLink link);
+    void onOpened(PingLink link);
 
     /** Some or all pings cannot be sent; called once per change, while retries continue. */
-    void failed(PingLink link, LinkFailure failure);
+    void onFailed(PingLink link, LinkFailure failure);
 }

@@ -57,10 +57,11 @@ final class Routing {
         Device device = device();
         View view =
                 switch (medium) {
-                    case Medium.Bcast bcast -> complete(device, broadcast(device, bcast.port()));
+                    case Medium.Bcast bcast ->
+                            viewOfDestination(device, broadcast(device, bcast.port()));
                     case Medium.Mcast mcast -> {
                         var group = new InetSocketAddress(mcast.group(), mcast.port());
-                        yield complete(device, destination(device, group, Set.of()));
+                        yield viewOfDestination(device, destination(device, group, Set.of()));
                     }
                     case Medium.Ucast _ -> viewOfPeers(device);
                 };
@@ -91,12 +92,13 @@ final class Routing {
     }
 
     private LinkDestinations.Destination destination(
-            Device device, InetSocketAddress target, Set<InetAddress> named) {
-        return new LinkDestinations.Destination(sources.toward(target, device, named), target);
+            Device device, InetSocketAddress target, Set<InetAddress> configuredAddresses) {
+        return new LinkDestinations.Destination(
+                sources.select(target, device, configuredAddresses), target);
     }
 
     private LinkDestinations.Destination broadcast(Device device, int port) throws IOException {
-        return sources.own(device).stream()
+        return sources.hostAddresses(device).stream()
                 .filter(own -> own.broadcast().isPresent())
                 .findFirst()
                 .map(
@@ -117,7 +119,7 @@ final class Routing {
                         + "), or use ucast or mcast in ha.cf");
     }
 
-    private static View complete(Device device, LinkDestinations.Destination destination) {
+    private static View viewOfDestination(Device device, LinkDestinations.Destination destination) {
         LinkDestinations route = new LinkDestinations(device.index(), List.of(destination));
         return new View(device, route, Optional.empty());
     }
@@ -129,7 +131,7 @@ final class Routing {
         for (Peer peer : peers) {
             switch (peer.lookup().answer()) {
                 case HostLookup.Answer.Found(InetAddress address) -> {
-                    if (isOwn(address, device)) {
+                    if (isLocalAddress(address, device)) {
                         own.add(address);
                     } else {
                         targets.add(new InetSocketAddress(address, peer.medium().port()));
@@ -140,14 +142,15 @@ final class Routing {
                         partialFailure = Optional.of(unknownHost(peer.medium(), reason));
             }
         }
-        List<LinkDestinations.Destination> ways =
+        List<LinkDestinations.Destination> destinations =
                 targets.stream().map(to -> destination(device, to, own)).toList();
-        return new View(device, new LinkDestinations(device.index(), ways), partialFailure);
+        return new View(device, new LinkDestinations(device.index(), destinations), partialFailure);
     }
 
     // All nodes share one ha.cf that names every node, so this node's address is among the peers.
     // Debian's /etc/hosts maps the host name to 127.0.1.1, which no interface lists.
-    private static boolean isOwn(InetAddress address, Device device) throws SocketException {
+    private static boolean isLocalAddress(InetAddress address, Device device)
+            throws SocketException {
         return NetworkInterface.getByInetAddress(address) != null
                 || (address.isLoopbackAddress()
                         && device.addresses().stream()

@@ -23,7 +23,8 @@ final class SerialFramer {
             if (endsWith(inPacket ? "\n" + START : START)) {
                 restart(START);
             } else if (endsWith(START + TYPE)) {
-                // The previous packet broke off within a line. The mark alone may end a value.
+                // The previous packet broke off within a line. The type field is required here,
+                // because the start marker alone may be the end of a value.
                 restart(START + TYPE);
             } else if (inPacket && endsWith(END)) {
                 packets.add(text.toString().getBytes(StandardCharsets.ISO_8859_1));

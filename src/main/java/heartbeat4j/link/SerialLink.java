@@ -32,14 +32,17 @@ public final class SerialLink {
         /** Converts a packet body to the signed classic form; empty if it has none. */
         Optional<byte[]> encode(byte[] body);
 
-        /** How long a packet may wait, and one that is not a heartbeat may occupy the line. */
+        /**
+         * The longest time that a packet may wait in the queue. It also limits the transmission
+         * time of packets other than heartbeats.
+         */
         Duration delayMax();
 
-        void received(byte[] packet);
+        void onPacket(byte[] packet);
 
-        void opened();
+        void onOpened();
 
-        void failed(LinkFailure failure);
+        void onFailed(LinkFailure failure);
     }
 
     /** Ten bits per byte, and 2% for the tolerance of the port's clock. */
@@ -53,8 +56,8 @@ public final class SerialLink {
 
     private final int baud;
     private final Owner owner;
-    private final LinkCounters tally = new LinkCounters();
-    private final LinkStateTracker condition;
+    private final LinkCounters counters = new LinkCounters();
+    private final LinkStateTracker stateTracker;
     private final SerialQueue queue;
     private final CountDownLatch firstAttempt = new CountDownLatch(1);
     private final Thread receiver;
@@ -64,8 +67,8 @@ public final class SerialLink {
     public SerialLink(String device, int baud, Owner owner, LongSupplier clock) {
         this.baud = baud;
         this.owner = owner;
-        condition = new LinkStateTracker(owner::opened, owner::failed);
-        queue = new SerialQueue(clock, tally.dropped::increment);
+        stateTracker = new LinkStateTracker(owner::onOpened, owner::onFailed);
+        queue = new SerialQueue(clock, counters.dropped::increment);
         receiver = Thread.ofPlatform().daemon().name("receive " + device).unstarted(this::keepOpen);
         sender = Thread.ofPlatform().daemon().name("send " + device).unstarted(this::sendQueued);
     }
@@ -82,7 +85,7 @@ public final class SerialLink {
     }
 
     public LinkCounts counts() {
-        return tally.counts();
+        return counters.counts();
     }
 
     /** Sends the queued messages and closes the device. */
@@ -111,7 +114,7 @@ public final class SerialLink {
                     // Catch everything: if this thread died, the link would never recover.
                     port = Optional.empty();
                     firstAttempt.countDown();
-                    condition.monitored(Optional.of(LinkFailures.ofSerialPort(e)));
+                    stateTracker.recordMonitorResult(Optional.of(LinkFailures.ofSerialPort(e)));
                 }
                 Thread.sleep(backOff.next());
             }
@@ -124,10 +127,10 @@ public final class SerialLink {
         SerialFramer framer = new SerialFramer();
         while (true) {
             byte[] bytes = from.read(READ_MILLIS);
-            condition.monitored(Optional.empty());
+            stateTracker.recordMonitorResult(Optional.empty());
             for (byte[] packet : framer.add(bytes)) {
-                tally.received.increment();
-                owner.received(packet);
+                counters.received.increment();
+                owner.onPacket(packet);
             }
             // A virtual port ignores the baud rate; its noise must not occupy a realtime thread.
             Thread.sleep(10);
@@ -140,15 +143,15 @@ public final class SerialLink {
             firstAttempt.await();
             for (var next = queue.take(); next.isPresent(); next = queue.take()) {
                 SerialQueue.Entry entry = next.get();
-                Optional<Port> through = port;
+                Optional<Port> openPort = port;
                 Optional<byte[]> packet =
-                        owner.encode(entry.body()).filter(it -> fits(entry.kind(), it));
-                if (through.isEmpty() || packet.isEmpty()) {
-                    tally.dropped.increment();
-                } else if (write(packet.get(), through.get())) {
-                    tally.sent.increment();
+                        owner.encode(entry.body()).filter(it -> fitsDelayLimit(entry.kind(), it));
+                if (openPort.isEmpty() || packet.isEmpty()) {
+                    counters.dropped.increment();
+                } else if (write(packet.get(), openPort.get())) {
+                    counters.sent.increment();
                 } else {
-                    tally.sendErrors.increment();
+                    counters.sendErrors.increment();
                 }
             }
         } catch (InterruptedException _) {
@@ -156,21 +159,21 @@ public final class SerialLink {
         }
     }
 
-    private boolean fits(SerialQueue.Kind kind, byte[] packet) {
+    private boolean fitsDelayLimit(SerialQueue.Kind kind, byte[] packet) {
         return kind == SerialQueue.Kind.HEARTBEAT
-                || timeOnLine(packet).compareTo(owner.delayMax()) <= 0;
+                || transmissionTime(packet).compareTo(owner.delayMax()) <= 0;
     }
 
-    private boolean write(byte[] packet, Port through) throws InterruptedException {
+    private boolean write(byte[] packet, Port openPort) throws InterruptedException {
         try {
             for (int at = 0; at < packet.length; at += WRITE_BYTES_MAX) {
                 byte[] part =
                         Arrays.copyOfRange(
                                 packet, at, Math.min(packet.length, at + WRITE_BYTES_MAX));
-                if (!through.write(part)) {
+                if (!openPort.write(part)) {
                     return false;
                 }
-                Thread.sleep(timeOnLine(part));
+                Thread.sleep(transmissionTime(part));
             }
             return true;
         } catch (IOException _) {
@@ -179,7 +182,7 @@ public final class SerialLink {
         }
     }
 
-    private Duration timeOnLine(byte[] bytes) {
+    private Duration transmissionTime(byte[] bytes) {
         return Duration.ofNanos(bytes.length * BYTE_NANOS_AT_ONE_BAUD / baud);
     }
 }

@@ -32,13 +32,13 @@ public final class SerialQueue {
     private final SequencedMap<Object, Entry> foreground = new LinkedHashMap<>();
     private final SequencedMap<Object, Entry> background = new LinkedHashMap<>();
     private final LongSupplier clock;
-    private final Runnable dropped;
+    private final Runnable onDropped;
     private boolean backgroundsTurn;
     private boolean finished;
 
-    SerialQueue(LongSupplier clock, Runnable dropped) {
+    SerialQueue(LongSupplier clock, Runnable onDropped) {
         this.clock = clock;
-        this.dropped = dropped;
+        this.onDropped = onDropped;
     }
 
     /** An identical packet that is still waiting is sent only once. */
@@ -48,7 +48,7 @@ public final class SerialQueue {
         boolean full = kind != Kind.HEARTBEAT && lane.size() >= PACKETS_MAX;
         if (full
                 || lane.put(kind == Kind.HEARTBEAT ? kind : ByteBuffer.wrap(body), entry) != null) {
-            dropped.run();
+            onDropped.run();
         }
         notifyAll();
     }
@@ -67,7 +67,7 @@ public final class SerialQueue {
                 backgroundsTurn = !fromBackground;
                 return Optional.of(next);
             }
-            dropped.run();
+            onDropped.run();
         }
         return Optional.empty();
     }

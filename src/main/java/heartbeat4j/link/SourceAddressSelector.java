@@ -27,7 +27,7 @@ final class SourceAddressSelector {
     }
 
     /** The addresses that are not virtual IPs; all addresses if the interface has no others. */
-    List<Address> own(Device device) {
+    List<Address> hostAddresses(Device device) {
         List<Address> own =
                 device.addresses().stream().filter(a -> !devices.isVirtualIp(a.address())).toList();
         return own.isEmpty() ? device.addresses() : own;
@@ -36,25 +36,25 @@ final class SourceAddressSelector {
     /**
      * The source address for a target; empty to let the kernel choose.
      *
-     * @param named this host's addresses in ha.cf; preferred because peers and firewalls expect
-     *     them
+     * @param configuredAddresses this host's addresses in ha.cf; preferred because peers and
+     *     firewalls expect them
      */
-    Optional<InetAddress> toward(
-            InetSocketAddress target, Device device, Collection<InetAddress> named) {
+    Optional<InetAddress> select(
+            InetSocketAddress target, Device device, Collection<InetAddress> configuredAddresses) {
         List<InetAddress> own =
-                own(device).stream()
-                        .sorted(Comparator.comparing(a -> !near(a, target.getAddress())))
+                hostAddresses(device).stream()
+                        .sorted(Comparator.comparing(a -> !isOnLink(a, target.getAddress())))
                         .map(Address::address)
                         .filter(a -> !devices.isVirtualIp(a))
                         .toList();
         return own.stream()
-                .filter(named::contains)
+                .filter(configuredAddresses::contains)
                 .findFirst()
                 .or(() -> kernelChoice(target, device).filter(a -> !devices.isVirtualIp(a)))
                 .or(() -> own.stream().findFirst());
     }
 
-    private static boolean near(Address own, InetAddress target) {
+    private static boolean isOnLink(Address own, InetAddress target) {
         return own.covers(target)
                 && own.address().isLinkLocalAddress() == target.isLinkLocalAddress();
     }

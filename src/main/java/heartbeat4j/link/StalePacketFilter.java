@@ -51,7 +51,8 @@ public final class StalePacketFilter {
         if (restarted || stamp.sequence() > newest.sequence()) {
             followClock(stamp, offset, tolerance);
         }
-        // A retransmission keeps its timestamp. Behind a newer heartbeat it is no sign of life.
+        // A retransmission keeps its old timestamp. If a newer heartbeat has been accepted, it is
+        // delivered anyway, because it does not count as a sign of life.
         if (stamp.sequence() > 0 && stamp.sequence() < acceptedHeartbeat) {
             return true;
         }

@@ -122,7 +122,7 @@ final class Tap {
             }
             byte[] bytes = packet.length == 0 ? NOTHING : UdpPayload.of(packet);
             if (bytes.length > 0) {
-                listener.packet(
+                listener.onPacket(
                         new Datagram(
                                 bytes,
                                 medium.interfaceName(),
@@ -145,7 +145,8 @@ final class Tap {
         tried = true;
         reported = failure;
         failure.ifPresentOrElse(
-                reason -> listener.failed(toString(), reason), () -> listener.opened(toString()));
+                reason -> listener.onFailed(toString(), reason),
+                () -> listener.onOpened(toString()));
     }
 
     /** As in ha.cf. */

@@ -20,8 +20,8 @@ public final class TapSet implements AutoCloseable {
             LongSupplier clock) {
         Map<List<Object>, List<Medium>> grouped = new LinkedHashMap<>();
         for (Medium medium : new LinkedHashSet<>(media)) {
-            List<Object> place = List.of(medium.interfaceName(), medium.port(), medium.family());
-            grouped.computeIfAbsent(place, _ -> new ArrayList<>()).add(medium);
+            List<Object> key = List.of(medium.interfaceName(), medium.port(), medium.family());
+            grouped.computeIfAbsent(key, _ -> new ArrayList<>()).add(medium);
         }
         taps =
                 grouped.values().stream()

@@ -37,12 +37,12 @@ final class UdpPayload {
 
     private static byte[] ofIpv4(byte[] packet) {
         int header = (packet[0] & 0x0f) * 4;
-        boolean whole =
+        boolean unfragmentedUdp =
                 packet.length > IPV4_HEADER_BYTES_MIN
                         && header >= IPV4_HEADER_BYTES_MIN
                         && packet[9] == UDP
-                        && (number(packet, 6) & 0x3fff) == 0;
-        return whole ? content(packet, header) : new byte[0];
+                        && (readUnsignedShort(packet, 6) & 0x3fff) == 0;
+        return unfragmentedUdp ? content(packet, header) : new byte[0];
     }
 
     /** Uses the length in the UDP header, because short frames are padded. */
@@ -50,13 +50,13 @@ final class UdpPayload {
         if (packet.length < udp + UDP_HEADER_BYTES) {
             return new byte[0];
         }
-        int end = udp + number(packet, udp + 4);
+        int end = udp + readUnsignedShort(packet, udp + 4);
         return end > packet.length || end < udp + UDP_HEADER_BYTES
                 ? new byte[0]
                 : Arrays.copyOfRange(packet, udp + UDP_HEADER_BYTES, end);
     }
 
-    private static int number(byte[] packet, int at) {
+    private static int readUnsignedShort(byte[] packet, int at) {
         return ((packet[at] & 0xff) << 8) | (packet[at + 1] & 0xff);
     }
 }

@@ -79,7 +79,7 @@ final class AsyncSink {
         return sink instanceof FileSink;
     }
 
-    long lost() {
+    long lostLines() {
         return dropped.get() + lost;
     }
 
@@ -92,7 +92,7 @@ final class AsyncSink {
     }
 
     /** Closes the destination after the queued lines are written. */
-    void end() {
+    void beginClose() {
         while (!queue.offer(new Entry.End())) {
             // The writer is stalled or far behind; drop the queue rather than delay the exit.
             queue.clear();
@@ -100,7 +100,7 @@ final class AsyncSink {
     }
 
     /** Waits for the destination to close, at most for the limit. */
-    void awaitEnd(Duration limit) throws InterruptedException {
+    void awaitClosed(Duration limit) throws InterruptedException {
         writer.join(limit);
     }
 
@@ -109,14 +109,15 @@ final class AsyncSink {
         try {
             while (!ended) {
                 List<Entry> batch = nextBatch();
-                List<LogLine> lines = new ArrayList<>(suppressor.expired(clock.instant()));
-                addDropped(lines);
+                List<LogLine> lines =
+                        new ArrayList<>(suppressor.takeExpiredSummaries(clock.instant()));
+                addDropWarning(lines);
                 List<CountDownLatch> flushed = new ArrayList<>();
                 for (Entry entry : batch) {
                     switch (entry) {
                         case Entry.Line(LogLine line) -> {
                             charsWaiting.addAndGet(-line.text().length());
-                            lines.addAll(suppressor.take(line));
+                            lines.addAll(suppressor.filter(line));
                         }
                         case Entry.Flush(CountDownLatch done) -> flushed.add(done);
                         case Entry.End() -> ended = true;
@@ -146,12 +147,14 @@ final class AsyncSink {
         return batch;
     }
 
-    private void addDropped(List<LogLine> lines) {
-        long now = dropped.get();
-        if (now > droppedReported) {
-            String text = (now - droppedReported) + " log lines were dropped: writing was too slow";
+    private void addDropWarning(List<LogLine> lines) {
+        long droppedTotal = dropped.get();
+        if (droppedTotal > droppedReported) {
+            String text =
+                    (droppedTotal - droppedReported)
+                            + " log lines were dropped: writing was too slow";
             lines.add(LogLine.of(clock.instant(), Level.WARN, text));
-            droppedReported = now;
+            droppedReported = droppedTotal;
             dropping.set(false);
         }
     }
@@ -159,7 +162,7 @@ final class AsyncSink {
     private void write(List<LogLine> lines) {
         if (!lines.isEmpty()) {
             sink.write(lines).ifPresent(line -> onFailure.accept(this, line));
-            lost = sink.lost();
+            lost = sink.lostLines();
         }
     }
 }

@@ -17,12 +17,12 @@ public final class Counters {
         }
     }
 
-    public void count(Counter counter) {
+    public void increment(Counter counter) {
         counts.get(counter).increment();
     }
 
     /** The non-zero counters by label. */
-    public SortedMap<String, Long> counted() {
+    public SortedMap<String, Long> nonZeroCounts() {
         SortedMap<String, Long> counted = new TreeMap<>();
         counts.forEach(
                 (counter, count) -> {

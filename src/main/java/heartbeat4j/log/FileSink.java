@@ -32,7 +32,7 @@ final class FileSink implements Sink {
 
     private final Path path;
     private final LogIdentity identity;
-    private final Predicate<LogLine> wanted;
+    private final Predicate<LogLine> filter;
     private final InstantSource clock;
     private FileChannel file;
     private Object fileKey;
@@ -42,10 +42,10 @@ final class FileSink implements Sink {
     private boolean failing;
     private boolean midLine;
 
-    FileSink(Path path, LogIdentity identity, Predicate<LogLine> wanted, InstantSource clock) {
+    FileSink(Path path, LogIdentity identity, Predicate<LogLine> filter, InstantSource clock) {
         this.path = path;
         this.identity = identity;
-        this.wanted = wanted;
+        this.filter = filter;
         this.clock = clock;
     }
 
@@ -56,28 +56,28 @@ final class FileSink implements Sink {
 
     @Override
     public Optional<LogLine> write(List<LogLine> lines) {
-        List<LogLine> mine = lines.stream().filter(wanted).toList();
-        if (mine.isEmpty()) {
+        List<LogLine> accepted = lines.stream().filter(filter).toList();
+        if (accepted.isEmpty()) {
             return Optional.empty();
         }
         Instant now = clock.instant();
         boolean check = isCheckDue(now);
         if (file == null && !check) {
-            return lose(mine.size());
+            return recordLostLines(accepted.size());
         }
         try {
             if (check) {
-                follow();
+                openOrReopen();
                 nextCheck = now.plusMillis(CHECK_MILLIS);
             }
-            append(mine, now);
+            append(accepted, now);
             failing = false;
             return Optional.empty();
         } catch (IOException e) {
             nextCheck = now.plusMillis(CHECK_MILLIS);
             close();
-            lose(mine.size());
-            return failing ? Optional.empty() : Optional.of(firstFailure(e, now));
+            recordLostLines(accepted.size());
+            return failing ? Optional.empty() : Optional.of(recordFirstFailure(e, now));
         }
     }
 
@@ -86,8 +86,8 @@ final class FileSink implements Sink {
         return !now.isBefore(nextCheck) || now.plusMillis(CHECK_MILLIS).isBefore(nextCheck);
     }
 
-    private void follow() throws IOException {
-        if (file != null && !Objects.equals(fileKey, keyOfName())) {
+    private void openOrReopen() throws IOException {
+        if (file != null && !Objects.equals(fileKey, fileKeyAtPath())) {
             close();
         }
         if (file == null) {
@@ -101,11 +101,11 @@ final class FileSink implements Sink {
                                     StandardOpenOption.APPEND),
                             PosixFilePermissions.asFileAttribute(
                                     PosixFilePermissions.fromString("rw-r-----")));
-            fileKey = keyOfName();
+            fileKey = fileKeyAtPath();
         }
     }
 
-    private Object keyOfName() throws IOException {
+    private Object fileKeyAtPath() throws IOException {
         try {
             return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
         } catch (NoSuchFileException _) {
@@ -115,10 +115,12 @@ final class FileSink implements Sink {
 
     private void append(List<LogLine> lines, Instant now) throws IOException {
         String text =
-                lines.stream().map(l -> l.inFile(identity) + "\n").collect(Collectors.joining());
+                lines.stream()
+                        .map(l -> l.formatForFile(identity) + "\n")
+                        .collect(Collectors.joining());
         if (lostSinceFailure > 0) {
             String note = lostSinceFailure + " log lines before this one could not be written";
-            text = LogLine.of(now, Level.WARN, note).inFile(identity) + "\n" + text;
+            text = LogLine.of(now, Level.WARN, note).formatForFile(identity) + "\n" + text;
         }
         // A disk that filled up cut a line off in the middle.
         text = midLine ? "\n" + text : text;
@@ -130,17 +132,17 @@ final class FileSink implements Sink {
         lostSinceFailure = 0;
     }
 
-    private Optional<LogLine> lose(int lines) {
+    private Optional<LogLine> recordLostLines(int lines) {
         lost += lines;
         lostSinceFailure += lines;
         return Optional.empty();
     }
 
-    private LogLine firstFailure(IOException problem, Instant now) {
+    private LogLine recordFirstFailure(IOException problem, Instant now) {
         failing = true;
         String reason =
-                problem instanceof FileSystemException named && named.getReason() != null
-                        ? named.getReason()
+                problem instanceof FileSystemException fileError && fileError.getReason() != null
+                        ? fileError.getReason()
                         : problem instanceof NoSuchFileException
                                 ? "No such directory"
                                 : "" + problem.getMessage();
@@ -155,7 +157,7 @@ final class FileSink implements Sink {
     }
 
     @Override
-    public long lost() {
+    public long lostLines() {
         return lost;
     }
 

@@ -36,7 +36,7 @@ public final class Journal implements AutoCloseable {
 
     Journal(JournalSettings settings, InstantSource clock, PrintStream stderr) {
         this.clock = clock;
-        this.debugLevel = bounded(settings.debugLevel());
+        this.debugLevel = clampDebugLevel(settings.debugLevel());
         this.destinations =
                 sinks(settings, clock, stderr).stream()
                         .map(sink -> new AsyncSink(sink, clock, this::reportToOthers))
@@ -48,7 +48,8 @@ public final class Journal implements AutoCloseable {
         LogIdentity identity = settings.identity();
         List<Sink> sinks = new ArrayList<>();
         settings.logfile()
-                // One file for both gets each line once.
+                // If logfile and debugfile are the same file, only the debugfile sink is created,
+                // so that no line is written twice.
                 .filter(f -> !settings.debugfile().equals(Optional.of(f)))
                 .map(f -> new FileSink(f, identity, l -> l.level() != Level.DEBUG, clock))
                 .ifPresent(sinks::add);
@@ -73,9 +74,9 @@ public final class Journal implements AutoCloseable {
         }
         Instant now = clock.instant();
         enqueue(LogLine.of(now, notice.level(), notice.line()));
-        if (!notice.because().isEmpty()) {
+        if (!notice.reason().isEmpty()) {
             Level level = debug ? Level.DEBUG : Level.INFO;
-            enqueue(LogLine.of(now, level, "why: " + notice.because()));
+            enqueue(LogLine.of(now, level, "why: " + notice.reason()));
         }
     }
 
@@ -94,44 +95,44 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Sets the level, within 0 to 255; USR1 and USR2 move it by one. */
-    public int debugLevel(int level) {
-        debugLevel = bounded(level);
+    public int setDebugLevel(int level) {
+        debugLevel = clampDebugLevel(level);
         return debugLevel;
     }
 
-    private static int bounded(int level) {
+    private static int clampDebugLevel(int level) {
         return Math.clamp(level, 0, DEBUG_LEVEL_MAX);
     }
 
     /** The lines lost to a full queue or disk, summed over all destinations. */
     public long lostLines() {
-        return destinations.stream().mapToLong(AsyncSink::lost).sum();
+        return destinations.stream().mapToLong(AsyncSink::lostLines).sum();
     }
 
     /** Waits until everything written so far is out, but no longer than the limit. */
     public boolean flush(Duration limit) throws InterruptedException {
-        long end = System.nanoTime() + limit.toNanos();
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
         CountDownLatch done = new CountDownLatch(destinations.size());
         for (AsyncSink destination : destinations) {
-            if (!destination.flush(done, until(end))) {
+            if (!destination.flush(done, timeUntil(deadlineNanos))) {
                 return false;
             }
         }
-        return done.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        return done.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
-    private static Duration until(long end) {
-        return Duration.ofNanos(Math.max(1, end - System.nanoTime()));
+    private static Duration timeUntil(long deadlineNanos) {
+        return Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
     }
 
     /** Writes what is queued, waiting a few seconds at most, and closes the files. */
     @Override
     public void close() {
-        long end = System.nanoTime() + CLOSE_MAX.toNanos();
-        destinations.forEach(AsyncSink::end);
+        long deadlineNanos = System.nanoTime() + CLOSE_MAX.toNanos();
+        destinations.forEach(AsyncSink::beginClose);
         try {
             for (AsyncSink destination : destinations) {
-                destination.awaitEnd(until(end));
+                destination.awaitClosed(timeUntil(deadlineNanos));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -139,9 +140,9 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Reports a failing destination to the others; a file's failure is not sent to other files. */
-    private void reportToOthers(AsyncSink troubled, LogLine trouble) {
+    private void reportToOthers(AsyncSink failing, LogLine report) {
         destinations.stream()
-                .filter(other -> other != troubled && !(troubled.isFile() && other.isFile()))
-                .forEach(other -> other.offer(trouble));
+                .filter(other -> other != failing && !(failing.isFile() && other.isFile()))
+                .forEach(other -> other.offer(report));
     }
 }

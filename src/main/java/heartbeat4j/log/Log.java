@@ -25,7 +25,7 @@ public final class Log {
 
     /** Thread-safe, and never blocks. */
     public static void write(Notice notice) {
-        event(notice).addKeyValue(REASON, notice.because()).log(notice.line());
+        event(notice).addKeyValue(REASON, notice.reason()).log(notice.line());
     }
 
     /**

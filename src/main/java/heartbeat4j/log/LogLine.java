@@ -22,16 +22,16 @@ record LogLine(Instant when, Level level, String text, String kind) {
 
     /** Escapes control characters, so that a peer's text cannot forge log lines. */
     static LogLine of(Instant when, Level level, String text) {
-        String shown = shown(text);
-        return new LogLine(when, level, shown, shown);
+        String sanitized = sanitize(text);
+        return new LogLine(when, level, sanitized, sanitized);
     }
 
     /** A line with variable text, whose repeats are recognised by a fixed kind. */
     static LogLine of(Instant when, Level level, String text, String kind) {
-        return new LogLine(when, level, shown(text), kind);
+        return new LogLine(when, level, sanitize(text), kind);
     }
 
-    private static String shown(String text) {
+    private static String sanitize(String text) {
         String bounded =
                 text.length() > TEXT_CHARS_MAX
                         ? text.substring(0, TEXT_CHARS_MAX) + " [cut off]"
@@ -43,18 +43,18 @@ record LogLine(Instant when, Level level, String text, String kind) {
         if (text.chars().noneMatch(LogLine::isControl)) {
             return text;
         }
-        StringBuilder shown = new StringBuilder(text.length() + 16);
-        text.chars().forEach(c -> append(shown, (char) c));
-        return shown.toString();
+        StringBuilder sanitized = new StringBuilder(text.length() + 16);
+        text.chars().forEach(c -> append(sanitized, (char) c));
+        return sanitized.toString();
     }
 
-    private static void append(StringBuilder shown, char c) {
+    private static void append(StringBuilder sanitized, char c) {
         if (c == '\n') {
-            shown.append("\\n");
+            sanitized.append("\\n");
         } else if (isControl(c)) {
-            shown.append('?');
+            sanitized.append('?');
         } else {
-            shown.append(c);
+            sanitized.append(c);
         }
     }
 
@@ -65,18 +65,18 @@ record LogLine(Instant when, Level level, String text, String kind) {
     /**
      * As Heartbeat writes it to its files: {@code Nov 03 12:00:00 alice heartbeat: [7]: info: x}.
      */
-    String inFile(LogIdentity identity) {
+    String formatForFile(LogIdentity identity) {
         return STAMP.format(when.atZone(ZoneId.systemDefault()))
                 + " "
                 + identity.host()
                 + " "
                 + identity.program()
                 + ": "
-                + inSyslog(identity);
+                + formatForSyslog(identity);
     }
 
     /** As Heartbeat gives it to syslog, which puts time, host and program in front. */
-    String inSyslog(LogIdentity identity) {
+    String formatForSyslog(LogIdentity identity) {
         return "[" + identity.pid() + "]: " + level.word() + ": " + text;
     }
 }

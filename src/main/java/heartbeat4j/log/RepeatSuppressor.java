@@ -36,8 +36,8 @@ final class RepeatSuppressor {
     private final Map<Key, Run> runs = new LinkedHashMap<>();
 
     /** Returns the lines to write: any due summaries, then this line unless it is suppressed. */
-    List<LogLine> take(LogLine line) {
-        List<LogLine> out = new ArrayList<>(expired(line.when()));
+    List<LogLine> filter(LogLine line) {
+        List<LogLine> out = new ArrayList<>(takeExpiredSummaries(line.when()));
         Run run = runs.get(new Key(line.level(), line.kind()));
         if (run == null) {
             if (runs.size() == LINES_MAX) {
@@ -56,7 +56,7 @@ final class RepeatSuppressor {
     }
 
     /** The counts of all periods that are over; in the order in which they began. */
-    List<LogLine> expired(Instant now) {
+    List<LogLine> takeExpiredSummaries(Instant now) {
         List<LogLine> out = new ArrayList<>();
         Iterator<Map.Entry<Key, Run>> entries = runs.entrySet().iterator();
         while (entries.hasNext()) {

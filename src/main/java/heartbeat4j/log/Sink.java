@@ -16,7 +16,7 @@ interface Sink extends AutoCloseable {
     Optional<LogLine> write(List<LogLine> lines);
 
     /** Lines that could not be written so far. */
-    long lost();
+    long lostLines();
 
     @Override
     void close();

@@ -21,13 +21,13 @@ final class StreamSink implements Sink {
 
     @Override
     public Optional<LogLine> write(List<LogLine> lines) {
-        lines.forEach(line -> stream.println(line.inFile(identity)));
+        lines.forEach(line -> stream.println(line.formatForFile(identity)));
         stream.flush();
         return Optional.empty();
     }
 
     @Override
-    public long lost() {
+    public long lostLines() {
         return 0;
     }
 

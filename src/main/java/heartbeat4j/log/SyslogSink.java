@@ -25,7 +25,7 @@ final class SyslogSink implements Sink {
     public Optional<LogLine> write(List<LogLine> lines) {
         for (LogLine line : lines) {
             try {
-                syslog.log(severity(line.level()), line.inSyslog(identity));
+                syslog.log(severity(line.level()), line.formatForSyslog(identity));
             } catch (RuntimeException _) {
                 // A syslog failure must not end the writer thread.
                 lost++;
@@ -45,7 +45,7 @@ final class SyslogSink implements Sink {
     }
 
     @Override
-    public long lost() {
+    public long lostLines() {
         return lost;
     }
 

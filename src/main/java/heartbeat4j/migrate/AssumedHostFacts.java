@@ -40,12 +40,12 @@ record AssumedHostFacts(String nodeName) implements HostFacts {
     }
 
     @Override
-    public FileKind file(String path) {
+    public FileKind fileKind(String path) {
         return FileKind.EXECUTABLE;
     }
 
     @Override
-    public boolean filesAreKnown() {
+    public boolean areFilesKnown() {
         return false;
     }
 

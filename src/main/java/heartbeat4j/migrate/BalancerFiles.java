@@ -41,79 +41,85 @@ final class BalancerFiles {
     }
 
     /** Returns the generated files by name; empty if no virtual server can be imported. */
-    static Map<String, String> of(
+    static Map<String, String> generate(
             List<KeepalivedConfig> hosts, Problems problems, Remarks remarks) {
         BalancerFiles files = new BalancerFiles(hosts, problems, remarks);
         hosts.forEach(files::add);
         files.noteRetryDelay();
-        return files.services.isEmpty() ? Map.of() : files.texts();
+        return files.services.isEmpty() ? Map.of() : files.renderFiles();
     }
 
     private void add(KeepalivedConfig host) {
         boolean first = services.isEmpty();
         // Another host's commands are collected separately and merged without duplicates.
-        CheckScript own = first ? script : new CheckScript();
-        for (GeneratedService made : BalancerWriter.of(host, own, problems, remarks)) {
-            pools.add(made.pool());
-            GeneratedService before = services.putIfAbsent(made.key(), made);
-            if (before != null) {
-                compare(before, made, host);
+        CheckScript hostScript = first ? script : new CheckScript();
+        for (GeneratedService generated :
+                BalancerWriter.generate(host, hostScript, problems, remarks)) {
+            pools.add(generated.pool());
+            GeneratedService existing = services.putIfAbsent(generated.key(), generated);
+            if (existing != null) {
+                reportDifferences(existing, generated, host);
             } else if (!first || host != hosts.getFirst()) {
-                remarks.different(
-                        made.pool().place,
+                remarks.reportDifferent(
+                        generated.pool().place,
                         "%s: only %s has this virtual_server; ldirectord.cf now defines it on all"
                                 + " nodes",
-                        made.service().title().getLast().value(),
+                        generated.service().title().getLast().value(),
                         host.node);
             }
         }
-        script.addAll(own);
+        script.addAll(hostScript);
     }
 
-    private void compare(GeneratedService before, GeneratedService made, KeepalivedConfig host) {
-        List<Entry> written = before.service().entries();
-        List<Entry> own = made.service().entries();
-        for (int i = 0; i < own.size(); i++) {
-            boolean server = i < made.pool().servers.size();
-            if (!written.contains(own.get(i))) {
-                remarks.leftOut(
-                        server ? made.pool().servers.get(i).place : made.pool().place,
+    private void reportDifferences(
+            GeneratedService existing, GeneratedService generated, KeepalivedConfig host) {
+        List<Entry> written = existing.service().entries();
+        List<Entry> hostEntries = generated.service().entries();
+        for (int i = 0; i < hostEntries.size(); i++) {
+            boolean server = i < generated.pool().servers.size();
+            if (!written.contains(hostEntries.get(i))) {
+                remarks.reportOmitted(
+                        server ? generated.pool().servers.get(i).place : generated.pool().place,
                         "only %s has this setting; if it is needed, add it to ldirectord.cf on"
                                 + " that node: %s = %s",
                         host.node,
-                        own.get(i).name(),
-                        ConfigText.visible(own.get(i).value()));
+                        hostEntries.get(i).name(),
+                        ConfigText.printable(hostEntries.get(i).value()));
             }
         }
-        for (int i = 0; i < before.pool().servers.size(); i++) {
-            if (!own.contains(written.get(i))) {
-                remarks.different(
-                        before.pool().servers.get(i).place,
+        for (int i = 0; i < existing.pool().servers.size(); i++) {
+            if (!hostEntries.contains(written.get(i))) {
+                remarks.reportDifferent(
+                        existing.pool().servers.get(i).place,
                         "%s did not have this setting, but the shared ldirectord.cf does: %s = %s",
                         host.node,
                         written.get(i).name(),
-                        ConfigText.visible(written.get(i).value()));
+                        ConfigText.printable(written.get(i).value()));
             }
         }
     }
 
-    /** Once, since it applies to nearly every health check. */
+    /**
+     * Reports the changed retry delay only once, because it applies to nearly every health check.
+     */
     private void noteRetryDelay() {
         pools.stream()
                 .flatMap(pool -> pool.servers.stream())
                 .flatMap(server -> server.quickRetry.stream())
                 .findFirst()
-                .ifPresent(place -> remarks.different(place, "%s", RETRY_DELAY));
+                .ifPresent(place -> remarks.reportDifferent(place, "%s", RETRY_DELAY));
     }
 
-    private Map<String, String> texts() {
-        String origin = ConfigText.visible(hosts.getFirst().shortFile());
+    private Map<String, String> renderFiles() {
+        String origin = ConfigText.printable(hosts.getFirst().fileName());
         List<Entry> globals = new ArrayList<>();
         globals.add(
                 Entry.comment("# Generated by \"ha import\" from " + origin + " (keepalived)."));
-        List<Service> made = services.values().stream().map(GeneratedService::service).toList();
-        String interval = interval(made);
-        List<Service> all = made.stream().map(service -> without(interval, service)).toList();
+        List<Service> generated =
+                services.values().stream().map(GeneratedService::service).toList();
+        String interval = globalInterval(generated);
+        List<Service> all =
+                generated.stream().map(service -> withoutInterval(interval, service)).toList();
         if (all.stream()
                 .flatMap(s -> s.entries().stream())
                 .anyMatch(BalancerFiles::hasServerOptions)) {
@@ -125,7 +131,7 @@ final class BalancerFiles {
         globals.add(Entry.of("checkinterval", interval));
         hosts.stream()
                 .map(host -> host.globals)
-                .filter(GlobalDefs::mailsAboutServers)
+                .filter(GlobalDefs::isCheckerAlertEnabled)
                 .map(defs -> defs.mailTo)
                 .findFirst()
                 .ifPresent(
@@ -140,7 +146,7 @@ final class BalancerFiles {
         Map<String, String> files = new LinkedHashMap<>();
         files.put(LdirectordImport.LDIRECTORD_CF, text);
         if (!script.isEmpty()) {
-            files.put(CheckScript.NAME, script.text(origin));
+            files.put(CheckScript.NAME, script.render(origin));
         }
         return files;
     }
@@ -150,7 +156,7 @@ final class BalancerFiles {
     }
 
     /** The first service's interval becomes the global one; other services may override it. */
-    private static String interval(List<Service> services) {
+    private static String globalInterval(List<Service> services) {
         return services.stream()
                 .flatMap(service -> service.entries().stream())
                 .filter(BalancerFiles::isInterval)
@@ -163,7 +169,7 @@ final class BalancerFiles {
         return entry.name().equals("checkinterval");
     }
 
-    private static Service without(String interval, Service service) {
+    private static Service withoutInterval(String interval, Service service) {
         return new Service(
                 service.title(),
                 service.entries().stream()

@@ -25,7 +25,7 @@ final class BalancerValidation {
     private BalancerValidation() {}
 
     /** Empty if the file is valid on every node. */
-    static List<String> toDo(String text) {
+    static List<String> operatorTasks(String text) {
         TargetHost complete = new TargetHost(Lacks.NOTHING);
         List<Problem> withIpvs = errors(text, complete);
         List<Problem> withoutIpvs = errors(text, new TargetHost(Lacks.IPVS));
@@ -48,13 +48,13 @@ final class BalancerValidation {
                 tasks(
                         "install what %s needs on each node, or \"ha check\" will report: %s",
                         onSomeNodes, text));
-        toDo.addAll(names("host names resolve", complete.hostNames()));
-        toDo.addAll(names("port names are in /etc/services", complete.portNames()));
+        toDo.addAll(nameResolutionTask("host names resolve", complete.hostNames()));
+        toDo.addAll(nameResolutionTask("port names are in /etc/services", complete.portNames()));
         return toDo;
     }
 
     private static List<Problem> errors(String text, TargetHost host) {
-        DirectorFile.Read read = DirectorFileParser.read(PlainText.of(text), host);
+        DirectorFile.Read read = DirectorFileParser.read(PlainText.normalize(text), host);
         List<Problem> findings =
                 switch (read) {
                     case DirectorFile.Read.Accepted accepted -> accepted.file().limits();
@@ -72,13 +72,16 @@ final class BalancerValidation {
                                 Collectors.groupingBy(
                                         Problem::text, LinkedHashMap::new, Collectors.toList()));
         return byCause.entrySet().stream()
-                .map(cause -> format.formatted(place(cause.getValue(), lines), cause.getKey()))
-                .map(ConfigText::visible)
+                .map(
+                        cause ->
+                                format.formatted(
+                                        formatLocation(cause.getValue(), lines), cause.getKey()))
+                .map(ConfigText::printable)
                 .toList();
     }
 
     /** {@code ldirectord.cf:4,9 (virtual = 192.0.2.10:80)}; the first line is quoted. */
-    private static String place(List<Problem> errors, List<String> lines) {
+    private static String formatLocation(List<Problem> errors, List<String> lines) {
         return "%s:%s (%s)"
                 .formatted(
                         LdirectordImport.LDIRECTORD_CF,
@@ -86,7 +89,7 @@ final class BalancerValidation {
                         lines.get(errors.getFirst().line() - 1).strip());
     }
 
-    private static List<String> names(String condition, Set<String> names) {
+    private static List<String> nameResolutionTask(String condition, Set<String> names) {
         if (names.isEmpty()) {
             return List.of();
         }
@@ -95,6 +98,6 @@ final class BalancerValidation {
                         .formatted(
                                 condition,
                                 LdirectordImport.LDIRECTORD_CF,
-                                ConfigText.visible(String.join(", ", names))));
+                                ConfigText.printable(String.join(", ", names))));
     }
 }

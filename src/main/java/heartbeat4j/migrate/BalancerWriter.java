@@ -24,7 +24,7 @@ final class BalancerWriter {
     private final CheckScript script;
     private final Problems problems;
     private final Remarks remarks;
-    private final List<GeneratedService> made = new ArrayList<>();
+    private final List<GeneratedService> generated = new ArrayList<>();
 
     private BalancerWriter(
             KeepalivedConfig host, CheckScript script, Problems problems, Remarks remarks) {
@@ -47,11 +47,11 @@ final class BalancerWriter {
      *
      * @param script collects the MISC_CHECK commands
      */
-    static List<GeneratedService> of(
+    static List<GeneratedService> generate(
             KeepalivedConfig host, CheckScript script, Problems problems, Remarks remarks) {
         BalancerWriter writer = new BalancerWriter(host, script, problems, remarks);
         host.virtualServers.forEach(writer::add);
-        return writer.made;
+        return writer.generated;
     }
 
     private void add(Statement block) {
@@ -68,43 +68,44 @@ final class BalancerWriter {
                             ? pool.servers.stream().anyMatch(server -> !server.host.v4())
                             : address.title().startsWith("[");
             if (pool.servers.stream().anyMatch(server -> server.host.v4() == v6)) {
-                remarks.leftOut(
+                remarks.reportOmitted(
                         address.place(),
                         "%s: ldirectord requires real servers of the same address family (IPv4 or"
                                 + " IPv6)",
                         address.title());
                 continue;
             }
-            String six = v6 ? "6" : "";
+            String familySuffix = v6 ? "6" : "";
             Service service =
                     new Service(
-                            List.of(Entry.of("virtual" + six, address.title())),
-                            entries(pool, checks, six, address.mark()));
-            if (made.stream()
+                            List.of(Entry.of("virtual" + familySuffix, address.title())),
+                            entries(pool, checks, familySuffix, address.mark()));
+            if (generated.stream()
                     .anyMatch(
                             other ->
                                     other.key()
                                             .equals(new GeneratedService(service, pool).key()))) {
-                remarks.leftOut(
+                remarks.reportOmitted(
                         address.place(),
                         "%s: duplicate virtual_server; the first definition is used",
                         address.title());
                 block.markReported();
                 continue;
             }
-            made.add(new GeneratedService(service, pool));
-            script.add(address.forScript(), pool);
+            generated.add(new GeneratedService(service, pool));
+            script.add(address.scriptArgument(), pool);
         }
     }
 
     private static List<Entry> entries(
-            ServerPool pool, SharedChecks checks, String six, boolean mark) {
+            ServerPool pool, SharedChecks checks, String familySuffix, boolean mark) {
         List<Entry> entries = new ArrayList<>();
         for (ServerPool.Server server : pool.servers) {
-            entries.add(Entry.of("real" + six, real(server, checks)));
+            entries.add(Entry.of("real" + familySuffix, realServerLine(server, checks)));
         }
         String forward = pool.fallbackForward.orElse(pool.forward);
-        pool.fallback.ifPresent(f -> entries.add(Entry.of("fallback" + six, f + " " + forward)));
+        pool.fallback.ifPresent(
+                f -> entries.add(Entry.of("fallback" + familySuffix, f + " " + forward)));
         entries.add(Entry.of("scheduler", pool.scheduler));
         if (!pool.flags.isEmpty()) {
             entries.add(Entry.of("schedflags", String.join(",", pool.flags)));
@@ -115,50 +116,54 @@ final class BalancerWriter {
         if (pool.onePacket) {
             entries.add(Entry.of("ops", "yes"));
         }
-        add("quiescent", checks, entries);
-        add("checktype", checks, entries);
-        add("service", checks, entries);
+        addSharedSetting("quiescent", checks, entries);
+        addSharedSetting("checktype", checks, entries);
+        addSharedSetting("service", checks, entries);
         checks.request.ifPresent(text -> entries.add(Entry.of("request", quoted(text))));
-        if ("dns".equals(checks.section.get("service"))) {
+        if ("dns".equals(checks.serviceSettings.get("service"))) {
             entries.add(Entry.of("receive", quoted(ANY_ADDRESS)));
         }
-        Optional.ofNullable(checks.section.get("virtualhost"))
+        Optional.ofNullable(checks.serviceSettings.get("virtualhost"))
                 .ifPresent(name -> entries.add(Entry.of("virtualhost", quoted(name))));
         if (pool.servers.stream().anyMatch(server -> server.check.isPresent())) {
             entries.add(Entry.of("checkcommand", quoted(CheckScript.PATH)));
         }
-        add("checkport", checks, entries);
-        add("checktimeout", checks, entries);
-        add("checkinterval", checks, entries);
-        add("failurecount", checks, entries);
-        add("status", checks, entries);
-        pool.quorum.forEach((word, value) -> entries.add(Entry.of(word, value)));
+        addSharedSetting("checkport", checks, entries);
+        addSharedSetting("checktimeout", checks, entries);
+        addSharedSetting("checkinterval", checks, entries);
+        addSharedSetting("failurecount", checks, entries);
+        addSharedSetting("status", checks, entries);
+        pool.quorum.forEach((directive, value) -> entries.add(Entry.of(directive, value)));
         return entries;
     }
 
-    private static String real(ServerPool.Server server, SharedChecks checks) {
-        String own =
+    private static String realServerLine(ServerPool.Server server, SharedChecks checks) {
+        String requestOverride =
                 server.request.isEmpty() || server.request.equals(checks.request)
                         ? ""
-                        : " " + quoted(server.request.get()) + ", " + quoted(receive(server));
+                        : " "
+                                + quoted(server.request.get())
+                                + ", "
+                                + quoted(receivePattern(server));
         return server.address()
                 + " "
                 + server.forward
-                + checks.own(server)
+                + checks.serverOptions(server)
                 + " "
                 + server.weight
-                + own
+                + requestOverride
                 + server.limits;
     }
 
-    private static String receive(ServerPool.Server server) {
+    private static String receivePattern(ServerPool.Server server) {
         ServerPool.Setting service = server.settings.get("service");
         return service != null && service.value().equals("dns") ? ANY_ADDRESS : "";
     }
 
-    private static void add(String word, SharedChecks checks, List<Entry> entries) {
-        Optional.ofNullable(checks.section.get(word))
-                .ifPresent(value -> entries.add(Entry.of(word, value)));
+    private static void addSharedSetting(
+            String directive, SharedChecks checks, List<Entry> entries) {
+        Optional.ofNullable(checks.serviceSettings.get(directive))
+                .ifPresent(value -> entries.add(Entry.of(directive, value)));
     }
 
     private static String quoted(String text) {

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 final class DataPlaneDirective {
     private static final String NAME = "dataplane";
 
-    /** Its traffic is delivered locally, whatever the forwarding method. */
+    /**
+     * Matches a server on a loopback address, whose traffic is delivered locally whatever the
+     * forwarding method.
+     */
     private static final Pattern LOOPBACK =
             Pattern.compile("(127(\\.\\d+){3}|localhost|\\[[0:]+1\\])(:\\S+)?");
 
@@ -20,7 +23,7 @@ final class DataPlaneDirective {
 
     /** The same layout if it has no such service or already chooses a data plane. */
     static FileLayout addTo(FileLayout layout) {
-        List<String> features = features(layout);
+        List<String> features = ipvsFeatures(layout);
         if (features.isEmpty() || layout.globals().stream().anyMatch(e -> e.name().equals(NAME))) {
             return layout;
         }
@@ -31,21 +34,22 @@ final class DataPlaneDirective {
         return new FileLayout(globals, layout.services());
     }
 
-    private static List<String> features(FileLayout layout) {
+    private static List<String> ipvsFeatures(FileLayout layout) {
         Stream<Entry> services =
                 layout.services().stream()
                         .flatMap(s -> Stream.concat(s.title().stream(), s.entries().stream()));
         return Stream.concat(layout.globals().stream(), services)
-                .map(DataPlaneDirective::feature)
+                .map(DataPlaneDirective::ipvsFeature)
                 .filter(feature -> !feature.isEmpty())
                 .distinct()
                 .toList();
     }
 
-    private static String feature(Entry entry) {
+    private static String ipvsFeature(Entry entry) {
         String value = entry.value();
         return switch (entry.name()) {
-            case "real", "real6", "fallback", "fallback6" -> forwarding(value.split(" ", -1));
+            case "real", "real6", "fallback", "fallback6" ->
+                    forwardingFeature(value.split(" ", -1));
             case "persistent" -> value.matches("0+") ? "" : "persistence";
             case "virtual", "virtual6" -> value.matches(".*:(21|ftp)") ? "FTP" : "";
             case "service" -> value.equals("ftp") ? "FTP" : "";
@@ -53,7 +57,7 @@ final class DataPlaneDirective {
         };
     }
 
-    private static String forwarding(String[] server) {
+    private static String forwardingFeature(String[] server) {
         // Only a fallback may omit the method.
         String method = server.length > 1 ? server[1] : "gate";
         if (method.equals("ipip")) {

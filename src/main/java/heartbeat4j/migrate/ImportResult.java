@@ -9,9 +9,9 @@ import java.util.Map;
 /** The result of an import. */
 public sealed interface ImportResult {
     /** The input has errors; nothing must be written. */
-    record Refused(List<Problem> mistakes) implements ImportResult {
+    record Refused(List<Problem> errors) implements ImportResult {
         public Refused {
-            mistakes = List.copyOf(mistakes);
+            errors = List.copyOf(errors);
         }
     }
 

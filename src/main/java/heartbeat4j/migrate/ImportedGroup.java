@@ -9,13 +9,13 @@ import java.util.Optional;
 /**
  * VRRP instances that move together and become one line of haresources.
  *
- * @param sync the vrrp_sync_group that binds them, if there is one
+ * @param syncGroup the vrrp_sync_group that binds them, if there is one
  * @param resources the group's resources; at least one
  */
 record ImportedGroup(
-        Optional<VrrpInstance> sync,
+        Optional<VrrpInstance> syncGroup,
         List<VrrpInstance> members,
-        NodeRanking rank,
+        NodeRanking ranking,
         List<String> resources) {
     VrrpInstance first() {
         return members.getFirst();
@@ -23,13 +23,13 @@ record ImportedGroup(
 
     /** The name of the sync group, or else of the instance. */
     String title() {
-        return sync.orElse(first()).name;
+        return syncGroup.orElse(first()).name;
     }
 
     /** The sync group, where there is one, and its instances. */
-    List<VrrpInstance> all() {
+    List<VrrpInstance> allInstances() {
         List<VrrpInstance> all = new ArrayList<>();
-        sync.ifPresent(all::add);
+        syncGroup.ifPresent(all::add);
         all.addAll(members);
         return all;
     }

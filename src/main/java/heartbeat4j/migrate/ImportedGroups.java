@@ -24,7 +24,7 @@ final class ImportedGroups {
     private final List<Draft> drafts = new ArrayList<>();
 
     /** The first definition of each virtual IP that belongs to a group. */
-    private final Map<IpAddress, Taken> taken = new HashMap<>();
+    private final Map<IpAddress, Taken> firstDefinitions = new HashMap<>();
 
     /** Counts placeholder resources. Each needs a unique name: Delay::0, Delay::00 and so on. */
     private int placeholders;
@@ -40,7 +40,7 @@ final class ImportedGroups {
 
     /** A group that may still grow. */
     private record Draft(Optional<VrrpInstance> sync, List<VrrpInstance> members) {
-        boolean has(VrrpInstance instance) {
+        boolean contains(VrrpInstance instance) {
             return members.stream().anyMatch(member -> member.identity == instance.identity);
         }
     }
@@ -54,7 +54,7 @@ final class ImportedGroups {
             List<KeepalivedConfig> hosts, List<String> nodes, Remarks remarks) {
         ImportedGroups found = new ImportedGroups(hosts, nodes, remarks);
         hosts.forEach(found::add);
-        return found.drafts.stream().flatMap(draft -> found.group(draft).stream()).toList();
+        return found.drafts.stream().flatMap(draft -> found.buildGroup(draft).stream()).toList();
     }
 
     private void add(KeepalivedConfig host) {
@@ -70,11 +70,11 @@ final class ImportedGroups {
     }
 
     private Optional<Draft> draftOf(VrrpInstance instance) {
-        return drafts.stream().filter(draft -> draft.has(instance)).findFirst();
+        return drafts.stream().filter(draft -> draft.contains(instance)).findFirst();
     }
 
     private void add(KeepalivedConfig host, VrrpInstance sync) {
-        List<VrrpInstance> members = members(host, sync);
+        List<VrrpInstance> members = resolveMembers(host, sync);
         Optional<Draft> known =
                 members.stream().map(this::draftOf).flatMap(Optional::stream).findFirst();
         Draft draft = known.orElseGet(() -> new Draft(Optional.of(sync), new ArrayList<>()));
@@ -86,7 +86,7 @@ final class ImportedGroups {
             if (draftOf.isEmpty()) {
                 draft.members().add(member);
                 if (known.isPresent()) {
-                    remarks.different(
+                    remarks.reportDifferent(
                             member.place,
                             "only %s has %s in sync group %s; it now moves with that group on all"
                                     + " nodes",
@@ -95,7 +95,7 @@ final class ImportedGroups {
                             sync.name);
                 }
             } else if (!draftOf.get().equals(draft)) {
-                remarks.different(
+                remarks.reportDifferent(
                         sync.place,
                         "%s groups %s with %s, but they are separate elsewhere in the input; they"
                                 + " stay separate",
@@ -106,7 +106,7 @@ final class ImportedGroups {
         }
     }
 
-    private List<VrrpInstance> members(KeepalivedConfig host, VrrpInstance sync) {
+    private List<VrrpInstance> resolveMembers(KeepalivedConfig host, VrrpInstance sync) {
         List<VrrpInstance> members = new ArrayList<>();
         for (Word word : sync.members) {
             host.instances.stream()
@@ -115,7 +115,7 @@ final class ImportedGroups {
                     .ifPresentOrElse(
                             members::add,
                             () ->
-                                    remarks.leftOut(
+                                    remarks.reportOmitted(
                                             word.place(),
                                             "%s: there is no such vrrp_instance%s",
                                             word.text(),
@@ -128,13 +128,13 @@ final class ImportedGroups {
         return host.instances.stream().map(i -> i.name).toList();
     }
 
-    private Optional<ImportedGroup> group(Draft draft) {
+    private Optional<ImportedGroup> buildGroup(Draft draft) {
         List<VrrpInstance> members = draft.members();
         List<String> resources = resources(draft);
         if (resources.isEmpty()) {
             members.forEach(
                     member ->
-                            remarks.leftOut(
+                            remarks.reportOmitted(
                                     member.place,
                                     "%s has no virtual_ipaddress and no notify command, so there"
                                             + " is nothing to fail over",
@@ -145,7 +145,7 @@ final class ImportedGroups {
         for (VrrpInstance member : members) {
             String wanted = rank(member).nodes().getFirst();
             if (!wanted.equals(rank.nodes().getFirst())) {
-                remarks.different(
+                remarks.reportDifferent(
                         member.place,
                         "%s prefers %s, unlike the rest of its sync group; a group has only one"
                                 + " preferred node",
@@ -160,13 +160,13 @@ final class ImportedGroups {
     private List<String> resources(Draft draft) {
         List<String> addresses = addresses(draft);
         VrrpInstance first = draft.members().getFirst();
-        boolean commands =
+        boolean hasNotifyCommands =
                 Stream.concat(draft.sync().stream(), draft.members().stream())
                         .anyMatch(i -> !i.notifications.isEmpty());
-        if (!addresses.isEmpty() || !commands) {
+        if (!addresses.isEmpty() || !hasNotifyCommands) {
             return addresses;
         }
-        remarks.different(
+        remarks.reportDifferent(
                 first.place,
                 "%s has no virtual_ipaddress: it gets a placeholder resource (Delay), and its"
                         + " notify commands run as before. For a cloud provider's floating IP,"
@@ -184,11 +184,11 @@ final class ImportedGroups {
                 for (VirtualAddress address :
                         counterpart(member, host).map(i -> i.addresses).orElse(List.of())) {
                     Taken own = new Taken(address, host);
-                    Taken before = taken.putIfAbsent(address.address(), own);
-                    if (before == null) {
+                    Taken earlier = firstDefinitions.putIfAbsent(address.address(), own);
+                    if (earlier == null) {
                         resources.add(address.resource());
                         if (!member.addresses.contains(address)) {
-                            remarks.different(
+                            remarks.reportDifferent(
                                     address.place(),
                                     "%s: only %s has this virtual IP in %s; it is now part of the"
                                             + " group on all nodes",
@@ -197,7 +197,7 @@ final class ImportedGroups {
                                     member.name);
                         }
                     } else {
-                        compare(own, before);
+                        reportDuplicate(own, earlier);
                     }
                 }
             }
@@ -205,17 +205,17 @@ final class ImportedGroups {
         return resources;
     }
 
-    private void compare(Taken own, Taken before) {
+    private void reportDuplicate(Taken own, Taken earlier) {
         VirtualAddress address = own.address();
-        VirtualAddress first = before.address();
-        boolean here = own.host() == before.host();
-        if (here || !address.sameForm(first)) {
-            remarks.different(
+        VirtualAddress first = earlier.address();
+        boolean sameHost = own.host() == earlier.host();
+        if (sameHost || !address.hasSameOptions(first)) {
+            remarks.reportDifferent(
                     address.place(),
                     "%s: also defined on line %d%s, as %s; that definition is used",
                     address.resource(),
                     first.place().line(),
-                    here ? "" : " of " + first.place().file(),
+                    sameHost ? "" : " of " + first.place().file(),
                     first.resource());
         }
     }
@@ -253,8 +253,8 @@ final class ImportedGroups {
         List<String> order = new ArrayList<>(known.stream().map(Candidate::node).toList());
         nodes.stream().filter(node -> !order.contains(node)).forEach(order::add);
         if (known.size() > 1) {
-            int lead = known.get(0).priority() - known.get(1).priority();
-            return new NodeRanking(order, Optional.of(lead));
+            int priorityGap = known.get(0).priority() - known.get(1).priority();
+            return new NodeRanking(order, Optional.of(priorityGap));
         }
         if (hosts.size() == 1 && instance.isBackup()) {
             order.addLast(order.removeFirst());

@@ -11,63 +11,63 @@ final class IneffectiveSettings {
     private IneffectiveSettings() {}
 
     /** In keepalived, a weight causes a failover only if it reverses the order of priorities. */
-    static void weight(
+    static void checkWeight(
             Remarks remarks,
-            ImportedGroup unit,
+            ImportedGroup group,
             VrrpInstance instance,
             TrackReference track,
             int weight) {
         if (weight == 0) {
             return;
         }
-        String what = "%s %s weight %d".formatted(track.kind().keyword(), track.name(), weight);
-        Optional<Integer> lead = unit.rank().lead();
+        String subject = "%s %s weight %d".formatted(track.kind().keyword(), track.name(), weight);
+        Optional<Integer> priorityGap = group.ranking().priorityGap();
         String ignored = "this never caused a failover in keepalived, because ";
-        String here = "; now any healthier node takes over";
-        if (unit.sync().filter(sync -> !sync.weighted).isPresent()) {
-            remarks.different(
+        String newBehaviour = "; now any healthier node takes over";
+        if (group.syncGroup().filter(sync -> !sync.weighted).isPresent()) {
+            remarks.reportDifferent(
                     track.place(),
                     "%s: %sweights are ignored in a sync group%s",
-                    what,
+                    subject,
                     ignored,
-                    here);
+                    newBehaviour);
         } else if (instance.effectivePriority() == VrrpInstance.PRIORITY_OWNER) {
-            remarks.different(
+            remarks.reportDifferent(
                     track.place(),
                     "%s: %spriority 255 is never lowered (it is the default with state MASTER)%s",
-                    what,
+                    subject,
                     ignored,
-                    here);
+                    newBehaviour);
         } else if (instance.nopreempt.isPresent() && !instance.master) {
-            remarks.different(
+            remarks.reportDifferent(
                     track.place(),
                     "%s: %snopreempt prevents a takeover from a node with lower priority%s",
-                    what,
+                    subject,
                     ignored,
-                    here);
-        } else if (lead.isPresent() && Math.abs(weight) <= lead.get()) {
-            remarks.different(
+                    newBehaviour);
+        } else if (priorityGap.isPresent() && Math.abs(weight) <= priorityGap.get()) {
+            remarks.reportDifferent(
                     track.place(),
                     "%s: %sthe priorities differ by %d%s",
-                    what,
+                    subject,
                     ignored,
-                    lead.get(),
-                    here);
-        } else if (lead.isEmpty()) {
-            remarks.different(
+                    priorityGap.get(),
+                    newBehaviour);
+        } else if (priorityGap.isEmpty()) {
+            remarks.reportDifferent(
                     track.place(),
                     "%s: keepalived fails over only if the weight drops the priority below the"
                             + " peer's; now any healthier node takes over",
-                    what);
+                    subject);
         }
     }
 
-    static void nopreempt(Remarks remarks, VrrpInstance instance) {
+    static void checkNopreempt(Remarks remarks, VrrpInstance instance) {
         instance.nopreempt
                 .filter(_ -> instance.master)
                 .ifPresent(
                         place ->
-                                remarks.different(
+                                remarks.reportDifferent(
                                         place,
                                         "nopreempt: keepalived ignores it with state MASTER, so"
                                                 + " the virtual IP failed back; now it does not."

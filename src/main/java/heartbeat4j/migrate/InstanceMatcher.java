@@ -13,25 +13,28 @@ final class InstanceMatcher {
     /** Matching rules, most reliable first. Two instances of one host never match. */
     private static final List<BiPredicate<VrrpInstance, VrrpInstance>> RULES =
             List.of(
-                    (one, other) -> sameName(one, other) && sameRouter(one, other),
-                    (one, other) -> sameRouter(one, other) && sharesAddress(one, other),
+                    (one, other) -> haveSameName(one, other) && haveSameRouterId(one, other),
+                    (one, other) -> haveSameRouterId(one, other) && sharesAddress(one, other),
                     InstanceMatcher::sharesAddress,
-                    InstanceMatcher::sameRouter,
-                    (one, other) -> sameName(one, other) && (one.router == 0 || other.router == 0));
+                    InstanceMatcher::haveSameRouterId,
+                    (one, other) ->
+                            haveSameName(one, other)
+                                    && (one.virtualRouterId == 0 || other.virtualRouterId == 0));
 
     private InstanceMatcher() {}
 
-    static void number(List<KeepalivedConfig> hosts, Remarks remarks) {
+    static void assignIdentities(List<KeepalivedConfig> hosts, Remarks remarks) {
         List<VrrpInstance> known = new ArrayList<>();
         for (KeepalivedConfig host : hosts) {
-            List<VrrpInstance> free = new ArrayList<>(known);
+            List<VrrpInstance> unmatched = new ArrayList<>(known);
             for (BiPredicate<VrrpInstance, VrrpInstance> rule : RULES) {
                 for (VrrpInstance instance : host.instances) {
                     if (instance.identity == 0) {
-                        free.stream()
+                        unmatched.stream()
                                 .filter(other -> rule.test(instance, other))
                                 .findFirst()
-                                .ifPresent(other -> join(instance, other, free, remarks));
+                                .ifPresent(
+                                        other -> recordMatch(instance, other, unmatched, remarks));
                     }
                 }
             }
@@ -44,36 +47,41 @@ final class InstanceMatcher {
         }
     }
 
-    private static void join(
-            VrrpInstance instance, VrrpInstance other, List<VrrpInstance> free, Remarks remarks) {
+    private static void recordMatch(
+            VrrpInstance instance,
+            VrrpInstance other,
+            List<VrrpInstance> unmatched,
+            Remarks remarks) {
         instance.identity = other.identity;
-        free.remove(other);
-        if (instance.router != other.router && instance.router != 0 && other.router != 0) {
-            remarks.different(
+        unmatched.remove(other);
+        if (instance.virtualRouterId != other.virtualRouterId
+                && instance.virtualRouterId != 0
+                && other.virtualRouterId != 0) {
+            remarks.reportDifferent(
                     instance.place,
                     "%s has virtual_router_id %d here but %d on line %d of %s, so both hosts held"
                             + " the virtual IP at once; now only one does",
                     instance.name,
-                    instance.router,
-                    other.router,
+                    instance.virtualRouterId,
+                    other.virtualRouterId,
                     other.place.line(),
                     other.place.file());
         }
     }
 
-    private static boolean sameName(VrrpInstance one, VrrpInstance other) {
+    private static boolean haveSameName(VrrpInstance one, VrrpInstance other) {
         return one.name.equals(other.name);
     }
 
     /** VRRP identifies an instance by its router ID, whatever each host calls it. */
-    private static boolean sameRouter(VrrpInstance one, VrrpInstance other) {
-        return one.router != 0
-                && one.router == other.router
-                && (one.device.equals(other.device) || sameName(one, other))
-                && v4(one) == v4(other);
+    private static boolean haveSameRouterId(VrrpInstance one, VrrpInstance other) {
+        return one.virtualRouterId != 0
+                && one.virtualRouterId == other.virtualRouterId
+                && (one.device.equals(other.device) || haveSameName(one, other))
+                && isIpv4(one) == isIpv4(other);
     }
 
-    private static boolean v4(VrrpInstance instance) {
+    private static boolean isIpv4(VrrpInstance instance) {
         return instance.addresses.isEmpty() || instance.addresses.getFirst().address().v4();
     }
 

@@ -63,7 +63,7 @@ public final class KeepalivedImport {
     /**
      * The keepalived.conf of one node.
      *
-     * @param text the file's bytes, see {@link ConfigFiles#text}
+     * @param text the file's bytes, see {@link ConfigFiles#decode}
      */
     public record Input(String node, String file, String text) {}
 
@@ -101,7 +101,7 @@ public final class KeepalivedImport {
             ImportCoverage coverage) {
         check(!inputs.isEmpty(), "no file");
         return new KeepalivedImport(inputs.getFirst().file(), peers, ids, sources, key, coverage)
-                .imported(inputs);
+                .convert(inputs);
     }
 
     /**
@@ -117,16 +117,16 @@ public final class KeepalivedImport {
         return new Problems(file, ERRORS_MAX, 0);
     }
 
-    private ImportResult imported(List<Input> inputs) {
+    private ImportResult convert(List<Input> inputs) {
         List<KeepalivedConfig> hosts = new ArrayList<>();
         inputs.forEach(input -> read(input, hosts));
-        if (problems.failed()) {
+        if (problems.hasErrors()) {
             return new ImportResult.Refused(problems.sorted());
         }
-        InstanceMatcher.number(hosts, remarks);
+        InstanceMatcher.assignIdentities(hosts, remarks);
         Map<String, String> files = new LinkedHashMap<>();
         List<String> toDo = new ArrayList<>();
-        if (!coverage.missing().isEmpty()) {
+        if (!coverage.missingIncludes().isEmpty()) {
             toDo.add(
                     "copy the missing included files to this host and import again; their"
                             + " settings are not in the generated files");
@@ -139,39 +139,41 @@ public final class KeepalivedImport {
             files.put(ConfigFiles.HA_CF, cluster.haCf());
             files.put(ConfigFiles.AUTHKEYS, authkeys());
             files.put(ConfigFiles.HARESOURCES, cluster.haresources());
-            toDo.addAll(cluster.toDo());
-            List<Problem> errors = errors(files, nodes.getFirst());
+            toDo.addAll(cluster.operatorTasks());
+            List<Problem> errors = validate(files, nodes.getFirst());
             if (cluster.omitInvalid(errors, files.get(ConfigFiles.HA_CF))) {
                 files.put(ConfigFiles.HA_CF, cluster.haCf());
-                errors = errors(files, nodes.getFirst());
+                errors = validate(files, nodes.getFirst());
             }
             if (!errors.isEmpty()) {
                 return new ImportResult.Unusable(
                         errors.stream().map(e -> withLine(e, files.get(e.file()))).toList());
             }
         }
-        balance(hosts, files, toDo);
-        if (files.isEmpty() && !problems.failed()) {
+        addBalancerFiles(hosts, files, toDo);
+        if (files.isEmpty() && !problems.hasErrors()) {
             reportEmptyInput(hosts.getFirst());
         }
-        coverage.close(hosts.stream().flatMap(host -> host.statements.stream()).toList(), remarks);
-        return !problems.failed()
+        coverage.reportUnused(
+                hosts.stream().flatMap(host -> host.statements.stream()).toList(), remarks);
+        return !problems.hasErrors()
                 ? new ImportResult.Ready(files, remarks.sorted(), toDo)
                 : new ImportResult.Refused(problems.sorted());
     }
 
-    private void balance(
+    private void addBalancerFiles(
             List<KeepalivedConfig> hosts, Map<String, String> files, List<String> toDo) {
         hosts.forEach(this::reportUnusedGroups);
         if (hosts.stream().allMatch(host -> host.virtualServers.isEmpty())) {
             return;
         }
-        Map<String, String> balancer = BalancerFiles.of(hosts, problems, remarks);
+        Map<String, String> balancer = BalancerFiles.generate(hosts, problems, remarks);
         if (balancer.isEmpty()) {
             return;
         }
         files.putAll(balancer);
-        toDo.addAll(0, BalancerValidation.toDo(balancer.get(LdirectordImport.LDIRECTORD_CF)));
+        toDo.addAll(
+                0, BalancerValidation.operatorTasks(balancer.get(LdirectordImport.LDIRECTORD_CF)));
         toDo.add(
                 balancer.containsKey(CheckScript.NAME)
                         ? "start the load balancer: put both files in /etc/ha.d and add"
@@ -188,19 +190,19 @@ public final class KeepalivedImport {
                             host.virtualServers.stream()
                                     .anyMatch(s -> s.title().endsWith(" group " + name));
                     if (!used) {
-                        remarks.leftOut(block, "%s: no virtual_server uses it", name);
+                        remarks.reportOmitted(block, "%s: no virtual_server uses it", name);
                     }
                 });
     }
 
     private void reportEmptyInput(KeepalivedConfig first) {
         SourcePosition place =
-                coverage.missing().stream()
+                coverage.missingIncludes().stream()
                         .findFirst()
                         .orElse(new SourcePosition(first.file, 1, 1));
         problems.at(place)
                 .error(
-                        coverage.missing().isEmpty()
+                        coverage.missingIncludes().isEmpty()
                                 ? "expected a vrrp_instance or a virtual_server, found none to"
                                         + " import"
                                 : "expected a vrrp_instance or a virtual_server, found none to"
@@ -214,7 +216,7 @@ public final class KeepalivedImport {
                 .forEach(
                         (id, place) -> {
                             if (!known.contains(id)) {
-                                remarks.leftOut(
+                                remarks.reportOmitted(
                                         place,
                                         "@%s: no node matches this condition; add the node with"
                                                 + " --peer %s, or with --peer NAME=%s if"
@@ -232,34 +234,34 @@ public final class KeepalivedImport {
     }
 
     private void read(Input input, List<KeepalivedConfig> hosts) {
-        Preprocessor reader = readInto(input, hosts);
+        Preprocessor preprocessor = readInto(input, hosts);
         // A file with conditional lines describes the peers too.
-        if (reader.conditional() && hosts.size() == 1) {
+        if (preprocessor.hasConditionalLines() && hosts.size() == 1) {
             peers.forEach(peer -> readInto(new Input(peer, input.file(), input.text()), hosts));
         }
     }
 
     private Preprocessor readInto(Input input, List<KeepalivedConfig> hosts) {
-        Preprocessor reader =
+        Preprocessor preprocessor =
                 new Preprocessor(id(input.node()), sources, coverage, problems, remarks);
-        List<SourceLine> lines = reader.read(input.file(), input.text());
+        List<SourceLine> lines = preprocessor.read(input.file(), input.text());
         List<Statement> statements = BlockReader.read(lines, problems);
         hosts.add(
                 KeepalivedConfigReader.read(
                         input.node(), input.file(), statements, problems, remarks));
-        return reader;
+        return preprocessor;
     }
 
     private List<String> nodes(List<KeepalivedConfig> hosts) {
         List<String> nodes = new ArrayList<>(hosts.stream().map(host -> host.node).toList());
         peers.stream().filter(peer -> !nodes.contains(peer)).forEach(nodes::add);
-        int most =
+        int nodeCount =
                 1
                         + hosts.getFirst().instances.stream()
                                 .mapToInt(VrrpInstance::peerCount)
                                 .max()
                                 .orElse(0);
-        while (nodes.size() < Math.max(2, most)) {
+        while (nodes.size() < Math.max(2, nodeCount)) {
             nodes.add(nodes.contains(UNNAMED) ? UNNAMED + "-" + nodes.size() : UNNAMED);
         }
         return nodes;
@@ -277,7 +279,7 @@ public final class KeepalivedImport {
     }
 
     /** Validates the generated files as {@code ha check} would. */
-    private static List<Problem> errors(Map<String, String> files, String node) {
+    private static List<Problem> validate(Map<String, String> files, String node) {
         ConfigFiles config =
                 new ConfigFiles(
                         Optional.of(files.get(ConfigFiles.HA_CF)),
@@ -298,6 +300,6 @@ public final class KeepalivedImport {
                 problem.file(),
                 problem.line(),
                 problem.severity(),
-                problem.text() + "; the generated line is: " + ConfigText.visible(line));
+                problem.text() + "; the generated line is: " + ConfigText.printable(line));
     }
 }

@@ -24,7 +24,7 @@ public final class LdirectordImport {
     private LdirectordImport() {}
 
     /** Whether the file is an ldirectord.cf rather than a keepalived.conf. */
-    public static boolean recognises(String file, String text) {
+    public static boolean isLdirectordFile(String file, String text) {
         return file.endsWith(LDIRECTORD_CF)
                 || TextNormalizer.lines(file, text).stream()
                         .anyMatch(line -> VIRTUAL_LINE.matcher(line.text()).lookingAt());
@@ -35,12 +35,12 @@ public final class LdirectordImport {
         Problems problems = KeepalivedImport.newProblems(file);
         Remarks remarks = new Remarks();
         FileLayout layout = read(file, text, problems, remarks);
-        if (problems.failed()) {
+        if (problems.hasErrors()) {
             return new ImportResult.Refused(problems.sorted());
         }
         FileLayout extended = DataPlaneDirective.addTo(layout);
         String written = extended.text();
-        List<String> toDo = new ArrayList<>(BalancerValidation.toDo(written));
+        List<String> toDo = new ArrayList<>(BalancerValidation.operatorTasks(written));
         if (!extended.equals(layout)) {
             toDo.add(
                     "use director::ldirectord.cf in haresources: the file now has \"dataplane ="
@@ -59,11 +59,11 @@ public final class LdirectordImport {
             String line = lines.get(finding.line() - 1);
             int column = line.length() - line.stripLeading().length() + 1;
             SourcePosition place = new SourcePosition(file, finding.line(), column);
-            String message = ConfigText.visible(finding.text());
+            String message = ConfigText.printable(finding.text());
             switch (finding.severity()) {
                 case ERROR -> problems.at(place).error("%s", message);
-                case WARNING -> remarks.leftOut(place, "%s", message);
-                case NOTE -> remarks.different(place, "%s", message);
+                case WARNING -> remarks.reportOmitted(place, "%s", message);
+                case NOTE -> remarks.reportDifferent(place, "%s", message);
             }
         }
         return parsed.layout();

@@ -16,7 +16,7 @@ import java.util.Set;
 /** Writes the heartbeat link directives of ha.cf. */
 final class LinkDirectiveWriter {
     /** One multicast group per virtual router ID keeps the heartbeats of two clusters apart. */
-    private static final String GROUP = "239.192.0.";
+    private static final String MULTICAST_PREFIX = "239.192.0.";
 
     /** Each link adds constant traffic, and ha.cf allows at most 63 links. */
     static final int INTERFACES_MAX = 8;
@@ -24,7 +24,7 @@ final class LinkDirectiveWriter {
     private final List<KeepalivedConfig> hosts;
     private final Set<String> lines = new LinkedHashSet<>();
     private final Set<String> devices = new LinkedHashSet<>();
-    private final List<String> unknown = new ArrayList<>();
+    private final List<String> devicesWithUnknownAddress = new ArrayList<>();
 
     private LinkDirectiveWriter(List<KeepalivedConfig> hosts) {
         this.hosts = hosts;
@@ -39,7 +39,7 @@ final class LinkDirectiveWriter {
                 if (before == null) {
                     links.add(instance, remarks);
                 } else if (!before.device.equals(instance.device)) {
-                    remarks.different(
+                    remarks.reportDifferent(
                             instance.place,
                             "%s uses interface %s here but %s on another host; correct the name"
                                     + " in ha.cf on %s, and omit the interface in haresources"
@@ -56,21 +56,27 @@ final class LinkDirectiveWriter {
 
     private void add(VrrpInstance instance, Remarks remarks) {
         if (!devices.contains(instance.device) && devices.size() == INTERFACES_MAX) {
-            remarks.different(
+            remarks.reportDifferent(
                     instance.place,
                     "%s: ha.cf has no heartbeat link on this interface, because it already has"
                             + " links on %d others",
                     instance.device,
                     INTERFACES_MAX);
         } else if (instance.unicast && !instance.peers.isEmpty()) {
-            unicast(instance);
+            addUnicast(instance);
         } else if (devices.add(instance.device)) {
-            lines.add("mcast " + instance.device + " " + GROUP + instance.router + " 694 1 0");
+            lines.add(
+                    "mcast "
+                            + instance.device
+                            + " "
+                            + MULTICAST_PREFIX
+                            + instance.virtualRouterId
+                            + " 694 1 0");
         }
     }
 
     /** A node ignores the line with its own address, so all nodes can share these lines. */
-    private void unicast(VrrpInstance instance) {
+    private void addUnicast(VrrpInstance instance) {
         devices.add(instance.device);
         Set<IpAddress> addresses = new LinkedHashSet<>();
         for (KeepalivedConfig host : hosts) {
@@ -78,14 +84,14 @@ final class LinkDirectiveWriter {
             own.flatMap(i -> i.source).ifPresent(addresses::add);
             own.ifPresent(i -> addresses.addAll(i.peers));
         }
-        addresses.forEach(address -> lines.add(ucast(instance.device, address)));
+        addresses.forEach(address -> lines.add(ucastLine(instance.device, address)));
         boolean own = instance.source.isPresent() || hosts.size() > 1;
         if (!own) {
-            unknown.add(instance.device);
+            devicesWithUnknownAddress.add(instance.device);
         }
     }
 
-    private static String ucast(String device, IpAddress address) {
+    private static String ucastLine(String device, IpAddress address) {
         return (address.v4() ? "ucast " : "ucast6 ") + device + " " + address.text();
     }
 
@@ -98,7 +104,7 @@ final class LinkDirectiveWriter {
     }
 
     /** Interfaces on which the address of the first host is not known. */
-    List<String> unknown() {
-        return List.copyOf(unknown);
+    List<String> devicesWithUnknownAddress() {
+        return List.copyOf(devicesWithUnknownAddress);
     }
 }

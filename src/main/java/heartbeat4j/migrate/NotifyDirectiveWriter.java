@@ -23,128 +23,162 @@ final class NotifyDirectiveWriter {
     private static final List<String> ROLES = List.of("master", "backup", "fault", "stop");
 
     private final KeepalivedConfig host;
-    private final List<ImportedGroup> units;
+    private final List<ImportedGroup> importedGroups;
     private final Remarks remarks;
     private final List<OutputLine> lines = new ArrayList<>();
 
     private NotifyDirectiveWriter(
-            KeepalivedConfig host, List<ImportedGroup> units, Remarks remarks) {
+            KeepalivedConfig host, List<ImportedGroup> importedGroups, Remarks remarks) {
         this.host = host;
-        this.units = units;
+        this.importedGroups = importedGroups;
         this.remarks = remarks;
     }
 
-    static List<OutputLine> of(KeepalivedConfig host, List<ImportedGroup> units, Remarks remarks) {
-        NotifyDirectiveWriter notify = new NotifyDirectiveWriter(host, units, remarks);
-        units.forEach(notify::add);
+    static List<OutputLine> of(
+            KeepalivedConfig host, List<ImportedGroup> importedGroups, Remarks remarks) {
+        NotifyDirectiveWriter notify = new NotifyDirectiveWriter(host, importedGroups, remarks);
+        importedGroups.forEach(notify::add);
         return notify.lines;
     }
 
-    private void add(ImportedGroup unit) {
-        Optional<VrrpInstance> sync = ImportedGroups.syncGroup(unit, host);
-        sync.ifPresent(group -> add(unit, group, true));
-        unit.members().stream()
+    private void add(ImportedGroup importedGroup) {
+        Optional<VrrpInstance> sync = ImportedGroups.syncGroup(importedGroup, host);
+        sync.ifPresent(group -> add(importedGroup, group, true));
+        importedGroup.members().stream()
                 .flatMap(member -> ImportedGroups.counterpart(member, host).stream())
-                .forEach(instance -> add(unit, instance, false));
-        mail(unit, sync);
+                .forEach(instance -> add(importedGroup, instance, false));
+        addMailCommands(importedGroup, sync);
     }
 
-    private void add(ImportedGroup unit, VrrpInstance instance, boolean group) {
+    private void add(ImportedGroup importedGroup, VrrpInstance instance, boolean group) {
         // keepalived runs the generic notify command last.
         instance.notifications.stream()
                 .sorted(Comparator.comparing(NotifyCommand::isGeneric))
-                .forEach(told -> addCommand(unit, instance, group, told));
-        routes(unit, "route", instance.routes);
-        routes(unit, "rule", instance.rules);
+                .forEach(
+                        notifyCommand -> addCommand(importedGroup, instance, group, notifyCommand));
+        addRouteCommands(importedGroup, "route", instance.routes);
+        addRouteCommands(importedGroup, "rule", instance.rules);
     }
 
     /** keepalived appends four arguments to a generic notify command. */
     private void addCommand(
-            ImportedGroup unit, VrrpInstance instance, boolean group, NotifyCommand told) {
-        String user = told.user().map(u -> " user=" + u).orElse("");
-        if (!told.isGeneric()) {
-            add(told.place(), unit, told.keyword(), user + " " + told.command());
+            ImportedGroup importedGroup,
+            VrrpInstance instance,
+            boolean isSyncGroup,
+            NotifyCommand notifyCommand) {
+        String user = notifyCommand.user().map(u -> " user=" + u).orElse("");
+        if (!notifyCommand.isGeneric()) {
+            add(
+                    notifyCommand.place(),
+                    importedGroup,
+                    notifyCommand.keyword(),
+                    user + " " + notifyCommand.command());
             return;
         }
-        String kind = group ? "GROUP" : "INSTANCE";
+        String kind = isSyncGroup ? "GROUP" : "INSTANCE";
         for (String role : ROLES) {
             String state = role.toUpperCase(Locale.ROOT);
-            String words =
+            String arguments =
                     "%s %s %s %d"
-                            .formatted(kind, quoted(instance.name), state, VrrpInstance.PRIORITY);
-            String command = told.command() + " " + words;
-            add(told.place(), unit, "notify_" + role, user + " " + command);
+                            .formatted(
+                                    kind,
+                                    quoted(instance.name),
+                                    state,
+                                    VrrpInstance.PRIORITY_DEFAULT);
+            String command = notifyCommand.command() + " " + arguments;
+            add(notifyCommand.place(), importedGroup, "notify_" + role, user + " " + command);
         }
-        remarks.different(
-                told.place(),
+        remarks.reportDifferent(
+                notifyCommand.place(),
                 "notify: the command gets the same four arguments as in keepalived, but the last"
                         + " one, the priority, is always %d",
-                VrrpInstance.PRIORITY);
+                VrrpInstance.PRIORITY_DEFAULT);
     }
 
-    private void add(SourcePosition place, ImportedGroup unit, String word, String rest) {
-        String text = word + HealthDirectiveWriter.groups(List.of(unit), units) + rest;
+    private void add(
+            SourcePosition place, ImportedGroup importedGroup, String directive, String rest) {
+        String text =
+                directive
+                        + HealthDirectiveWriter.groupsOption(List.of(importedGroup), importedGroups)
+                        + rest;
         lines.add(new OutputLine(place, text));
     }
 
-    private void routes(ImportedGroup unit, String kind, List<Statement> all) {
+    private void addRouteCommands(ImportedGroup importedGroup, String kind, List<Statement> all) {
         for (Statement line : all) {
-            String words =
-                    line.used().stream()
+            String arguments =
+                    line.useAllWords().stream()
                             .map(Word::text)
                             .filter(word -> !word.equals("no_track"))
                             .map(word -> word.equals("gw") ? "via" : word)
                             .collect(Collectors.joining(" "));
-            if (words.contains(" or ")) {
-                remarks.leftOut(
+            if (arguments.contains(" or ")) {
+                remarks.reportOmitted(
                         line.place(),
                         "%s %s: \"ip route\" does not support \"or\"; use nexthop via ADDRESS for"
                                 + " each gateway",
                         kind,
-                        ConfigText.visible(words));
+                        ConfigText.printable(arguments));
                 continue;
             }
-            String put = kind.equals("route") ? "replace" : "add";
-            add(line.place(), unit, "notify_master", " ip " + kind + " " + put + " " + words);
+            String addVerb = kind.equals("route") ? "replace" : "add";
+            add(
+                    line.place(),
+                    importedGroup,
+                    "notify_master",
+                    " ip " + kind + " " + addVerb + " " + arguments);
             for (String role : ROLES.subList(1, ROLES.size())) {
-                add(line.place(), unit, "notify_" + role, " ip " + kind + " del " + words);
+                add(
+                        line.place(),
+                        importedGroup,
+                        "notify_" + role,
+                        " ip " + kind + " del " + arguments);
             }
-            remarks.different(
+            remarks.reportDifferent(
                     line.place(),
                     "%s %s: now added and removed by notify commands, shortly after the virtual"
                             + " IP",
                     kind,
-                    ConfigText.visible(words));
+                    ConfigText.printable(arguments));
         }
     }
 
-    private void mail(ImportedGroup unit, Optional<VrrpInstance> sync) {
-        Optional<VrrpInstance> own = ImportedGroups.counterpart(unit.first(), host);
+    private void addMailCommands(ImportedGroup importedGroup, Optional<VrrpInstance> sync) {
+        Optional<VrrpInstance> hostInstance =
+                ImportedGroups.counterpart(importedGroup.first(), host);
         boolean wanted =
-                sync.flatMap(group -> group.mail)
-                        .or(() -> own.flatMap(instance -> instance.mail))
-                        .or(() -> host.globals.mailOfGroups)
-                        .or(() -> host.globals.mail)
+                sync.flatMap(group -> group.smtpAlert)
+                        .or(() -> hostInstance.flatMap(instance -> instance.smtpAlert))
+                        .or(() -> host.globals.smtpAlertVrrp)
+                        .or(() -> host.globals.smtpAlert)
                         .orElse(false);
         if (host.globals.mailPlace.isEmpty()) {
             return;
         }
         SourcePosition place = host.globals.mailPlace.get();
-        if (!wanted || !host.globals.mailServer) {
-            remarks.leftOut(
+        if (!wanted || !host.globals.hasSmtpServer) {
+            remarks.reportOmitted(
                     place,
                     "notification_email: no mail is sent about %s, as in keepalived without %s",
-                    unit.title(),
+                    importedGroup.title(),
                     wanted ? "smtp_server" : "smtp_alert");
             return;
         }
-        String to = String.join(",", host.globals.mailTo);
-        String title = quoted(unit.title());
-        add(place, unit, "notify_master", " " + MAIL + " " + to + " " + title + " start");
+        String recipients = String.join(",", host.globals.mailTo);
+        String title = quoted(importedGroup.title());
+        add(
+                place,
+                importedGroup,
+                "notify_master",
+                " " + MAIL + " " + recipients + " " + title + " start");
         for (String role : ROLES.subList(1, ROLES.size())) {
-            add(place, unit, "notify_" + role, " " + MAIL + " " + to + " " + title + " stop");
+            add(
+                    place,
+                    importedGroup,
+                    "notify_" + role,
+                    " " + MAIL + " " + recipients + " " + title + " stop");
         }
-        remarks.different(
+        remarks.reportDifferent(
                 place,
                 "notification_email: notify commands now run MailTo, which sends mail when a node"
                         + " acquires or releases a group");

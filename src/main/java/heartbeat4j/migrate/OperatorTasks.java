@@ -14,7 +14,7 @@ final class OperatorTasks {
     static List<String> of(
             List<KeepalivedConfig> hosts,
             List<String> nodes,
-            List<ImportedGroup> units,
+            List<ImportedGroup> groups,
             LinkDirectiveWriter links,
             TimingDirectives timings) {
         List<String> toDo = new ArrayList<>();
@@ -28,7 +28,7 @@ final class OperatorTasks {
                                 .formatted(node));
             }
         }
-        for (String device : links.unknown()) {
+        for (String device : links.devicesWithUnknownAddress()) {
             toDo.add(
                     """
                     ha.cf: enter the address of %s on %s in the #ucast line and uncomment it; \
@@ -41,7 +41,7 @@ final class OperatorTasks {
                     only the file of %s was read, so the preferred nodes are inferred: %s. \
                     Correct haresources if necessary, or import the files of all hosts \
                     together"""
-                            .formatted(first, owners(units)));
+                            .formatted(first, describePreferredNodes(groups)));
         }
         if (links.devices().size() == 1) {
             toDo.add(
@@ -50,12 +50,12 @@ final class OperatorTasks {
                     failure; add a second link (ucast, bcast or mcast on another interface)"""
                             .formatted(links.devices().getFirst()));
         }
-        if (!timings.roomForLease()) {
+        if (!timings.hasRoomForLease()) {
             toDo.add(
                     """
                     ha.cf: deadtime %s matches keepalived but is too short for an address \
                     lease; keepalive 250ms and deadtime 2600ms allow one"""
-                            .formatted(TimeFormat.plain(timings.deadMillis())));
+                            .formatted(TimeFormat.forHeartbeat3(timings.deadMillis())));
         }
         toDo.add("copy the files to /etc/ha.d on each node, and run \"ha check\" there");
         toDo.add(
@@ -65,9 +65,9 @@ final class OperatorTasks {
         return toDo;
     }
 
-    private static String owners(List<ImportedGroup> units) {
-        return units.stream()
-                .map(unit -> unit.title() + " prefers " + unit.rank().nodes().getFirst())
+    private static String describePreferredNodes(List<ImportedGroup> groups) {
+        return groups.stream()
+                .map(group -> group.title() + " prefers " + group.ranking().nodes().getFirst())
                 .collect(Collectors.joining(", "));
     }
 }

@@ -48,7 +48,7 @@ final class SharedChecks {
     private final Remarks remarks;
 
     /** The service-level settings, by ldirectord.cf directive. */
-    final Map<String, String> section = new LinkedHashMap<>();
+    final Map<String, String> serviceSettings = new LinkedHashMap<>();
 
     /** The service-level request, if the checks send one. */
     Optional<String> request = Optional.empty();
@@ -61,13 +61,13 @@ final class SharedChecks {
         }
         selectCheck();
         reportUdpChecks();
-        shared("checkport", _ -> Optional.empty());
-        shared("checktimeout", this::highest);
-        shared("checkinterval", this::lowest);
-        shared("failurecount", this::highest);
-        shared("quiescent", _ -> Optional.of("yes"));
-        shared("status", _ -> Optional.empty());
-        IMPLIED.forEach(section::remove);
+        setShared("checkport", _ -> Optional.empty());
+        setShared("checktimeout", this::highest);
+        setShared("checkinterval", this::lowest);
+        setShared("failurecount", this::highest);
+        setShared("quiescent", _ -> Optional.of("yes"));
+        setShared("status", _ -> Optional.empty());
+        IMPLIED.forEach(serviceSettings::remove);
     }
 
     private static Optional<String> value(Server server, String directive) {
@@ -90,57 +90,59 @@ final class SharedChecks {
                 .flatMap(server -> Optional.ofNullable(server.settings.get("virtualhost")).stream())
                 .forEach(
                         name ->
-                                remarks.leftOut(
+                                remarks.reportOmitted(
                                         name.place(),
                                         "%s: has no effect, because the health check"
                                                 + " requests no URL",
                                         name.original()));
         Server first = pool.servers.getFirst();
-        boolean asked = allEqual(SharedChecks::checktype);
-        boolean named =
+        boolean sameCheckType = allEqual(SharedChecks::checktype);
+        boolean sameServiceAndHost =
                 !checktype(first).equals(NEGOTIATE)
                         || (allEqual(s -> value(s, "service"))
                                 && allEqual(s -> value(s, "virtualhost")));
-        if (asked && named) {
+        if (sameCheckType && sameServiceAndHost) {
             REQUEST_DIRECTIVES.forEach(
-                    directive -> value(first, directive).ifPresent(v -> section.put(directive, v)));
-            if (section.get("checktype").equals("negotiate")) {
+                    directive ->
+                            value(first, directive)
+                                    .ifPresent(v -> serviceSettings.put(directive, v)));
+            if (serviceSettings.get("checktype").equals("negotiate")) {
                 request =
                         pool.servers.stream()
                                 .flatMap(server -> server.request.stream())
                                 .findFirst();
             } else {
-                section.remove("virtualhost");
+                serviceSettings.remove("virtualhost");
             }
             return;
         }
         boolean ping = pool.servers.stream().anyMatch(s -> value(s, "checktype").equals(PING));
-        section.put("checktype", ping ? "ping" : "connect");
+        serviceSettings.put("checktype", ping ? "ping" : "connect");
     }
 
     private void reportUdpChecks() {
         if (!pool.protocol.equals(Optional.of("udp"))
-                || !"connect".equals(section.get("checktype"))) {
+                || !"connect".equals(serviceSettings.get("checktype"))) {
             return;
         }
         for (Server server : pool.servers) {
-            Setting own = server.settings.get("checktype");
-            if (own != null && own.value().equals("connect")) {
-                remarks.different(
-                        own.place(),
+            Setting setting = server.settings.get("checktype");
+            if (setting != null && setting.value().equals("connect")) {
+                remarks.reportDifferent(
+                        setting.place(),
                         "%s of %s: the real servers of a UDP service are checked by ping and must"
                                 + " answer it",
-                        own.original(),
+                        setting.original(),
                         server.address());
             }
         }
     }
 
     /** Sets the value that all servers share, or else the one that {@code otherwise} gives. */
-    private void shared(String directive, Function<String, Optional<String>> otherwise) {
+    private void setShared(String directive, Function<String, Optional<String>> otherwise) {
         Optional<String> value = value(pool.servers.getFirst(), directive);
         (allEqual(server -> value(server, directive)) ? value : otherwise.apply(directive))
-                .ifPresent(v -> section.put(directive, v));
+                .ifPresent(v -> serviceSettings.put(directive, v));
     }
 
     private Optional<String> lowest(String directive) {
@@ -156,16 +158,19 @@ final class SharedChecks {
     }
 
     /** Returns the per-server options for a server's line; ldirectord ignores them. */
-    String own(Server server) {
+    String serverOptions(Server server) {
         StringBuilder text = new StringBuilder();
-        boolean asks = checktype(server).equals(NEGOTIATE) && !section.containsKey("service");
+        boolean needsOwnRequest =
+                checktype(server).equals(NEGOTIATE) && !serviceSettings.containsKey("service");
         for (String directive : DirectorDirective.names(DirectorDirective.Scope.SERVER)) {
             Optional<String> value = value(server, directive);
-            boolean selectCheck = directive.equals("service") || directive.equals("virtualhost");
-            if ((asks || !selectCheck)
+            boolean isRequestDirective =
+                    directive.equals("service") || directive.equals("virtualhost");
+            if ((needsOwnRequest || !isRequestDirective)
                     && !value.equals(
                             Optional.ofNullable(
-                                    section.getOrDefault(directive, IMPLIED.get(directive))))
+                                    serviceSettings.getOrDefault(
+                                            directive, IMPLIED.get(directive))))
                     && value.filter(v -> v.matches("[^\\s\"#]+")).isPresent()) {
                 text.append(' ').append(directive).append(':').append(value.get());
             }

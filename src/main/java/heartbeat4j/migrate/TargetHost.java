@@ -82,7 +82,7 @@ final class TargetHost implements HostResolver {
     }
 
     @Override
-    public boolean has(String file) {
+    public boolean fileExists(String file) {
         return lacks != Lacks.FILES;
     }
 

@@ -32,7 +32,7 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
         for (VrrpInstance instance : all) {
             if (instance.advertPlace.isPresent()
                     && of(instance).advertMillis() != fastest.advertMillis()) {
-                remarks.different(
+                remarks.reportDifferent(
                         instance.advertPlace.get(),
                         "advert_int %s: keepalive is global, so the fastest instance's interval"
                                 + " is used, %s",
@@ -54,14 +54,14 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
         if (instance.version == 2 && v4) {
             advert = Math.max(1000, Math.round(advert / 1000.0) * 1000);
         }
-        int priority = Math.min(VrrpInstance.PRIORITY, instance.effectivePriority());
+        int priority = Math.min(VrrpInstance.PRIORITY_DEFAULT, instance.effectivePriority());
         long dead = advert * instance.downAdverts + advert * (PRIORITIES - priority) / PRIORITIES;
         long rounded = (dead + ROUNDED_MILLIS - 1) / ROUNDED_MILLIS * ROUNDED_MILLIS;
         return new TimingDirectives(advert, Math.max(1, advert / 2), rounded);
     }
 
     /** Whether an address lease can expire in the kernel before a peer takes over. */
-    boolean roomForLease() {
+    boolean hasRoomForLease() {
         Duration dead = Duration.ofMillis(deadMillis);
         Duration keepalive = Duration.ofMillis(keepaliveMillis);
         Timing timing = new Timing(keepalive, dead, dead, dead, keepalive);

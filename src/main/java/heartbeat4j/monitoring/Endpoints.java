@@ -22,7 +22,7 @@ final class Endpoints {
     /** Rendered metrics are reused for this long, as long as the event loop answers. */
     static final Duration METRICS_AGE_MAX = Duration.ofSeconds(1);
 
-    /** The same for the status page, and for the state of the load balancer. */
+    /** The rendered status page and the state of the load balancer are reused for this long. */
     static final Duration PAGE_AGE_MAX = Duration.ofMillis(200);
 
     private static final String OWNER = "/owner/";
@@ -36,8 +36,8 @@ final class Endpoints {
     private final SharedSnapshot<StatusSource.NodeState, PublicStatus> status;
     private final SharedSnapshot<List<DirectorView.Service>, List<VirtualService>> services;
 
-    private Optional<Rendered> rendered = Optional.empty();
-    private Optional<Rendered> page = Optional.empty();
+    private Optional<Rendered> cachedMetrics = Optional.empty();
+    private Optional<Rendered> cachedPage = Optional.empty();
 
     private record Rendered(Moment at, boolean up, Response response) {}
 
@@ -45,91 +45,98 @@ final class Endpoints {
         this.source = source;
         this.loopDelay = loopDelay;
         this.takeovers = takeovers;
-        status = new SharedSnapshot<>(source::now, STATUS_AGE_MAX, source::node, PublicStatus::of);
+        status =
+                new SharedSnapshot<>(
+                        source::now, STATUS_AGE_MAX, source::requestNodeState, PublicStatus::of);
         services =
                 new SharedSnapshot<>(
                         source::now,
                         PAGE_AGE_MAX,
-                        source::virtualServices,
+                        source::requestVirtualServices,
                         all -> all.stream().map(VirtualService::of).toList());
     }
 
-    /** The path is decoded and has no query. No response repeats it. */
+    /**
+     * Returns the response for a path, which is decoded and has no query. No response echoes the
+     * path.
+     */
     Response get(String path) throws InterruptedException {
         if (path.startsWith(OWNER)) {
             String group = path.substring(OWNER.length());
-            return status.get().map(it -> owner(it, group)).orElse(STALLED);
+            return status.get().map(it -> ownerResponse(it, group)).orElse(STALLED);
         }
         return switch (path) {
-            case "/" -> page(status.get());
-            case "/health" -> status.get().map(Endpoints::health).orElse(STALLED);
-            case "/metrics" -> metrics(status.get());
+            case "/" -> pageResponse(status.get());
+            case "/health" -> status.get().map(Endpoints::healthResponse).orElse(STALLED);
+            case "/metrics" -> metricsResponse(status.get());
             default -> Response.text(SC_NOT_FOUND, "use /, /metrics, /health or /owner/GROUP");
         };
     }
 
     /** Ignores cluster problems: the survivor of a failover must stay in service. */
-    private static Response health(PublicStatus status) {
+    private static Response healthResponse(PublicStatus status) {
         return status.operational()
                 ? Response.text(SC_OK, "ok")
                 : Response.text(SC_SERVICE_UNAVAILABLE, "this node is not an active member");
     }
 
-    private static Response owner(PublicStatus status, String name) {
+    private static Response ownerResponse(PublicStatus status, String name) {
         ResourceGroup group = status.groups().get(name);
         if (group == null) {
             return Response.text(SC_NOT_FOUND, "no such group; ha check --verbose lists the paths");
         }
-        return status.serves(group)
+        return status.isServing(group)
                 ? Response.text(SC_OK, "owner")
                 : Response.text(SC_SERVICE_UNAVAILABLE, "not the owner; state: " + group.state());
     }
 
-    private boolean reusable(Rendered last, boolean up, Duration ageMax) {
-        return last.up() == up && !source.now().reached(last.at().plus(ageMax));
+    private boolean isReusable(Rendered last, boolean up, Duration ageMax) {
+        return last.up() == up && !source.now().hasReached(last.at().plus(ageMax));
     }
 
-    private synchronized Response page(Optional<PublicStatus> current) throws InterruptedException {
-        if (page.isPresent() && reusable(page.get(), current.isPresent(), PAGE_AGE_MAX)) {
-            return page.get().response();
+    private synchronized Response pageResponse(Optional<PublicStatus> current)
+            throws InterruptedException {
+        if (cachedPage.isPresent()
+                && isReusable(cachedPage.get(), current.isPresent(), PAGE_AGE_MAX)) {
+            return cachedPage.get().response();
         }
         String html =
                 current.isPresent()
-                        ? StatusPage.of(current.get(), services.get(), source.failovers())
-                        : StatusPage.unknown();
+                        ? StatusPage.render(current.get(), services.get(), source.failovers())
+                        : StatusPage.renderUnknown();
         Response response =
                 Response.large(
                         current.isPresent() ? SC_OK : SC_SERVICE_UNAVAILABLE,
                         StatusPage.CONTENT_TYPE,
                         out -> out.write(html.getBytes(StandardCharsets.UTF_8)));
-        page = Optional.of(new Rendered(source.now(), current.isPresent(), response));
+        cachedPage = Optional.of(new Rendered(source.now(), current.isPresent(), response));
         return response;
     }
 
     /** One thread renders at a time, which bounds the heap that rendering needs. */
-    private synchronized Response metrics(Optional<PublicStatus> current)
+    private synchronized Response metricsResponse(Optional<PublicStatus> current)
             throws InterruptedException {
         Optional<Rendered> recent =
-                rendered.filter(it -> reusable(it, current.isPresent(), METRICS_AGE_MAX));
+                cachedMetrics.filter(it -> isReusable(it, current.isPresent(), METRICS_AGE_MAX));
         if (recent.isPresent()) {
             return recent.get().response();
         }
-        Optional<List<VirtualService>> balanced = services.get();
+        Optional<List<VirtualService>> virtualServices = services.get();
         Response response =
                 Response.large(
                         SC_OK,
                         MetricWriter.CONTENT_TYPE,
                         out -> {
                             Metrics metrics = new Metrics(out);
-                            metrics.daemon(current.isPresent(), loopDelay);
-                            metrics.takeovers(takeovers);
+                            metrics.writeDaemon(current.isPresent(), loopDelay);
+                            metrics.writeTakeovers(takeovers);
                             if (current.isPresent()) {
-                                metrics.cluster(current.get());
-                                metrics.groupChanges(changeTimes.of(current.get()));
+                                metrics.writeCluster(current.get());
+                                metrics.writeGroupChanges(changeTimes.update(current.get()));
                             }
-                            metrics.director(balanced);
+                            metrics.writeDirector(virtualServices);
                         });
-        rendered = Optional.of(new Rendered(source.now(), current.isPresent(), response));
+        cachedMetrics = Optional.of(new Rendered(source.now(), current.isPresent(), response));
         return response;
     }
 }

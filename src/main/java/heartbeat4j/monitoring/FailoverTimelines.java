@@ -17,7 +17,7 @@ import java.util.List;
 final class FailoverTimelines {
     static final int FAILOVERS_MAX = 5;
 
-    /** Of a longer timeline, the steps before the last are left out. */
+    /** The number of steps shown. A longer timeline keeps its first steps and its last one. */
     static final int STEPS_MAX = 20;
 
     /** Further groups of one incident are only counted. */
@@ -35,58 +35,58 @@ final class FailoverTimelines {
         this.status = status;
     }
 
-    /** Takes them oldest first and shows them newest first. */
+    /** Adds the section. The failovers are passed oldest first, and shown newest first. */
     void add(List<Failover> all) {
         List<Incident> incidents = Incident.of(all.stream().filter(this::isListed).toList());
         html.add("<section id=failovers><h2>Recent failovers to {}</h2>", status.self());
         if (incidents.isEmpty()) {
             html.add("<p class=note>None. <code>ha history</code> covers all nodes.</p>");
         }
-        incidents.reversed().stream().limit(FAILOVERS_MAX).forEach(this::timeline);
-        html.omitted(incidents.size(), FAILOVERS_MAX, "ha history");
+        incidents.reversed().stream().limit(FAILOVERS_MAX).forEach(this::addTimeline);
+        html.addOmittedNote(incidents.size(), FAILOVERS_MAX, "ha history");
         html.add("</section>");
     }
 
     /** A disabled group changes its owner without starting. */
     private boolean isListed(Failover failover) {
-        PublicStatus.ResourceGroup group = status.groups().get(name(failover));
+        PublicStatus.ResourceGroup group = status.groups().get(publicName(failover));
         boolean disabled = group != null && group.disabled();
-        return !plainStart(failover)
+        return !isInitialStart(failover)
                 && !(disabled && failover.result() == Failover.Result.INCOMPLETE);
     }
 
-    private String name(Failover failover) {
+    private String publicName(Failover failover) {
         return status.publicName().apply(failover.group());
     }
 
-    private static boolean plainStart(Failover failover) {
+    private static boolean isInitialStart(Failover failover) {
         return failover.from().isEmpty()
                 && failover.reason().equals(OwnershipReason.UNOWNED.code())
                 && !failover.steps().getFirst().is(EventKind.OUTAGE_BEGAN)
                 && failover.result() != Failover.Result.FAILED;
     }
 
-    private void timeline(Incident incident) {
+    private void addTimeline(Incident incident) {
         List<Failover> failovers = incident.failovers().stream().sorted(WORST_FIRST).toList();
         Failover worst = failovers.getFirst();
         if (failovers.size() == 1) {
-            heading(name(worst), worst);
+            addHeading(publicName(worst), worst);
         } else {
-            heading(failovers.size() + " groups", worst);
-            otherGroups(worst, failovers.subList(1, failovers.size()));
+            addHeading(failovers.size() + " groups", worst);
+            addOtherGroups(worst, failovers.subList(1, failovers.size()));
         }
-        steps(worst);
+        addSteps(worst);
     }
 
-    private void heading(String subject, Failover failover) {
+    private void addHeading(String subject, Failover failover) {
         html.add(
                 "<h3>{}{} ",
                 subject,
-                failover.from().isEmpty() ? "" : " from " + ConfigText.visible(failover.from()));
-        html.state(Tone.ofResult(failover.result()), failover.result().code());
+                failover.from().isEmpty() ? "" : " from " + ConfigText.printable(failover.from()));
+        html.addState(Tone.ofResult(failover.result()), failover.result().code());
         html.add(
                 "</h3><p class=note>{} &middot; {} &middot; <span class=time>total {}</span>",
-                PageTimes.date(failover.startMillis()),
+                PageTimes.formatDate(failover.startMillis()),
                 failover.reason().replace('_', ' '),
                 failover.result() == Failover.Result.INCOMPLETE
                         ? "unknown"
@@ -101,35 +101,35 @@ final class FailoverTimelines {
         html.add("</p>");
     }
 
-    private void otherGroups(Failover shown, List<Failover> others) {
-        html.add("<p class=note>The steps are those of {}. Other groups:", name(shown));
+    private void addOtherGroups(Failover shown, List<Failover> others) {
+        html.add("<p class=note>The steps are those of {}. Other groups:", publicName(shown));
         for (int i = 0; i < Math.min(others.size(), NAMES_MAX); i++) {
             Failover other = others.get(i);
-            html.add("{} {}", i == 0 ? "" : ",", name(other));
+            html.add("{} {}", i == 0 ? "" : ",", publicName(other));
             if (other.result() != Failover.Result.OK) {
                 html.add(" ");
-                html.state(Tone.ofResult(other.result()), other.result().code());
+                html.addState(Tone.ofResult(other.result()), other.result().code());
             }
         }
         html.add("</p>");
-        html.omitted(others.size(), NAMES_MAX, "ha history");
+        html.addOmittedNote(others.size(), NAMES_MAX, "ha history");
     }
 
-    private void steps(Failover failover) {
-        String group = name(failover);
+    private void addSteps(Failover failover) {
+        String group = publicName(failover);
         html.add("<ol>");
         List<TimedEvent> steps = failover.steps();
         for (int i = 0; i < steps.size(); i++) {
             if (i < STEPS_MAX - 1 || i == steps.size() - 1) {
-                step(failover, group, steps.get(Math.max(0, i - 1)), steps.get(i));
+                addStep(failover, group, steps.get(Math.max(0, i - 1)), steps.get(i));
             }
         }
         html.add("</ol>");
-        html.omitted(steps.size(), STEPS_MAX, "ha history");
+        html.addOmittedNote(steps.size(), STEPS_MAX, "ha history");
     }
 
     /** The bar spans the time since the previous step. */
-    private void step(Failover failover, String group, TimedEvent previous, TimedEvent step) {
+    private void addStep(Failover failover, String group, TimedEvent previous, TimedEvent step) {
         long offset = step.millis() - failover.startMillis();
         long total = Math.max(1, failover.durationMillis());
         long begin = (previous.millis() - failover.startMillis()) * 1000 / total;

@@ -8,13 +8,16 @@ import java.util.OptionalLong;
 
 /** Converts the ages of groups to timestamps that stay constant between changes. */
 final class GroupChangeTimes {
-    /** The wall clock is read later than the ages, by a varying delay. */
-    private static final long JITTER_MILLIS = SharedSnapshot.ANSWER_MAX.toMillis();
+    /**
+     * A smaller difference from the previous timestamp is not a change: the wall clock is read
+     * after the ages, with a varying delay.
+     */
+    private static final long JITTER_MILLIS = SharedSnapshot.ANSWER_TIMEOUT.toMillis();
 
     private Map<String, Long> previous = Map.of();
 
     /** The Unix time in milliseconds of each group's last change, by public name. */
-    Map<String, Long> of(PublicStatus status) {
+    Map<String, Long> update(PublicStatus status) {
         Map<String, Long> times = new HashMap<>();
         for (ResourceGroup group : status.groups().values()) {
             OptionalLong age = group.cluster().ageMillis();

@@ -13,13 +13,13 @@ final class Html {
         for (Object value : values) {
             int at = markup.indexOf("{}", from);
             out.append(markup, from, at);
-            escape(value.toString());
+            appendEscaped(value.toString());
             from = at + 2;
         }
         out.append(markup, from, markup.length());
     }
 
-    private void escape(String text) {
+    private void appendEscaped(String text) {
         for (int i = 0; i < Math.min(text.length(), VALUE_CHARS_MAX); i++) {
             char next = text.charAt(i);
             if ("&<>\"'".indexOf(next) >= 0) {
@@ -34,19 +34,19 @@ final class Html {
     }
 
     /** Appends a state; the style sheet adds a symbol and a colour. */
-    void state(Tone tone, String text) {
+    void addState(Tone tone, String text) {
         add("<span class='state {}'>{}</span>", tone.styleClass(), text);
     }
 
     /** Says how many items were left out, if any, and which command lists them. */
-    void omitted(int total, int shownMax, String command) {
+    void addOmittedNote(int total, int shownMax, String command) {
         if (total > shownMax) {
             add("<p class=note>{} more; run <code>{}</code></p>", total - shownMax, command);
         }
     }
 
     /** Opens a table and its body. */
-    void table(String... headings) {
+    void beginTable(String... headings) {
         add("<table><thead><tr>");
         for (String heading : headings) {
             add("<th scope=col>{}", heading);

@@ -99,7 +99,7 @@ final class HttpCodec {
 
     static void write(OutputStream out, Response response, boolean head, boolean acceptsGzip)
             throws IOException {
-        boolean gzip = acceptsGzip && response.compressed();
+        boolean gzip = acceptsGzip && response.isCompressed();
         ClassicHttpResponse header = new BasicClassicHttpResponse(response.status());
         header.addHeader(HttpHeaders.CONTENT_TYPE, response.contentType());
         header.addHeader(HttpHeaders.CONTENT_LENGTH, response.length(gzip));
@@ -129,7 +129,7 @@ final class HttpCodec {
 
     /** Fails when the parser asks for more than {@link #REQUEST_BYTES_MAX} bytes. */
     private static final class Limited extends FilterInputStream {
-        private int left = REQUEST_BYTES_MAX;
+        private int remaining = REQUEST_BYTES_MAX;
 
         Limited(InputStream in) {
             super(in);
@@ -137,11 +137,11 @@ final class HttpCodec {
 
         @Override
         public int read(byte[] buffer, int offset, int length) throws IOException {
-            if (left == 0) {
+            if (remaining == 0) {
                 throw new MessageConstraintException("the request is too large");
             }
-            int count = in.read(buffer, offset, Math.min(length, left));
-            left -= Math.max(count, 0);
+            int count = in.read(buffer, offset, Math.min(length, remaining));
+            remaining -= Math.max(count, 0);
             return count;
         }
     }

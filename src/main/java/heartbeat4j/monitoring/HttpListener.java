@@ -36,7 +36,7 @@ final class HttpListener implements AutoCloseable {
     static final Duration WRITE_TIME_MAX = Duration.ofSeconds(10);
 
     /** Replaces both limits while all connections are in use, so that health checks get through. */
-    static final Duration CROWDED_TIME_MAX = Duration.ofMillis(100);
+    static final Duration SATURATED_TIME_MAX = Duration.ofMillis(100);
 
     /** Large responses a second for clients without gzip; further ones get status 429. */
     static final int UNCOMPRESSED_PER_SECOND_MAX = 20;
@@ -56,7 +56,7 @@ final class HttpListener implements AutoCloseable {
     private final ExecutorService workers =
             Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("http").factory());
     private final Thread acceptor =
-            Thread.ofPlatform().daemon().name("http accept").unstarted(this::acceptAll);
+            Thread.ofPlatform().daemon().name("http accept").unstarted(this::acceptLoop);
 
     private Moment secondEnd = Moment.LONG_AGO;
     private int uncompressedInSecond;
@@ -117,7 +117,7 @@ final class HttpListener implements AutoCloseable {
         return server.socket().getLocalPort();
     }
 
-    private void acceptAll() {
+    private void acceptLoop() {
         try {
             while (server.isOpen()) {
                 closeSlowClients();
@@ -137,13 +137,13 @@ final class HttpListener implements AutoCloseable {
     private void closeSlowClients() {
         Moment now = clock.get();
         connections.stream()
-                .filter(connection -> now.reached(connection.wait.deadline()))
+                .filter(connection -> now.hasReached(connection.wait.deadline()))
                 .forEach(connection -> closeQuietly(connection.socket));
         if (connections.size() >= CONNECTIONS_MAX) {
-            Moment slowSince = now.plus(Durations.times(CROWDED_TIME_MAX, -1));
+            Moment slowSince = now.plus(Durations.multiply(SATURATED_TIME_MAX, -1));
             connections.stream()
                     .min(Comparator.comparing(connection -> connection.wait.since()))
-                    .filter(connection -> slowSince.reached(connection.wait.since()))
+                    .filter(connection -> slowSince.hasReached(connection.wait.since()))
                     .ifPresent(connection -> closeQuietly(connection.socket));
         }
     }
@@ -168,7 +168,7 @@ final class HttpListener implements AutoCloseable {
     private void serve(Connection connection) {
         try (Socket socket = connection.socket) {
             socket.setTcpNoDelay(true);
-            connection.wait = waitUpTo(REQUEST_TIME_MAX);
+            connection.wait = newWait(REQUEST_TIME_MAX);
             HttpCodec.Request request = HttpCodec.read(socket.getInputStream());
             connection.wait = Wait.NONE;
             switch (request) {
@@ -189,7 +189,7 @@ final class HttpListener implements AutoCloseable {
     private Response respond(String path, boolean gzip) throws InterruptedException {
         try {
             Response response = handler.get(path);
-            return !response.compressed() || gzip || admitUncompressed()
+            return !response.isCompressed() || gzip || admitUncompressed()
                     ? response
                     : Response.text(
                             HttpStatus.SC_TOO_MANY_REQUESTS,
@@ -202,7 +202,7 @@ final class HttpListener implements AutoCloseable {
 
     private synchronized boolean admitUncompressed() {
         Moment now = clock.get();
-        if (now.reached(secondEnd)) {
+        if (now.hasReached(secondEnd)) {
             secondEnd = now.plus(Duration.ofSeconds(1));
             uncompressedInSecond = 0;
         }
@@ -211,11 +211,11 @@ final class HttpListener implements AutoCloseable {
 
     private void send(Connection connection, Response response, boolean head, boolean gzip)
             throws IOException {
-        connection.wait = waitUpTo(WRITE_TIME_MAX);
+        connection.wait = newWait(WRITE_TIME_MAX);
         HttpCodec.write(connection.socket.getOutputStream(), response, head, gzip);
     }
 
-    private Wait waitUpTo(Duration limit) {
+    private Wait newWait(Duration limit) {
         Moment now = clock.get();
         return new Wait(now, now.plus(limit));
     }

@@ -16,7 +16,9 @@ record Incident(List<Failover> failovers) {
         failovers = List.copyOf(failovers);
     }
 
-    /** Both lists have the oldest first. */
+    /**
+     * Groups failovers into incidents. Both the argument and the result are ordered oldest first.
+     */
     static List<Incident> of(List<Failover> all) {
         List<List<Failover>> incidents = new ArrayList<>();
         for (Failover next : all) {

@@ -42,7 +42,7 @@ final class MetricWriter {
         this.out = out;
     }
 
-    void gauge(String name, String help, Stream<Sample> samples) throws IOException {
+    void writeGauge(String name, String help, Stream<Sample> samples) throws IOException {
         List<GaugeDataPointSnapshot> points =
                 samples.map(it -> new GaugeDataPointSnapshot(it.value(), it.labels(), null))
                         .toList();
@@ -50,14 +50,14 @@ final class MetricWriter {
     }
 
     /** The format appends {@code _total} to the name. */
-    void counter(String name, String help, Stream<Sample> samples) throws IOException {
+    void writeCounter(String name, String help, Stream<Sample> samples) throws IOException {
         List<CounterDataPointSnapshot> points =
                 samples.map(it -> new CounterDataPointSnapshot(it.value(), it.labels(), null, 0))
                         .toList();
         write(new CounterSnapshot(new MetricMetadata(PREFIX + name, help), points));
     }
 
-    void histogram(String name, String help, List<HistogramDataPointSnapshot> points)
+    void writeHistogram(String name, String help, List<HistogramDataPointSnapshot> points)
             throws IOException {
         write(new HistogramSnapshot(new MetricMetadata(PREFIX + name, help), points));
     }

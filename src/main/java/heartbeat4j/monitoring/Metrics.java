@@ -39,45 +39,47 @@ final class Metrics {
     }
 
     /** The metrics that are known even while the event loop is stalled. */
-    void daemon(boolean up, DurationHistogram loopDelay) throws IOException {
-        out.gauge("up", "1 if the event loop answers.", Stream.of(Sample.of(up)));
-        out.gauge(
+    void writeDaemon(boolean up, DurationHistogram loopDelay) throws IOException {
+        out.writeGauge("up", "1 if the event loop answers.", Stream.of(Sample.of(up)));
+        out.writeGauge(
                 "build_info",
                 "The version of the daemon.",
                 Stream.of(Sample.of(1, "version", Version.text())));
-        out.histogram(
+        out.writeHistogram(
                 "loop_delay_seconds",
                 "How late the timers of the event loop ran.",
                 List.of(loopDelay.snapshot(Labels.EMPTY)));
     }
 
-    void takeovers(TakeoverStatistics statistics) throws IOException {
-        out.counter("takeovers", "Groups that this node has acquired.", statistics.takeovers());
-        out.counter("releases", "Groups that this node has released.", statistics.releases());
-        out.histogram(
+    void writeTakeovers(TakeoverStatistics statistics) throws IOException {
+        out.writeCounter(
+                "takeovers", "Groups that this node has acquired.", statistics.takeovers());
+        out.writeCounter("releases", "Groups that this node has released.", statistics.releases());
+        out.writeHistogram(
                 "takeover_duration_seconds",
                 "How long the phases of successful takeovers by this node took.",
                 statistics.durations());
     }
 
-    void groupChanges(Map<String, Long> unixMillis) throws IOException {
-        out.gauge(
+    void writeGroupChanges(Map<String, Long> unixMillis) throws IOException {
+        out.writeGauge(
                 "group_last_change_timestamp_seconds",
                 "When this daemon saw the owner or state of the group change.",
                 unixMillis.entrySet().stream()
                         .map(it -> Sample.of(it.getValue() / 1000.0, "group", it.getKey())));
     }
 
-    void cluster(PublicStatus status) throws IOException {
-        out.gauge(
+    void writeCluster(PublicStatus status) throws IOException {
+        out.writeGauge(
                 "problems",
                 "The number of problems that ha status reports.",
-                Stream.of(StatusProblem.Code.values()).flatMap(code -> problems(status, code)));
-        out.gauge(
+                Stream.of(StatusProblem.Code.values())
+                        .flatMap(code -> problemSamples(status, code)));
+        out.writeGauge(
                 "quorate",
                 "1 if this node has quorum; absent with two nodes.",
                 status.quorate().stream().map(it -> Sample.of(it)));
-        out.gauge(
+        out.writeGauge(
                 "check_up",
                 "1 if the health check passes on this node.",
                 status.checks().stream()
@@ -89,12 +91,12 @@ final class Metrics {
                                                 it.name(),
                                                 "group",
                                                 it.group())));
-        nodes(status.nodes());
-        groups(status);
-        packets(status);
+        writeNodes(status.nodes());
+        writeGroups(status);
+        writePackets(status);
     }
 
-    private static Stream<Sample> problems(PublicStatus status, StatusProblem.Code code) {
+    private static Stream<Sample> problemSamples(PublicStatus status, StatusProblem.Code code) {
         List<StatusProblem> found =
                 status.problems().list().stream().filter(it -> it.code() == code).toList();
         return Stream.of(StatusProblem.Severity.values())
@@ -107,43 +109,44 @@ final class Metrics {
                         });
     }
 
-    private void nodes(List<Node> nodes) throws IOException {
-        out.gauge(
+    private void writeNodes(List<Node> nodes) throws IOException {
+        out.writeGauge(
                 "node_state",
                 "1 for the state in which this node sees the node.",
-                nodes.stream().flatMap(Metrics::states));
-        out.gauge(
+                nodes.stream().flatMap(Metrics::stateSamples));
+        out.writeGauge(
                 "node_standby",
                 "1 if the node is in standby.",
                 nodes.stream()
                         .filter(node -> !node.ping())
                         .map(node -> Sample.of(node.standby(), "node", node.name())));
-        out.gauge(
+        out.writeGauge(
                 "node_last_seen_seconds",
                 "The time since the last heartbeat or ping reply of the node.",
-                nodes.stream().flatMap(Metrics::lastSeen));
-        out.gauge(
+                nodes.stream().flatMap(Metrics::lastSeenSamples));
+        out.writeGauge(
                 "link_up",
                 "1 if heartbeats of the node arrive on the link.",
-                nodes.stream().flatMap(Metrics::links));
+                nodes.stream().flatMap(Metrics::linkSamples));
     }
 
-    private static Stream<Sample> states(Node node) {
-        return states("node", node.name(), node.ping() ? PING_STATES : MEMBER_STATES, node.state());
+    private static Stream<Sample> stateSamples(Node node) {
+        return stateSamples(
+                "node", node.name(), node.ping() ? PING_STATES : MEMBER_STATES, node.state());
     }
 
-    private static <E extends Enum<E>> Stream<Sample> states(
+    private static <E extends Enum<E>> Stream<Sample> stateSamples(
             String label, String name, List<E> all, OpenEnum<E> current) {
         return all.stream()
                 .map(it -> Sample.of(current.is(it), label, name, "state", OpenEnum.textOf(it)));
     }
 
-    private static Stream<Sample> lastSeen(Node node) {
+    private static Stream<Sample> lastSeenSamples(Node node) {
         return node.silentMillis().stream()
                 .mapToObj(millis -> Sample.of(millis / 1000.0, "node", node.name()));
     }
 
-    private static Stream<Sample> links(Node node) {
+    private static Stream<Sample> linkSamples(Node node) {
         return node.links().stream()
                 .map(
                         it ->
@@ -155,30 +158,30 @@ final class Metrics {
                                         node.name()));
     }
 
-    private void groups(PublicStatus status) throws IOException {
+    private void writeGroups(PublicStatus status) throws IOException {
         List<ResourceGroup> groups = List.copyOf(status.groups().values());
         List<String> members =
                 status.nodes().stream().filter(node -> !node.ping()).map(Node::name).toList();
-        out.gauge(
+        out.writeGauge(
                 "group_state",
                 "1 for the state of the group on this node.",
                 groups.stream()
-                        .flatMap(it -> states("group", it.name(), GROUP_STATES, it.state())));
-        out.gauge(
+                        .flatMap(it -> stateSamples("group", it.name(), GROUP_STATES, it.state())));
+        out.writeGauge(
                 "group_owner",
                 "1 for the node that owns the group, as this node sees it.",
-                groups.stream().flatMap(group -> owners(group, members)));
-        out.gauge(
+                groups.stream().flatMap(group -> ownerSamples(group, members)));
+        out.writeGauge(
                 "group_disabled",
                 "1 if the group is disabled.",
                 groups.stream().map(it -> Sample.of(it.disabled(), "group", it.name())));
-        out.gauge(
+        out.writeGauge(
                 "group_maintenance",
                 "1 if the group is in maintenance.",
                 groups.stream().map(it -> Sample.of(it.unmanaged(), "group", it.name())));
     }
 
-    private static Stream<Sample> owners(ResourceGroup group, List<String> members) {
+    private static Stream<Sample> ownerSamples(ResourceGroup group, List<String> members) {
         return members.stream()
                 .map(
                         it ->
@@ -190,21 +193,21 @@ final class Metrics {
                                         it));
     }
 
-    private void packets(PublicStatus status) throws IOException {
-        out.counter("packets_sent", "Packets sent.", perLink(status, "sent"));
-        out.counter("packets_received", "Packets received.", perLink(status, "received"));
-        out.counter(
+    private void writePackets(PublicStatus status) throws IOException {
+        out.writeCounter("packets_sent", "Packets sent.", perLink(status, "sent"));
+        out.writeCounter("packets_received", "Packets received.", perLink(status, "received"));
+        out.writeCounter(
                 "packets_dropped",
                 "Packets not sent because the link was closed or too slow.",
                 perLink(status, "dropped"));
-        out.counter(
+        out.writeCounter(
                 "link_errors",
                 "Packets that the kernel refused to send.",
                 perLink(status, "send_errors"));
-        out.counter(
+        out.writeCounter(
                 "packets_refused",
                 "Received packets that were discarded.",
-                Stream.of(Counter.values()).map(reason -> refused(status, reason.label())));
+                Stream.of(Counter.values()).map(reason -> refusedSample(status, reason.label())));
     }
 
     private static Stream<Sample> perLink(PublicStatus status, String counter) {
@@ -217,29 +220,29 @@ final class Metrics {
                                         it.link()));
     }
 
-    private static Sample refused(PublicStatus status, String reason) {
+    private static Sample refusedSample(PublicStatus status, String reason) {
         return Sample.of(status.refused().getOrDefault(reason, 0L).doubleValue(), "reason", reason);
     }
 
     /** The answer is absent while the load balancer's thread is stalled. */
-    void director(Optional<List<VirtualService>> answer) throws IOException {
+    void writeDirector(Optional<List<VirtualService>> answer) throws IOException {
         List<VirtualService> services = answer.orElse(List.of());
         if (answer.isPresent() && services.isEmpty()) {
             return;
         }
-        out.gauge(
+        out.writeGauge(
                 "director_up",
                 "1 if the load balancer answers.",
                 Stream.of(Sample.of(answer.isPresent())));
-        out.gauge(
+        out.writeGauge(
                 "director_service_up",
                 "1 if a real server is available for the virtual service.",
                 services.stream().map(it -> Sample.of(it.up(), "virtual", it.address())));
-        out.gauge(
+        out.writeGauge(
                 "director_server_up",
                 "1 if the health check of the real server passes.",
-                services.stream().flatMap(it -> perServer(it, server -> server.up() ? 1 : 0)));
-        out.gauge(
+                services.stream().flatMap(it -> perServer(it, server -> server.isUp() ? 1 : 0)));
+        out.writeGauge(
                 "director_server_weight",
                 "The effective weight of the real server.",
                 services.stream().flatMap(it -> perServer(it, RealServer::weight)));

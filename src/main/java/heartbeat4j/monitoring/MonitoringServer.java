@@ -20,7 +20,7 @@ public final class MonitoringServer implements AutoCloseable {
     }
 
     /** Records how late a timer of the event loop ran; neither blocks nor allocates. */
-    public void timerRan(Duration delay) {
+    public void recordLoopDelay(Duration delay) {
         loopDelay.record(delay);
     }
 

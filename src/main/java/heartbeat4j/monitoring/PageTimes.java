@@ -6,7 +6,7 @@ import java.time.Instant;
 final class PageTimes {
     private PageTimes() {}
 
-    static String date(long unixMillis) {
+    static String formatDate(long unixMillis) {
         return Instant.ofEpochSecond(unixMillis / 1000)
                 .toString()
                 .replace("T", " ")

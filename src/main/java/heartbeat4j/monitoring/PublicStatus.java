@@ -110,29 +110,31 @@ record PublicStatus(
     /** A real server; see {@link DirectorView.Server}. */
     record RealServer(String address, OpenEnum<ServerStatus> state, int weight, String outReason) {
         /** Whether its health check passes; it may still be drained. */
-        boolean up() {
+        boolean isUp() {
             return !state.is(ServerStatus.OUT) && !state.is(ServerStatus.UNKNOWN);
         }
     }
 
     static PublicStatus of(StatusSource.NodeState state) {
         StatusDocument document = state.document();
-        Map<String, Group> lines = lines(state);
-        Map<String, String> names = PublicNames.ofGroups(List.copyOf(lines.values()));
+        Map<String, Group> groupsByName = groupsByName(state);
+        Map<String, String> names = PublicNames.ofGroups(List.copyOf(groupsByName.values()));
         Map<String, ResourceGroup> groups = new LinkedHashMap<>();
         for (GroupSummary group : GroupSummary.of(document)) {
             String name = names.get(group.group().name());
-            groups.put(name, group(document, group, name, lines.get(group.group().name())));
+            groups.put(
+                    name,
+                    toResourceGroup(document, group, name, groupsByName.get(group.group().name())));
         }
         return new PublicStatus(
-                ConfigText.visible(state.clusterName()),
-                ConfigText.visible(document.self()),
+                ConfigText.printable(state.clusterName()),
+                ConfigText.printable(document.self()),
                 document.state().is(NodeStatus.ACTIVE) && !state.silent(),
-                document.nodes().stream().map(node -> node(state, node)).toList(),
+                document.nodes().stream().map(node -> toNode(state, node)).toList(),
                 groups,
                 document.quorum().map(StatusDocument.Quorum::present),
                 document.quorum().map(StatusDocument.Quorum::summary).orElse(""),
-                checks(document.checks(), names),
+                toChecks(document.checks(), names),
                 document.links(),
                 document.dropped(),
                 new StatusProblems(
@@ -141,20 +143,20 @@ record PublicStatus(
                                 .toList()),
                 document.settled(),
                 System.currentTimeMillis(),
-                group -> name(group, names));
+                group -> publicNameOf(group, names));
     }
 
     /** A group that a reload has removed is in the status until it has stopped. */
-    private static Map<String, Group> lines(StatusSource.NodeState state) {
+    private static Map<String, Group> groupsByName(StatusSource.NodeState state) {
         Map<String, Group> all = new LinkedHashMap<>();
         state.groups().forEach(group -> all.put(group.name().text(), group));
         for (GroupView group : state.document().groups()) {
-            all.computeIfAbsent(group.name(), _ -> line(group));
+            all.computeIfAbsent(group.name(), _ -> toGroup(group));
         }
         return all;
     }
 
-    private static Group line(GroupView group) {
+    private static Group toGroup(GroupView group) {
         List<Resource> resources =
                 group.resources().stream().map(it -> Resource.parse(it.text())).toList();
         return new Group(
@@ -163,20 +165,20 @@ record PublicStatus(
                 resources.isEmpty() ? List.of(Resource.parse(group.name())) : resources);
     }
 
-    private static ResourceGroup group(
-            StatusDocument document, GroupSummary summary, String name, Group line) {
+    private static ResourceGroup toResourceGroup(
+            StatusDocument document, GroupSummary summary, String name, Group configuredGroup) {
         GroupView group = summary.group();
         return new ResourceGroup(
                 name,
                 localState(document, group),
-                line.resources().stream().map(PublicNames::ofResource).toList(),
-                document.owners(group).stream().map(ConfigText::visible).toList(),
-                document.disabled(group),
+                configuredGroup.resources().stream().map(PublicNames::ofResource).toList(),
+                document.owners(group).stream().map(ConfigText::printable).toList(),
+                document.isDisabled(group),
                 document.admin().unmanaged().contains(group.name()),
                 new ClusterState(
                         summary.state(),
-                        summary.nodes().stream().map(ConfigText::visible).toList(),
-                        summary.started(),
+                        summary.nodes().stream().map(ConfigText::printable).toList(),
+                        summary.isStarted(),
                         group.ageMillis()));
     }
 
@@ -197,14 +199,14 @@ record PublicStatus(
         return incomplete || partial ? OpenEnum.of(GroupStatus.STOPPED) : group.state();
     }
 
-    private static Node node(StatusSource.NodeState state, StatusDocument.Node node) {
+    private static Node toNode(StatusSource.NodeState state, StatusDocument.Node node) {
         boolean standby =
                 state.document().admin().settings().stream()
                         .filter(setting -> setting.kind().is(SettingKind.STANDBY))
                         .anyMatch(setting -> setting.target().equals(Optional.of(node.name())));
         return new Node(
-                ConfigText.visible(node.name()),
-                node.ping(),
+                ConfigText.printable(node.name()),
+                node.isPingNode(),
                 state.witnesses().stream().anyMatch(it -> it.text().equals(node.name())),
                 node.state(),
                 standby,
@@ -212,27 +214,30 @@ record PublicStatus(
                 node.self() ? List.of() : node.links());
     }
 
-    private static List<Check> checks(List<HealthCheckStatus> all, Map<String, String> groups) {
+    private static List<Check> toChecks(List<HealthCheckStatus> all, Map<String, String> groups) {
         Map<String, PublicNames> namesByGroup = new HashMap<>();
         List<Check> checks = new ArrayList<>();
         for (HealthCheckStatus check : all) {
             String group =
-                    check.groups().size() == 1 ? name(check.groups().getFirst(), groups) : "";
+                    check.groups().size() == 1
+                            ? publicNameOf(check.groups().getFirst(), groups)
+                            : "";
             String name =
                     namesByGroup
                             .computeIfAbsent(group, _ -> new PublicNames())
-                            .unique(PublicNames.withoutArguments(check.name()));
-            check.good().ifPresent(good -> checks.add(new Check(name, group, good)));
+                            .assignUnique(PublicNames.withoutArguments(check.name()));
+            check.passing().ifPresent(passing -> checks.add(new Check(name, group, passing)));
         }
         return List.copyOf(checks);
     }
 
     private static StatusProblem redacted(StatusProblem problem, Map<String, String> groups) {
         boolean group = problem.code().subjectType() == StatusProblem.SubjectType.GROUP;
-        return problem.redacted(it -> group ? name(it, groups) : PublicNames.withoutArguments(it));
+        return problem.redacted(
+                it -> group ? publicNameOf(it, groups) : PublicNames.withoutArguments(it));
     }
 
-    private static String name(String group, Map<String, String> names) {
+    private static String publicNameOf(String group, Map<String, String> names) {
         return names.containsKey(group) ? names.get(group) : PublicNames.withoutArguments(group);
     }
 
@@ -240,7 +245,7 @@ record PublicStatus(
      * Whether clients should be sent to this node: all resources of the group have started here, no
      * other node is known to own it, and this node has quorum. Maintenance changes nothing.
      */
-    boolean serves(ResourceGroup group) {
+    boolean isServing(ResourceGroup group) {
         return operational
                 && quorate.orElse(true)
                 && group.state().is(GroupStatus.RUNNING)

@@ -64,7 +64,7 @@ final class Response {
         return contentType;
     }
 
-    boolean compressed() {
+    boolean isCompressed() {
         return compressed;
     }
 
@@ -72,7 +72,7 @@ final class Response {
         return gzip ? stored.length : plainLength;
     }
 
-    /** The body; {@code gzip} may be true only if it is {@link #compressed}. */
+    /** The body; {@code gzip} may be true only if it is {@link #isCompressed}. */
     InputStream body(boolean gzip) throws IOException {
         InputStream bytes = new ByteArrayInputStream(stored);
         return compressed && !gzip ? new GZIPInputStream(bytes, BUFFER_BYTES) : bytes;

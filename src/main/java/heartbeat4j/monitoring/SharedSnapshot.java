@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  */
 final class SharedSnapshot<S, T> {
     /** A request that is unanswered for this long means that the producer is stalled. */
-    static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+    static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
     /** The next request waits this many times as long as the last one took, up to PAUSE_MAX. */
     private static final int PAUSE_FACTOR = 9;
@@ -64,7 +64,7 @@ final class SharedSnapshot<S, T> {
         if (outstanding.isPresent() && !awaitAnswer()) {
             return Optional.empty();
         }
-        if (value.isEmpty() || calledAt.reached(requestedAt.plus(ageMax))) {
+        if (value.isEmpty() || calledAt.hasReached(requestedAt.plus(ageMax))) {
             value = Optional.empty();
             Thread.sleep(nextRequestAt.since(Moment.earlier(clock.get(), nextRequestAt)));
             requestedAt = clock.get();
@@ -73,7 +73,8 @@ final class SharedSnapshot<S, T> {
                 var _ = awaitAnswer();
             } finally {
                 Moment now = clock.get();
-                Moment pauseEnd = now.plus(Durations.times(now.since(requestedAt), PAUSE_FACTOR));
+                Moment pauseEnd =
+                        now.plus(Durations.multiply(now.since(requestedAt), PAUSE_FACTOR));
                 nextRequestAt = Moment.earlier(pauseEnd, now.plus(PAUSE_MAX));
             }
         }
@@ -82,7 +83,7 @@ final class SharedSnapshot<S, T> {
 
     /** Returns false, at once for later callers, if the outstanding request is overdue. */
     private boolean awaitAnswer() throws InterruptedException {
-        long nanosLeft = ANSWER_MAX.minus(clock.get().since(requestedAt)).toNanos();
+        long nanosLeft = ANSWER_TIMEOUT.minus(clock.get().since(requestedAt)).toNanos();
         try {
             S answer = outstanding.orElseThrow().get(nanosLeft, TimeUnit.NANOSECONDS);
             outstanding = Optional.empty();

@@ -31,7 +31,10 @@ final class StatusPage {
     /** More groups are split into two tables, side by side. */
     private static final int ONE_TABLE_GROUPS_MAX = 12;
 
-    /** For each virtual service. */
+    /**
+     * The number of real servers that are shown for each virtual service; further ones are only
+     * counted.
+     */
     static final int SERVERS_MAX = 20;
 
     private static final String UNKNOWN =
@@ -45,7 +48,7 @@ final class StatusPage {
     private StatusPage() {}
 
     /** The page while the event loop does not answer. */
-    static String unknown() {
+    static String renderUnknown() {
         StatusPage page = new StatusPage();
         page.begin("UNKNOWN", "heartbeat4j", "");
         page.html.add(UNKNOWN, "verdict", "The daemon's event loop does not answer.");
@@ -54,7 +57,7 @@ final class StatusPage {
     }
 
     /** The services are absent while the load balancer's thread is stalled. */
-    static String of(
+    static String render(
             PublicStatus status,
             Optional<List<VirtualService>> services,
             List<Failover> failovers) {
@@ -62,12 +65,12 @@ final class StatusPage {
         page.begin(
                 status.problems().verdict().name(),
                 status.clusterName(),
-                "as seen by " + status.self() + " at " + PageTimes.date(status.unixMillis()));
-        page.verdict(status);
-        page.problems(status.problems().list());
-        page.nodes(status);
-        page.groups(status);
-        page.balancer(services);
+                "as seen by " + status.self() + " at " + PageTimes.formatDate(status.unixMillis()));
+        page.addVerdict(status);
+        page.addProblems(status.problems().list());
+        page.addNodes(status);
+        page.addGroups(status);
+        page.addBalancer(services);
         new FailoverTimelines(page.html, status).add(failovers);
         return page.end();
     }
@@ -97,7 +100,7 @@ final class StatusPage {
         return html.toString();
     }
 
-    private void verdict(PublicStatus status) {
+    private void addVerdict(PublicStatus status) {
         List<Node> members = status.nodes().stream().filter(it -> !it.ping()).toList();
         html.add(
                 """
@@ -114,28 +117,28 @@ final class StatusPage {
                 status.operational() ? "" : "; this node is not an active member");
     }
 
-    private void problems(List<StatusProblem> problems) {
+    private void addProblems(List<StatusProblem> problems) {
         if (problems.isEmpty()) {
             return;
         }
         html.add("<section id=problems><h2>Needs attention</h2><ul>");
         for (StatusProblem problem : problems.stream().limit(PROBLEMS_MAX).toList()) {
             html.add("<li>");
-            html.state(Tone.ofSeverity(problem.severity()), problem.severity().id());
+            html.addState(Tone.ofSeverity(problem.severity()), problem.severity().id());
             html.add(" {}<p class=note>Next: {}</p>", problem.summary(), problem.nextStep());
         }
         html.add("</ul>");
-        html.omitted(problems.size(), PROBLEMS_MAX, "ha status --verbose");
+        html.addOmittedNote(problems.size(), PROBLEMS_MAX, "ha status --verbose");
         html.add("</section>");
     }
 
-    private void nodes(PublicStatus status) {
+    private void addNodes(PublicStatus status) {
         html.add("<section id=nodes><h2>Nodes</h2>");
-        quorum(status);
-        html.table("Node", "State", "Last seen", "Links");
-        for (Node node : shown(status.nodes(), status.nodes().size(), StatusPage::nodeTone)) {
+        addQuorum(status);
+        html.beginTable("Node", "State", "Last seen", "Links");
+        for (Node node : mostSevere(status.nodes(), status.nodes().size(), StatusPage::nodeTone)) {
             html.add("<tr><th scope=row class=node>{}<td>", node.name());
-            html.state(
+            html.addState(
                     Tone.ofNode(node.state()),
                     node.state().is(NodeStatus.PING) ? "up" : node.state().text());
             if (node.ping() || node.standby()) {
@@ -152,21 +155,21 @@ final class StatusPage {
             html.add("<td class=time>{}<td>", self ? "this node" : seen);
             for (StatusDocument.Link link : node.links()) {
                 html.add("<div>{} ", link.name());
-                html.state(Tone.ofLink(link.state()), link.state().text());
+                html.addState(Tone.ofLink(link.state()), link.state().text());
                 html.add("</div>");
             }
         }
         html.add("</table></section>");
     }
 
-    private void quorum(PublicStatus status) {
+    private void addQuorum(PublicStatus status) {
         if (status.quorate().isEmpty()) {
             html.add("<p class=note>Quorum applies only to three or more nodes.</p>");
             return;
         }
         html.add("<p>Quorum ");
         boolean quorate = status.quorate().get();
-        html.state(quorate ? Tone.OK : Tone.CRITICAL, quorate ? "present" : "lost");
+        html.addState(quorate ? Tone.OK : Tone.CRITICAL, quorate ? "present" : "lost");
         html.add(" <span class=note>{}</span></p>", status.votes());
     }
 
@@ -179,14 +182,14 @@ final class StatusPage {
         return ofState == Tone.OK && hasProblem ? Tone.WARNING : ofState;
     }
 
-    private void groups(PublicStatus status) {
+    private void addGroups(PublicStatus status) {
         Set<String> withProblem =
                 status.problems().list().stream()
                         .filter(it -> it.code().subjectType() == StatusProblem.SubjectType.GROUP)
                         .map(StatusProblem::subject)
                         .collect(Collectors.toSet());
         List<ResourceGroup> groups =
-                shown(
+                mostSevere(
                         status.groups().values(),
                         GROUPS_MAX,
                         it ->
@@ -195,24 +198,24 @@ final class StatusPage {
                                         withProblem.contains(it.name())));
         html.add("<section id=groups><h2>Groups</h2>");
         if (groups.size() <= ONE_TABLE_GROUPS_MAX) {
-            groupTable(groups);
+            addGroupTable(groups);
         } else {
             int half = Math.ceilDiv(groups.size(), 2);
             html.add("<div class=columns>");
-            groupTable(groups.subList(0, half));
-            groupTable(groups.subList(half, groups.size()));
+            addGroupTable(groups.subList(0, half));
+            addGroupTable(groups.subList(half, groups.size()));
             html.add("</div>");
         }
-        html.omitted(status.groups().size(), GROUPS_MAX, "ha status --verbose");
+        html.addOmittedNote(status.groups().size(), GROUPS_MAX, "ha status --verbose");
         html.add("</section>");
     }
 
-    private void groupTable(List<ResourceGroup> groups) {
-        html.table("Group", "State", "Node", "Age", "Resources");
+    private void addGroupTable(List<ResourceGroup> groups) {
+        html.beginTable("Group", "State", "Node", "Age", "Resources");
         for (ResourceGroup group : groups) {
             PublicStatus.ClusterState cluster = group.cluster();
             html.add("<tr><th scope=row>{}<td>", group.name());
-            html.state(Tone.ofGroup(cluster.state()), cluster.state().text());
+            html.addState(Tone.ofGroup(cluster.state()), cluster.state().text());
             html.add(
                     "<td class=node>{}<td class=time>{}",
                     cluster.nodes().isEmpty() ? "-" : String.join(", ", cluster.nodes()),
@@ -224,44 +227,47 @@ final class StatusPage {
         html.add("</table>");
     }
 
-    private void balancer(Optional<List<VirtualService>> answer) {
+    private void addBalancer(Optional<List<VirtualService>> answer) {
         List<VirtualService> services = answer.orElse(List.of());
         if (answer.isPresent() && services.isEmpty()) {
             return;
         }
         html.add("<section id=balancer><h2>Load balancer</h2>");
         if (answer.isEmpty()) {
-            html.state(Tone.UNKNOWN, "unknown");
+            html.addState(Tone.UNKNOWN, "unknown");
             html.add(" The load balancer does not answer.");
         }
-        shown(services, SERVICES_MAX, StatusPage::serviceTone).forEach(this::pool);
-        html.omitted(services.size(), SERVICES_MAX, "ha director");
+        mostSevere(services, SERVICES_MAX, StatusPage::serviceTone)
+                .forEach(this::addVirtualService);
+        html.addOmittedNote(services.size(), SERVICES_MAX, "ha director");
         html.add("</section>");
     }
 
     private static Tone serviceTone(VirtualService service) {
-        return tone(Tone.ofService(service), !service.servers().stream().allMatch(RealServer::up));
+        return tone(
+                Tone.ofService(service), !service.servers().stream().allMatch(RealServer::isUp));
     }
 
-    private void pool(VirtualService service) {
+    private void addVirtualService(VirtualService service) {
         List<RealServer> servers = service.servers();
         html.add("<h3>{} ", service.address());
-        html.state(Tone.ofService(service), service.up() ? "up" : "down");
+        html.addState(Tone.ofService(service), service.up() ? "up" : "down");
         html.add(
                 " <span class=note>{} of {} real servers healthy</span></h3>",
-                servers.stream().filter(RealServer::up).count(),
+                servers.stream().filter(RealServer::isUp).count(),
                 servers.size());
-        html.table("Real server", "State", "Weight", "Reason");
-        for (RealServer server : shown(servers, SERVERS_MAX, it -> Tone.ofServer(it.state()))) {
+        html.beginTable("Real server", "State", "Weight", "Reason");
+        for (RealServer server :
+                mostSevere(servers, SERVERS_MAX, it -> Tone.ofServer(it.state()))) {
             html.add("<tr><td>{}<td>", server.address());
-            html.state(Tone.ofServer(server.state()), server.state().text());
+            html.addState(Tone.ofServer(server.state()), server.state().text());
             html.add("<td>{}<td>{}", server.weight(), server.outReason());
         }
         html.add("</table>");
-        html.omitted(servers.size(), SERVERS_MAX, "ha director");
+        html.addOmittedNote(servers.size(), SERVERS_MAX, "ha director");
     }
 
-    private static <T> List<T> shown(Collection<T> all, int max, Function<T, Tone> tone) {
+    private static <T> List<T> mostSevere(Collection<T> all, int max, Function<T, Tone> tone) {
         return all.stream().sorted(Comparator.comparing(tone)).limit(max).toList();
     }
 }

@@ -29,10 +29,10 @@ public interface StatusSource {
     Moment now();
 
     /** Queues one request on the event loop; never completes while the loop is stalled. */
-    CompletableFuture<NodeState> node();
+    CompletableFuture<NodeState> requestNodeState();
 
     /** Queues one request on the load balancer's thread; empty without a load balancer. */
-    CompletableFuture<List<DirectorView.Service>> virtualServices();
+    CompletableFuture<List<DirectorView.Service>> requestVirtualServices();
 
     /** The last takeovers by this node, oldest first; they contain resource arguments. */
     List<Failover> failovers();

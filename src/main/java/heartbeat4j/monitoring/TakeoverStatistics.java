@@ -29,17 +29,17 @@ public final class TakeoverStatistics implements History.Listener {
     private final Map<String, DurationHistogram> durations =
             Stream.concat(
                             Stream.of(Failover.Stage.values())
-                                    .filter(TakeoverStatistics::local)
+                                    .filter(TakeoverStatistics::isMeasuredLocally)
                                     .map(Failover.Stage::code),
                             Stream.of(TOTAL))
-                    .collect(Collectors.toUnmodifiableMap(it -> it, _ -> histogram()));
+                    .collect(Collectors.toUnmodifiableMap(it -> it, _ -> newHistogram()));
 
     /** The stop runs on the previous owner, so this node's history cannot time it. */
-    private static boolean local(Failover.Stage stage) {
+    private static boolean isMeasuredLocally(Failover.Stage stage) {
         return stage != Failover.Stage.STOP;
     }
 
-    private static DurationHistogram histogram() {
+    private static DurationHistogram newHistogram() {
         return new DurationHistogram(0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300);
     }
 
@@ -52,15 +52,15 @@ public final class TakeoverStatistics implements History.Listener {
     }
 
     @Override
-    public void recorded(HistoryEvent event) {
+    public void onEventRecorded(HistoryEvent event) {
         if (event.kind() == EventKind.GROUP_ACQUIRED) {
-            count(takeovers, event.reason());
+            increment(takeovers, event.reason());
         } else if (event.kind() == EventKind.GROUP_RELEASED) {
-            count(releases, event.reason());
+            increment(releases, event.reason());
         }
     }
 
-    private static void count(Map<String, AtomicLong> counters, String reason) {
+    private static void increment(Map<String, AtomicLong> counters, String reason) {
         AtomicLong counter = counters.get(reason);
         if (counter != null) {
             counter.incrementAndGet();
@@ -68,16 +68,16 @@ public final class TakeoverStatistics implements History.Listener {
     }
 
     @Override
-    public void completed(Failover failover) {
+    public void onFailoverCompleted(Failover failover) {
         if (failover.result() == Failover.Result.OK) {
             failover.stages().entrySet().stream()
-                    .filter(it -> local(it.getKey()))
-                    .forEach(it -> time(it.getKey().code(), it.getValue()));
-            time(TOTAL, failover.durationMillis());
+                    .filter(it -> isMeasuredLocally(it.getKey()))
+                    .forEach(it -> recordDuration(it.getKey().code(), it.getValue()));
+            recordDuration(TOTAL, failover.durationMillis());
         }
     }
 
-    private void time(String phase, long millis) {
+    private void recordDuration(String phase, long millis) {
         durations.get(phase).record(Duration.ofMillis(millis));
     }
 

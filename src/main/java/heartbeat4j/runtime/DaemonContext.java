@@ -54,21 +54,22 @@ public final class DaemonContext {
     private final EventLoop<Engine> loop = new EventLoop<>(BootClock::now);
     private final ScriptLocator scripts;
     private volatile Configuration configuration;
-    private volatile Set<InetAddress> floating;
+    private volatile Set<InetAddress> virtualIps;
 
     public DaemonContext(DaemonOptions options, Configuration configuration, Journal journal) {
         this.options = options;
         this.journal = journal;
         this.priority = priority(options, configuration);
-        Path own = options.paths().configuration().resolve("resource.d");
-        this.scripts = new ScriptLocator(List.of(own, INIT_D), AddressScripts.installed());
-        change(configuration);
+        Path resourceDirectory = options.paths().configuration().resolve("resource.d");
+        this.scripts =
+                new ScriptLocator(List.of(resourceDirectory, INIT_D), AddressScripts.installed());
+        setConfiguration(configuration);
     }
 
     /** On the loop's thread. */
-    public void change(Configuration changed) {
+    public void setConfiguration(Configuration changed) {
         configuration = changed;
-        floating = floating(changed);
+        virtualIps = virtualIpsOf(changed);
     }
 
     private static OptionalInt priority(DaemonOptions options, Configuration configuration) {
@@ -87,21 +88,21 @@ public final class DaemonContext {
 
     /** Gives the calling thread realtime priority; the event loop has already logged a refusal. */
     public void enableRealtime() {
-        priority.ifPresent(Libc::realtime);
+        priority.ifPresent(Libc::setRealtimePriority);
     }
 
     /**
      * Raises the priority of the other threads, which the realtime threads may have to wait for.
      */
-    public void raiseOtherThreads() {
+    public void prioritizeOtherThreads() {
         priority.ifPresent(Libc::prioritizeOtherThreads);
     }
 
-    public void logOrphan(ScriptRunner.Ended left) {
+    public void logOrphan(ScriptRunner.ReapedOrphan orphan) {
         String found =
                 "script %s (pid %d) was left running by a killed heartbeat daemon"
-                        .formatted(left.script(), left.pid());
-        if (left.gone()) {
+                        .formatted(orphan.script(), orphan.pid());
+        if (orphan.gone()) {
             log(Notice.Level.WARN, found + "; it has been terminated");
         } else {
             log(Notice.Level.CRIT, found + " and cannot be killed (state D in ps: blocked on I/O)");
@@ -109,7 +110,7 @@ public final class DaemonContext {
     }
 
     /** The virtual IPs of haresources. */
-    private static Set<InetAddress> floating(Configuration configuration) {
+    private static Set<InetAddress> virtualIpsOf(Configuration configuration) {
         return configuration.groups().stream()
                 .flatMap(group -> group.resources().stream())
                 .flatMap(resource -> AddressResource.of(resource).stream())
@@ -119,7 +120,7 @@ public final class DaemonContext {
 
     /** Whether the address is a virtual IP; thread-safe. */
     public boolean isVirtualIp(InetAddress address) {
-        return floating.contains(address);
+        return virtualIps.contains(address);
     }
 
     public Moment now() {
@@ -144,8 +145,8 @@ public final class DaemonContext {
     }
 
     /** Runs the work on the event loop's thread, after the current event. */
-    public void later(Runnable work) {
-        loop.later(_ -> work.run());
+    public void runLater(Runnable work) {
+        loop.postAsync(_ -> work.run());
     }
 
     public ScriptLocator scripts() {

@@ -18,8 +18,11 @@ public final class SystemdNotifier {
     /** Notifications per watchdog interval, so that two may be late without a timeout. */
     private static final int PINGS_PER_INTERVAL = 3;
 
-    /** Longer than a host that is busy starting resources delays a healthy daemon. */
-    private static final Duration LIMIT_MIN = Duration.ofSeconds(2);
+    /**
+     * The shortest watchdog interval. It exceeds the delay that a healthy daemon can suffer while
+     * its host is busy starting resources.
+     */
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(2);
 
     /** Time for the rest of a shutdown: status operations, handover and notify commands. */
     private static final Duration STOP_MARGIN = Duration.ofMinutes(5);
@@ -34,19 +37,19 @@ public final class SystemdNotifier {
     private final Sender systemd;
 
     /** The unit's WatchdogSec; empty if systemd does not monitor this process. */
-    private final Optional<Duration> longest;
+    private final Optional<Duration> unitInterval;
 
-    private Duration limit;
-    private Duration deadtime = LIMIT_MIN;
+    private Duration interval;
+    private Duration deadtime = INTERVAL_MIN;
     private Duration deviceTimeout = Duration.ZERO;
-    private Moment next = new Moment(Long.MIN_VALUE);
+    private Moment nextPingAt = new Moment(Long.MIN_VALUE);
     private boolean failing;
 
-    private SystemdNotifier(boolean present, Sender systemd, Optional<Duration> longest) {
+    private SystemdNotifier(boolean present, Sender systemd, Optional<Duration> unitInterval) {
         this.present = present;
         this.systemd = systemd;
-        this.longest = longest;
-        this.limit = longest.orElse(Duration.ZERO);
+        this.unitInterval = unitInterval;
+        this.interval = unitInterval.orElse(Duration.ZERO);
     }
 
     /** Reads systemd's settings from the environment of this process. */
@@ -62,54 +65,55 @@ public final class SystemdNotifier {
      * @param pid of this process; a watchdog interval meant for another pid is ignored
      */
     static SystemdNotifier of(Map<String, String> environment, long pid, Sender systemd) {
-        String meant = environment.getOrDefault("WATCHDOG_PID", "");
-        boolean ours = meant.isEmpty() || meant.equals(Long.toString(pid));
+        String watchdogPid = environment.getOrDefault("WATCHDOG_PID", "");
+        boolean forThisProcess = watchdogPid.isEmpty() || watchdogPid.equals(Long.toString(pid));
         return new SystemdNotifier(
                 !environment.getOrDefault("NOTIFY_SOCKET", "").isEmpty(),
                 systemd,
                 Optional.of(environment.getOrDefault("WATCHDOG_USEC", ""))
-                        .filter(micros -> ours && micros.matches("[1-9]\\d{0,14}"))
+                        .filter(micros -> forThisProcess && micros.matches("[1-9]\\d{0,14}"))
                         .map(micros -> Duration.ofNanos(Long.parseLong(micros) * 1000)));
     }
 
     /** Whether systemd started this process and expects notifications. */
-    public boolean present() {
+    public boolean isPresent() {
         return present;
     }
 
-    public Outcome ready() {
+    public Outcome notifyReady() {
         return systemd.send("READY=1");
     }
 
     /** From now on systemd waits for the exit and expects no watchdog notifications. */
-    public void stopping() {
+    public void notifyStopping() {
         systemd.send("STOPPING=1");
     }
 
     /**
      * Asks systemd to wait for the scripts of a shutdown even beyond the unit's TimeoutStopSec,
-     * which this never shortens. Only after {@link #stopping}: it would delay the watchdog too.
+     * which this never shortens. Only after {@link #notifyStopping}: it would delay the watchdog
+     * too.
      *
      * @param scripts how long they may take; zero leaves the unit's timeout as it is
      */
-    public void extendStop(Duration scripts) {
+    public void extendStopTimeout(Duration scripts) {
         if (scripts.isPositive()) {
             systemd.send("EXTEND_TIMEOUT_USEC=" + scripts.plus(STOP_MARGIN).toMillis() * 1000);
         }
     }
 
     /** Shown by {@code systemctl status}. */
-    public void refused(String why) {
-        systemd.send("STATUS=" + why.replace('\n', ' '));
+    public void notifyStartRefused(String reason) {
+        systemd.send("STATUS=" + reason.replace('\n', ' '));
     }
 
     /**
      * Lowers systemd's watchdog interval to deadtime. A daemon that hangs for that long has lost
      * its groups to the peers, and the restarted daemon stops what still runs here.
      */
-    public void limit(Duration changedDeadtime) {
+    public void setDeadtime(Duration changedDeadtime) {
         deadtime = changedDeadtime;
-        applyLimit();
+        applyWatchdogInterval();
     }
 
     /**
@@ -118,25 +122,26 @@ public final class SystemdNotifier {
      *
      * @param timeout of the device; zero when none is armed
      */
-    public void outlast(Duration timeout) {
+    public void setDeviceTimeout(Duration timeout) {
         if (!timeout.equals(deviceTimeout)) {
             deviceTimeout = timeout;
-            applyLimit();
+            applyWatchdogInterval();
         }
     }
 
-    private void applyLimit() {
-        if (longest.isEmpty()) {
+    private void applyWatchdogInterval() {
+        if (unitInterval.isEmpty()) {
             return;
         }
-        Duration wanted = deadtime.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : deadtime;
-        Duration allowed = wanted.compareTo(longest.get()) < 0 ? wanted : longest.get();
-        // The last notification may be a third of the limit old, which leaves two timeouts.
-        allowed = Durations.longer(allowed, Durations.times(deviceTimeout, PINGS_PER_INTERVAL));
-        if (!allowed.equals(limit)) {
-            limit = allowed;
-            next = new Moment(Long.MIN_VALUE);
-            systemd.send("WATCHDOG_USEC=" + limit.toNanos() / 1000);
+        Duration wanted = deadtime.compareTo(INTERVAL_MIN) < 0 ? INTERVAL_MIN : deadtime;
+        Duration allowed = wanted.compareTo(unitInterval.get()) < 0 ? wanted : unitInterval.get();
+        // The last notification may already be a third of the interval old. An interval of three
+        // device timeouts therefore still leaves two.
+        allowed = Durations.longer(allowed, Durations.multiply(deviceTimeout, PINGS_PER_INTERVAL));
+        if (!allowed.equals(interval)) {
+            interval = allowed;
+            nextPingAt = new Moment(Long.MIN_VALUE);
+            systemd.send("WATCHDOG_USEC=" + interval.toNanos() / 1000);
         }
     }
 
@@ -144,21 +149,21 @@ public final class SystemdNotifier {
      * Notifies systemd's watchdog. Only the event loop may call this, since the call proves that
      * the loop is running.
      *
-     * @param complain receives the error of the first in a series of failed notifications
+     * @param errorHandler receives the error of the first in a series of failed notifications
      */
-    public void pingWatchdog(Moment now, Consumer<String> complain) {
-        if (longest.isEmpty() || !now.reached(next)) {
+    public void pingWatchdog(Moment now, Consumer<String> errorHandler) {
+        if (unitInterval.isEmpty() || !now.hasReached(nextPingAt)) {
             return;
         }
-        if (systemd.send("WATCHDOG=1") instanceof Outcome.Failed(String why)) {
+        if (systemd.send("WATCHDOG=1") instanceof Outcome.Failed(String reason)) {
             // The next iteration retries.
             if (!failing) {
-                complain.accept(why);
+                errorHandler.accept(reason);
             }
             failing = true;
         } else {
             failing = false;
-            next = now.plus(Durations.part(limit, PINGS_PER_INTERVAL));
+            nextPingAt = now.plus(Durations.divide(interval, PINGS_PER_INTERVAL));
         }
     }
 }

@@ -24,19 +24,19 @@ import java.util.OptionalInt;
 record AddressAdoption(List<AddressResource> found, boolean leased, List<String> errors) {
 
     /** Adopts those of the addresses that are present. */
-    static AddressAdoption of(List<AddressResource> left, OptionalInt lease) {
+    static AddressAdoption adopt(List<AddressResource> candidates, OptionalInt lease) {
         List<AddressResource> found = new ArrayList<>();
         List<String> errors = new ArrayList<>();
         boolean leased = false;
-        if (left.isEmpty()) {
+        if (candidates.isEmpty()) {
             return new AddressAdoption(found, false, errors);
         }
         try (Netlink netlink = Netlink.open()) {
-            NetworkSnapshot here = NetworkSnapshot.read(netlink);
-            for (AddressResource address : left) {
-                for (InterfaceAddress place : here.occurrences(address)) {
-                    leased |= !place.lifetime().forever();
-                    switch (shorten(netlink, place, lease)) {
+            NetworkSnapshot network = NetworkSnapshot.read(netlink);
+            for (AddressResource address : candidates) {
+                for (InterfaceAddress entry : network.occurrences(address)) {
+                    leased |= !entry.lifetime().isForever();
+                    switch (shortenLifetime(netlink, entry, lease)) {
                         case AddressChange.Made _, AddressChange.AlreadyThere _ ->
                                 found.add(address);
                         case AddressChange.NotThere _ -> {}
@@ -50,14 +50,14 @@ record AddressAdoption(List<AddressResource> found, boolean leased, List<String>
         return new AddressAdoption(found.stream().distinct().toList(), leased, errors);
     }
 
-    private static AddressChange shorten(
-            Netlink netlink, InterfaceAddress place, OptionalInt lease) {
+    private static AddressChange shortenLifetime(
+            Netlink netlink, InterfaceAddress entry, OptionalInt lease) {
         boolean tooLong =
-                !place.lifetime().forever()
+                !entry.lifetime().isForever()
                         && lease.isPresent()
-                        && place.lifetime().validSeconds() > lease.getAsInt();
+                        && entry.lifetime().validSeconds() > lease.getAsInt();
         return tooLong
-                ? netlink.refresh(place.withLifetime(Lifetime.ofSeconds(lease.getAsInt())))
+                ? netlink.refresh(entry.withLifetime(Lifetime.ofSeconds(lease.getAsInt())))
                 : new AddressChange.AlreadyThere();
     }
 }

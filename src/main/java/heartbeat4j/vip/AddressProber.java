@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 
 /** Runs conflict probes and waits for duplicate address detection, off the event loop's thread. */
 final class AddressProber implements AutoCloseable {
-    /** Further work waits for a thread. */
+    /** The size of the thread pool. When all threads are busy, further tasks wait in its queue. */
     private static final int THREADS_MAX = 32;
 
     private final DaemonContext context;
-    private final ThreadPoolExecutor threads =
+    private final ThreadPoolExecutor executor =
             new ThreadPoolExecutor(
                     THREADS_MAX,
                     THREADS_MAX,
@@ -39,47 +39,49 @@ final class AddressProber implements AutoCloseable {
 
     AddressProber(DaemonContext context) {
         this.context = context;
-        threads.allowCoreThreadTimeOut(true);
+        executor.allowCoreThreadTimeOut(true);
     }
 
     /** The pool, for other work that may block in the kernel. */
-    Executor threads() {
-        return threads;
+    Executor executor() {
+        return executor;
     }
 
     void probe(AddressAction.Probe probe, List<AddressResource> addresses) {
-        threads.execute(
+        executor.execute(
                 () -> {
-                    List<ProbeResult> results = results(probe, addresses);
+                    List<ProbeResult> results = runProbes(probe, addresses);
                     AddressEvent event = new AddressEvent.Probed(probe, context.now(), results);
-                    context.loop().post(engine -> engine.addressEvent(context.now(), event));
+                    context.loop().post(engine -> engine.onAddressEvent(context.now(), event));
                 });
     }
 
     /** Never throws, because starts wait for the results. */
-    private static List<ProbeResult> results(
+    private static List<ProbeResult> runProbes(
             AddressAction.Probe probe, List<AddressResource> addresses) {
         try {
-            List<InetAddress> hosts = VipManager.parse(probe.sources());
+            List<InetAddress> hosts = VipManager.parseSources(probe.sources());
             var findings = ConflictSearch.find(addresses, probe.time(), hosts);
-            return addresses.stream().map(it -> result(findings.get(it))).toList();
+            return addresses.stream().map(it -> toResult(findings.get(it))).toList();
         } catch (RuntimeException e) {
             return Collections.nCopies(addresses.size(), new ProbeResult.Failed(e.toString()));
         }
     }
 
-    private static ProbeResult result(ConflictSearch.Finding found) {
+    private static ProbeResult toResult(ConflictSearch.Finding found) {
         return switch (found.answer()) {
             case AddressProbe.Answer.Free _ -> new ProbeResult.Free();
-            case AddressProbe.Answer.Failed(String why) ->
-                    found.placed() ? new ProbeResult.Failed(why) : new ProbeResult.NoInterface(why);
+            case AddressProbe.Answer.Failed(String reason) ->
+                    found.hasInterface()
+                            ? new ProbeResult.Failed(reason)
+                            : new ProbeResult.NoInterface(reason);
             case AddressProbe.Answer.Contested(var mac) ->
                     conflict(ProbeResult.Evidence.PROBE, mac, found);
             case AddressProbe.Answer.Taken(var mac) ->
                     switch (found.origin()) {
                         case HOST -> conflict(ProbeResult.Evidence.REPLY, mac, found);
                         case PROXY_FOR_LIVE_HOST -> conflict(ProbeResult.Evidence.PING, mac, found);
-                        case PROXY -> new ProbeResult.Proxied(mac.toString(), found.on());
+                        case PROXY -> new ProbeResult.Proxied(mac.toString(), found.iface());
                     };
         };
     }
@@ -89,7 +91,7 @@ final class AddressProber implements AutoCloseable {
         return new ProbeResult.Conflict(
                 evidence,
                 mac.toString(),
-                found.on(),
+                found.iface(),
                 found.host().map(InetAddress::getHostAddress));
     }
 
@@ -97,36 +99,36 @@ final class AddressProber implements AutoCloseable {
      * Waits until the kernel uses an IPv6 address that a script has added.
      *
      * @param force use it even if the kernel has found a duplicate
-     * @param then gets, on the loop's thread, why the start has failed, or nothing
+     * @param callback gets, on the loop's thread, why the start has failed, or nothing
      */
-    void awaitUsable(AddressResource address, boolean force, Consumer<Optional<String>> then) {
-        threads.execute(
+    void awaitUsable(AddressResource address, boolean force, Consumer<Optional<String>> callback) {
+        executor.execute(
                 () -> {
-                    Optional<String> refusal = refusal(address, force);
-                    context.loop().post(_ -> then.accept(refusal));
+                    Optional<String> refusal = awaitDuplicateDetection(address, force);
+                    context.loop().post(_ -> callback.accept(refusal));
                 });
     }
 
-    private Optional<String> refusal(AddressResource address, boolean force) {
+    private Optional<String> awaitDuplicateDetection(AddressResource address, boolean force) {
         try {
             return switch (DuplicateDetection.await(address)) {
                 case DuplicateDetection.Verdict.Used _ -> Optional.empty();
-                case DuplicateDetection.Verdict.Pending(String on) -> {
+                case DuplicateDetection.Verdict.Pending(String interfaceName) -> {
                     String what = "address %s is not in use yet: it is still tentative on %s";
-                    context.log(Notice.Level.WARN, what.formatted(address, on));
+                    context.log(Notice.Level.WARN, what.formatted(address, interfaceName));
                     yield Optional.empty();
                 }
-                case DuplicateDetection.Verdict.Duplicate(var place, String on) -> {
+                case DuplicateDetection.Verdict.Duplicate(var entry, String interfaceName) -> {
                     String found =
                             "another host uses %s on %s (duplicate address detection)"
-                                    .formatted(address, on);
+                                    .formatted(address, interfaceName);
                     if (!force) {
                         yield Optional.of(found + "; not acquiring it");
                     }
                     context.log(
                             Notice.Level.WARN,
                             found + "; acquiring it anyway (ha.cf: address_conflict take)");
-                    yield DuplicateDetection.overrule(place);
+                    yield DuplicateDetection.readdWithoutDetection(entry);
                 }
             };
         } catch (IOException | RuntimeException e) {
@@ -141,6 +143,6 @@ final class AddressProber implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 }

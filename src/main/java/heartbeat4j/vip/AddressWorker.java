@@ -15,29 +15,31 @@ public final class AddressWorker implements AutoCloseable {
     /**
      * One batch.
      *
-     * @param then receives the results, in task order, on the worker's thread
+     * @param callback receives the results, in task order, on the worker's thread
      */
     public record Request(
-            List<AddressActions.Task> tasks, Consumer<List<AddressActions.Answer>> then) {}
+            List<AddressActions.Task> tasks, Consumer<List<AddressActions.Answer>> callback) {}
 
     /** Bounded by the number of addresses, since each has at most one pending operation. */
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
 
-    private final LeaseRenewer.Kernel kernel;
+    private final LeaseRenewer.NetlinkOpener netlinkOpener;
     private final Runnable onStart;
     private Optional<Netlink> socket = Optional.empty();
     private Optional<Thread> thread = Optional.empty();
 
     /**
+     * Creates the worker; its thread starts with the first request.
+     *
      * @param onStart runs first on the worker's thread
      */
-    public AddressWorker(LeaseRenewer.Kernel kernel, Runnable onStart) {
-        this.kernel = kernel;
+    public AddressWorker(LeaseRenewer.NetlinkOpener netlinkOpener, Runnable onStart) {
+        this.netlinkOpener = netlinkOpener;
         this.onStart = onStart;
     }
 
     /** Queues a batch without blocking. */
-    public void request(Request request) {
+    public void submit(Request request) {
         requests.add(request);
         if (thread.isEmpty()) {
             Thread started = Thread.ofPlatform().name("addresses").daemon().unstarted(this::run);
@@ -51,7 +53,7 @@ public final class AddressWorker implements AutoCloseable {
         try {
             while (true) {
                 Request request = requests.take();
-                request.then().accept(answers(request.tasks()));
+                request.callback().accept(execute(request.tasks()));
             }
         } catch (InterruptedException _) {
             socket.ifPresent(Netlink::close);
@@ -59,18 +61,18 @@ public final class AddressWorker implements AutoCloseable {
     }
 
     /** After any failure the tasks fall back to the scripts, which determine the actual state. */
-    private List<AddressActions.Answer> answers(List<AddressActions.Task> all) {
+    private List<AddressActions.Answer> execute(List<AddressActions.Task> tasks) {
         try {
             if (socket.isEmpty()) {
-                socket = Optional.of(kernel.open());
+                socket = Optional.of(netlinkOpener.open());
             }
-            return AddressActions.execute(socket.get(), all);
+            return AddressActions.execute(socket.get(), tasks);
         } catch (IOException | RuntimeException | AssertionError e) {
             socket.ifPresent(Netlink::close);
             socket = Optional.empty();
-            String why = e.getMessage() == null ? e.toString() : e.getMessage();
-            return all.stream()
-                    .<AddressActions.Answer>map(_ -> new AddressActions.Answer.ForScript(why))
+            String reason = e.getMessage() == null ? e.toString() : e.getMessage();
+            return tasks.stream()
+                    .<AddressActions.Answer>map(_ -> new AddressActions.Answer.ForScript(reason))
                     .toList();
         }
     }

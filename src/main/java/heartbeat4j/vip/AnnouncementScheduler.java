@@ -66,11 +66,11 @@ final class AnnouncementScheduler implements AutoCloseable {
 
     private final Inputs inputs;
     private final ThreadPoolExecutor checkPool;
-    private final ScheduledThreadPoolExecutor thread;
-    private final Map<String, AnnouncementState> all = new LinkedHashMap<>();
-    private final Map<String, Moment> due = new LinkedHashMap<>();
+    private final ScheduledThreadPoolExecutor executor;
+    private final Map<String, AnnouncementState> states = new LinkedHashMap<>();
+    private final Map<String, Moment> dueTimes = new LinkedHashMap<>();
     private Moment nextRound = Moment.NEVER;
-    private Optional<ScheduledFuture<?>> planned = Optional.empty();
+    private Optional<ScheduledFuture<?>> scheduledRound = Optional.empty();
     private final Map<String, AnnouncementState.View> views = new ConcurrentSkipListMap<>();
 
     /**
@@ -78,17 +78,17 @@ final class AnnouncementScheduler implements AutoCloseable {
      *
      * @param mayAnnounce false if peers may have declared this node dead and taken its addresses
      * @param refresh the interval between announcements after the initial rounds
-     * @param known hosts to check if they are on the address's subnet
-     * @param floats identifies virtual IPs
-     * @param announced receives each address after its first announcement
+     * @param knownHosts hosts to check if they are on the address's subnet
+     * @param isVirtualIp identifies virtual IPs
+     * @param onAnnounced receives each address after its first announcement
      */
     record Inputs(
             Supplier<Moment> clock,
             BooleanSupplier mayAnnounce,
             Supplier<Optional<Duration>> refresh,
-            Supplier<Collection<InetAddress>> known,
-            Predicate<InetAddress> floats,
-            Consumer<AddressResource> announced,
+            Supplier<Collection<InetAddress>> knownHosts,
+            Predicate<InetAddress> isVirtualIp,
+            Consumer<AddressResource> onAnnounced,
             Logs log) {}
 
     /** The log. */
@@ -107,73 +107,75 @@ final class AnnouncementScheduler implements AutoCloseable {
                         new LinkedBlockingQueue<>(),
                         Thread.ofPlatform().daemon().name("neighbour question").factory());
         checkPool.allowCoreThreadTimeOut(true);
-        this.thread =
+        this.executor =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("announcements").factory());
-        thread.setRemoveOnCancelPolicy(true);
+        executor.setRemoveOnCancelPolicy(true);
         // A check may still complete during shutdown.
-        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Starts announcing these addresses, immediately and in one round. */
-    void begin(List<AddressResource> addresses) {
-        later(
+    void start(List<AddressResource> addresses) {
+        execute(
                 () -> {
                     for (AddressResource address : addresses) {
-                        if (all.putIfAbsent(key(address), new AnnouncementState(address)) == null) {
-                            dueNow(address);
+                        if (states.putIfAbsent(key(address), new AnnouncementState(address))
+                                == null) {
+                            scheduleNow(address);
                         }
                     }
                 });
     }
 
     /** Stops announcing these addresses, then runs the callback. */
-    void end(List<AddressResource> addresses, Runnable then) {
-        later(
+    void stop(List<AddressResource> addresses, Runnable callback) {
+        execute(
                 () -> {
                     addresses.forEach(address -> forget(key(address)));
-                    then.run();
+                    callback.run();
                 });
     }
 
     /** Stops announcing all other addresses. */
-    void keep(Collection<AddressResource> wanted) {
+    void retainOnly(Collection<AddressResource> wanted) {
         Set<String> keys =
                 wanted.stream().map(AnnouncementScheduler::key).collect(Collectors.toSet());
-        later(
+        execute(
                 () ->
-                        List.copyOf(all.keySet()).stream()
+                        List.copyOf(states.keySet()).stream()
                                 .filter(key -> !keys.contains(key))
                                 .forEach(this::forget));
     }
 
     /** Restarts the initial rounds, after a network change that may have reset ARP caches. */
-    void restart(Predicate<AddressResource> which) {
-        later(
+    void restart(Predicate<AddressResource> filter) {
+        execute(
                 () ->
-                        List.copyOf(all.values()).stream()
-                                .filter(address -> which.test(address.resource()))
+                        List.copyOf(states.values()).stream()
+                                .filter(address -> filter.test(address.resource()))
                                 .forEach(
                                         address -> {
                                             address.restart();
-                                            dueNow(address.resource());
+                                            scheduleNow(address.resource());
                                         }));
     }
 
     /** Reorders the virtual IPs behind a permanent address that the host has just received. */
-    void putBehindOwn() {
-        later(
+    void moveBehindHostAddresses() {
+        execute(
                 () -> {
                     try (Netlink netlink = Netlink.open()) {
-                        putBehindOwn(netlink, NetworkSnapshot.read(netlink), all.values());
+                        moveBehindHostAddresses(
+                                netlink, NetworkSnapshot.read(netlink), states.values());
                     } catch (IOException e) {
-                        stillAhead(e.getMessage());
+                        logReorderFailure(e.getMessage());
                     }
                 });
     }
 
-    /** On any thread. */
+    /** Returns the announcement status of an address; may be called on any thread. */
     Optional<AnnouncementState.View> view(AddressResource address) {
         return Optional.ofNullable(views.get(key(address)));
     }
@@ -183,17 +185,17 @@ final class AnnouncementScheduler implements AutoCloseable {
     }
 
     private void forget(String key) {
-        all.remove(key);
+        states.remove(key);
         views.remove(key);
-        due.remove(key);
+        dueTimes.remove(key);
     }
 
     /** Runs work on the scheduler's thread; an exception is logged and does not stop the thread. */
-    private void later(Runnable work) {
-        thread.execute(() -> guarded(work));
+    private void execute(Runnable work) {
+        executor.execute(() -> runGuarded(work));
     }
 
-    private void guarded(Runnable work) {
+    private void runGuarded(Runnable work) {
         try {
             work.run();
         } catch (RuntimeException e) {
@@ -204,33 +206,34 @@ final class AnnouncementScheduler implements AutoCloseable {
 
     // ---- on the scheduler's thread ----
 
-    private void dueNow(AddressResource address) {
+    private void scheduleNow(AddressResource address) {
         Moment now = inputs.clock().get();
-        due.put(key(address), now);
-        plan(now);
+        dueTimes.put(key(address), now);
+        scheduleRound(now);
     }
 
     /** Schedules a round behind the queued work, which may add hundreds of addresses to it. */
-    private void plan(Moment when) {
+    private void scheduleRound(Moment when) {
         if (when.compareTo(nextRound) >= 0) {
             return;
         }
         nextRound = when;
-        planned.ifPresent(it -> it.cancel(false));
+        scheduledRound.ifPresent(it -> it.cancel(false));
         Moment now = inputs.clock().get();
-        long pause = now.reached(when) ? 0 : when.since(now).toNanos();
-        planned =
+        long delay = now.hasReached(when) ? 0 : when.since(now).toNanos();
+        scheduledRound =
                 Optional.of(
-                        thread.schedule(() -> guarded(this::round), pause, TimeUnit.NANOSECONDS));
+                        executor.schedule(
+                                () -> runGuarded(this::runRound), delay, TimeUnit.NANOSECONDS));
     }
 
-    private void round() {
+    private void runRound() {
         nextRound = Moment.NEVER;
         Moment now = inputs.clock().get();
         List<AnnouncementState> ready =
-                due.entrySet().stream()
-                        .filter(it -> now.plus(BATCH_WINDOW).reached(it.getValue()))
-                        .map(it -> all.get(it.getKey()))
+                dueTimes.entrySet().stream()
+                        .filter(it -> now.plus(BATCH_WINDOW).hasReached(it.getValue()))
+                        .map(it -> states.get(it.getKey()))
                         .toList();
         boolean allowed = inputs.mayAnnounce().getAsBoolean();
         if (allowed && !ready.isEmpty()) {
@@ -238,69 +241,76 @@ final class AnnouncementScheduler implements AutoCloseable {
         }
         for (AnnouncementState address : ready) {
             String key = key(address.resource());
-            show(key, address);
-            due.remove(key);
-            (allowed ? address.pause(inputs.refresh().get()) : Optional.of(RETRY_DELAY))
-                    .ifPresent(pause -> due.put(key, now.plus(pause)));
+            publishView(key, address);
+            dueTimes.remove(key);
+            (allowed ? address.nextDelay(inputs.refresh().get()) : Optional.of(RETRY_DELAY))
+                    .ifPresent(delay -> dueTimes.put(key, now.plus(delay)));
         }
-        due.values().stream().min(Comparator.naturalOrder()).ifPresent(this::plan);
+        dueTimes.values().stream().min(Comparator.naturalOrder()).ifPresent(this::scheduleRound);
     }
 
-    private void show(String key, AnnouncementState address) {
+    private void publishView(String key, AnnouncementState address) {
         views.put(key, address.view());
     }
 
     /**
      * Reorders the addresses and returns the new network state. It runs on the scheduler's thread,
-     * so that no address is modified after {@link #end} has run for it.
+     * so that no address is modified after {@link #stop} has run for it.
      */
-    private NetworkSnapshot putBehindOwn(
-            Netlink netlink, NetworkSnapshot before, Collection<AnnouncementState> some)
+    private NetworkSnapshot moveBehindHostAddresses(
+            Netlink netlink, NetworkSnapshot before, Collection<AnnouncementState> addresses)
             throws IOException {
         NetworkSnapshot network = before;
-        if (AddressOrder.needsReordering(network.addresses(), inputs.floats())) {
-            for (AnnouncementState address : some) {
-                network = putBehindOwn(netlink, network, address);
+        if (AddressOrder.needsReordering(network.addresses(), inputs.isVirtualIp())) {
+            for (AnnouncementState address : addresses) {
+                network = moveBehindHostAddresses(netlink, network, address);
             }
         }
         return network;
     }
 
-    private NetworkSnapshot putBehindOwn(
+    private NetworkSnapshot moveBehindHostAddresses(
             Netlink netlink, NetworkSnapshot network, AnnouncementState address)
             throws IOException {
         Optional<AddressChange> change =
-                AddressOrder.reorder(netlink, network, address.resource(), inputs.floats());
+                AddressOrder.reorder(netlink, network, address.resource(), inputs.isVirtualIp());
         if (change.isEmpty()) {
             return network;
         }
-        if (change.get() instanceof AddressChange.Refused(String why)) {
-            stillAhead(why);
+        if (change.get() instanceof AddressChange.Refused(String reason)) {
+            logReorderFailure(reason);
         }
         return NetworkSnapshot.read(netlink);
     }
 
-    private void stillAhead(String why) {
+    private void logReorderFailure(String reason) {
         inputs.log()
                 .write(
                         Notice.Level.WARN,
-                        "outgoing connections may use a virtual IP as their source: " + why);
+                        "outgoing connections may use a virtual IP as their source: " + reason);
     }
 
     /** Never throws, so that the next round is always scheduled. */
     private void announce(List<AnnouncementState> ready) {
         try (Netlink netlink = Netlink.open();
                 Announcer announcer = new Announcer()) {
-            NetworkSnapshot network = putBehindOwn(netlink, NetworkSnapshot.read(netlink), ready);
-            HostAddresses here = new HostAddresses(network.interfaces(), network.addresses());
+            NetworkSnapshot network =
+                    moveBehindHostAddresses(netlink, NetworkSnapshot.read(netlink), ready);
+            HostAddresses hostAddresses =
+                    new HostAddresses(network.interfaces(), network.addresses());
             List<Runnable> checks = new ArrayList<>();
             for (AnnouncementState address : ready) {
-                announce(announcer, address, network, here.occurrences(address.resource()), checks);
+                announce(
+                        announcer,
+                        address,
+                        network,
+                        hostAddresses.occurrences(address.resource()),
+                        checks);
             }
             // Announce all addresses before checking the first neighbour.
             checks.forEach(checkPool::execute);
         } catch (IOException | RuntimeException e) {
-            ready.forEach(address -> address.failed(why(e)));
+            ready.forEach(address -> address.recordFailure(describe(e)));
         }
     }
 
@@ -308,21 +318,21 @@ final class AnnouncementScheduler implements AutoCloseable {
             Announcer announcer,
             AnnouncementState address,
             NetworkSnapshot network,
-            List<InterfaceAddress> places,
+            List<InterfaceAddress> entries,
             List<Runnable> checks) {
-        if (places.isEmpty()) {
-            address.failed("the address is missing on this host; see \"ip addr\"");
+        if (entries.isEmpty()) {
+            address.recordFailure("the address is missing on this host; see \"ip addr\"");
         }
         try {
-            for (InterfaceAddress place : places) {
-                announce(announcer, address, network, place).ifPresent(checks::add);
+            for (InterfaceAddress entry : entries) {
+                announce(announcer, address, network, entry).ifPresent(checks::add);
             }
         } catch (RuntimeException e) {
-            address.failed(why(e));
+            address.recordFailure(describe(e));
         }
     }
 
-    private static String why(Exception e) {
+    private static String describe(Exception e) {
         return e.getMessage() == null ? e.toString() : e.getMessage();
     }
 
@@ -331,86 +341,92 @@ final class AnnouncementScheduler implements AutoCloseable {
             Announcer announcer,
             AnnouncementState address,
             NetworkSnapshot network,
-            InterfaceAddress place) {
-        Optional<InterfaceState> on = network.on(place);
-        if (on.isEmpty()) {
-            address.failed("its interface was removed");
-        } else if (!on.get().up()) {
-            address.failed("%s is set down (ip link set %1$s up)".formatted(on.get()));
-        } else if (place.duplicate()) {
-            String why = "the kernel detected a duplicate on " + on.get();
-            if (address.duplicate(why)) {
-                String line = "address " + address.resource() + " is not in use here: " + why;
+            InterfaceAddress entry) {
+        Optional<InterfaceState> iface = network.interfaceOf(entry);
+        if (iface.isEmpty()) {
+            address.recordFailure("its interface was removed");
+        } else if (!iface.get().up()) {
+            address.recordFailure("%s is set down (ip link set %1$s up)".formatted(iface.get()));
+        } else if (entry.isDuplicate()) {
+            String reason = "the kernel detected a duplicate on " + iface.get();
+            if (address.recordDuplicate(reason)) {
+                String line = "address " + address.resource() + " is not in use here: " + reason;
                 inputs.log().write(Notice.Level.WARN, line);
             }
-        } else if (place.tentative()) {
-            address.failed("duplicate address detection is still running on " + on.get());
-        } else if (announcer.announce(on.get(), place.address())
-                instanceof Outcome.Failed(String why)) {
-            address.failed(why);
+        } else if (entry.isTentative()) {
+            address.recordFailure("duplicate address detection is still running on " + iface.get());
+        } else if (announcer.announce(iface.get(), entry.address())
+                instanceof Outcome.Failed(String reason)) {
+            address.recordFailure(reason);
         } else {
-            boolean probeConflict = address.probesForConflict();
-            if (address.announced(inputs.clock().get(), on.get().name())) {
-                logAnnouncement(place.address(), on.get());
-                inputs.announced().accept(address.resource());
+            boolean probeConflict = address.shouldProbeForConflict();
+            if (address.recordAnnouncement(inputs.clock().get(), iface.get().name())) {
+                logAnnouncement(entry.address(), iface.get());
+                inputs.onAnnounced().accept(address.resource());
             }
-            Optional<Moment> asked = address.beginCheck();
-            if (asked.isPresent()) {
+            Optional<Moment> roundsStartedAt = address.beginCheck();
+            if (roundsStartedAt.isPresent()) {
                 Runnable check =
                         () ->
                                 checkNeighbours(
                                         address,
-                                        asked.get(),
+                                        roundsStartedAt.get(),
                                         network,
-                                        place,
-                                        on.get(),
+                                        entry,
+                                        iface.get(),
                                         probeConflict);
-                return Optional.of(() -> guarded(() -> answered(address, asked.get(), check)));
+                return Optional.of(
+                        () ->
+                                runGuarded(
+                                        () ->
+                                                runNeighbourCheck(
+                                                        address, roundsStartedAt.get(), check)));
             }
         }
         return Optional.empty();
     }
 
     /** Logs the first announcement only, as Heartbeat's scripts do. */
-    private void logAnnouncement(InetAddress address, InterfaceState on) {
+    private void logAnnouncement(InetAddress address, InterfaceState iface) {
         String by = address instanceof Inet4Address ? "gratuitous ARP" : "neighbour advertisement";
-        String line = "Sending %s: %s is on %s".formatted(by, AddressText.of(address), on);
+        String line = "Sending %s: %s is on %s".formatted(by, AddressText.of(address), iface);
         inputs.log().write(Notice.Level.INFO, line);
     }
 
     // ---- on a neighbour check thread ----
 
     /** Completes the check even if it throws, so that the next one can start. */
-    private void answered(AnnouncementState address, Moment asked, Runnable check) {
+    private void runNeighbourCheck(
+            AnnouncementState address, Moment roundsStartedAt, Runnable check) {
         try {
             check.run();
         } catch (RuntimeException e) {
             Moment now = inputs.clock().get();
-            later(() -> address.checked(asked, now, Map.of()));
+            execute(() -> address.recordCheckResults(roundsStartedAt, now, Map.of()));
             throw e;
         }
     }
 
     private void checkNeighbours(
             AnnouncementState address,
-            Moment asked,
+            Moment roundsStartedAt,
             NetworkSnapshot network,
-            InterfaceAddress place,
-            InterfaceState on,
+            InterfaceAddress entry,
+            InterfaceState iface,
             boolean probeConflict) {
         Map<InetAddress, NeighbourCheck.Answer> answers = new LinkedHashMap<>();
-        Collection<InetAddress> known =
-                network.isOnLoopback(place) ? List.of() : inputs.known().get();
-        withRoutes(network, place).neighbours(place, known).stream()
+        Collection<InetAddress> knownHosts =
+                network.isOnLoopback(entry) ? List.of() : inputs.knownHosts().get();
+        withRoutes(network, entry).neighbours(entry, knownHosts).stream()
                 .limit(NEIGHBOURS_MAX)
                 .forEach(
                         neighbour ->
                                 answers.put(
                                         neighbour,
                                         NeighbourCheck.verify(
-                                                on,
-                                                place.address(),
-                                                network.other(place, neighbour),
+                                                iface,
+                                                entry.address(),
+                                                network.otherSourceAddress(entry, neighbour),
                                                 neighbour,
                                                 NEIGHBOUR_TIMEOUT)));
         Moment now = inputs.clock().get();
@@ -418,29 +434,29 @@ final class AnnouncementScheduler implements AutoCloseable {
                 probeConflict
                         ? Optional.of(
                                 ConflictSearch.probeHeld(
-                                        network, on, place.address(), CONFLICT_TIMEOUT))
+                                        network, iface, entry.address(), CONFLICT_TIMEOUT))
                         : Optional.empty();
-        later(
+        execute(
                 () -> {
-                    address.checked(asked, now, answers);
-                    conflict.ifPresent(answer -> conflict(address, answer, on));
-                    if (all.get(key(address.resource())) == address) {
-                        show(key(address.resource()), address);
+                    address.recordCheckResults(roundsStartedAt, now, answers);
+                    conflict.ifPresent(answer -> recordConflict(address, answer, iface));
+                    if (states.get(key(address.resource())) == address) {
+                        publishView(key(address.resource()), address);
                     }
                 });
     }
 
     /** If the routes cannot be read, no gateway is checked. */
-    private static NetworkSnapshot withRoutes(NetworkSnapshot network, InterfaceAddress place) {
+    private static NetworkSnapshot withRoutes(NetworkSnapshot network, InterfaceAddress entry) {
         try (Netlink netlink = Netlink.open()) {
-            return network.withRoutes(netlink, List.of(place.address()));
+            return network.withRoutes(netlink, List.of(entry.address()));
         } catch (IOException _) {
             return network;
         }
     }
 
-    private void conflict(
-            AnnouncementState address, AddressProbe.Answer answer, InterfaceState on) {
+    private void recordConflict(
+            AnnouncementState address, AddressProbe.Answer answer, InterfaceState iface) {
         String mac =
                 switch (answer) {
                     case AddressProbe.Answer.Taken(var by) -> by.toString();
@@ -449,18 +465,18 @@ final class AnnouncementScheduler implements AutoCloseable {
                             AddressProbe.Answer.Failed _ ->
                             "";
                 };
-        if (address.conflict(mac)) {
+        if (address.recordConflict(mac)) {
             inputs.log()
                     .write(
                             Notice.Level.WARN,
                             "address conflict for %s: %s also answers for it on %s"
-                                    .formatted(address.resource(), mac, on));
+                                    .formatted(address.resource(), mac, iface));
         }
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
         checkPool.shutdownNow();
     }
 }

@@ -39,13 +39,14 @@ final class AnnouncementState {
     /**
      * The status of the address in {@code ha status}.
      *
-     * @param on the interface; empty while it is on none
+     * @param iface the interface; empty while it is on none
      * @param attention the status is a problem
      */
-    record View(String on, VipStatus state, String reason, boolean attention) {
+    record View(String iface, VipStatus state, String reason, boolean attention) {
         /** The status when lease renewal fails, which overrides any other. */
-        View notRenewed(String why) {
-            return new View(on, VipStatus.NOT_KEPT, "cannot renew the lease: " + why, true);
+        View withRenewalError(String renewalError) {
+            return new View(
+                    iface, VipStatus.NOT_KEPT, "cannot renew the lease: " + renewalError, true);
         }
 
         StatusDocument.Address row(
@@ -53,7 +54,7 @@ final class AnnouncementState {
             return new StatusDocument.Address(
                     address.toString(),
                     group.text(),
-                    on,
+                    iface,
                     OpenEnum.of(state),
                     reason,
                     attention,
@@ -63,13 +64,13 @@ final class AnnouncementState {
 
     private final AddressResource resource;
     private final Map<InetAddress, NeighbourCheck.Answer> answers = new LinkedHashMap<>();
-    private String on = "";
+    private String iface = "";
     private long count;
     private int round;
-    private Moment first = Moment.NEVER;
+    private Moment firstAnnouncedAt = Moment.NEVER;
     private Optional<Duration> confirmedAfter = Optional.empty();
     private String error = "";
-    private String conflict = "";
+    private String conflictingMac = "";
     private boolean duplicate;
     private boolean checking;
 
@@ -84,27 +85,27 @@ final class AnnouncementState {
     /** Restarts the initial rounds, as after a takeover. */
     void restart() {
         round = 0;
-        first = Moment.NEVER;
+        firstAnnouncedAt = Moment.NEVER;
         confirmedAfter = Optional.empty();
         answers.clear();
     }
 
     /** How long to wait for the next announcement; empty when there is none. */
-    Optional<Duration> pause(Optional<Duration> refresh) {
+    Optional<Duration> nextDelay(Optional<Duration> refresh) {
         return round < FIRST_ROUNDS.size() ? Optional.of(FIRST_ROUNDS.get(round)) : refresh;
     }
 
     /** Conflict probes start with the last initial round, so the old owner has time to stop. */
-    boolean probesForConflict() {
+    boolean shouldProbeForConflict() {
         return round >= FIRST_ROUNDS.size() - 1;
     }
 
     /** Records an announcement; returns whether it was the very first. */
-    boolean announced(Moment now, String interfaceName) {
-        if (first.equals(Moment.NEVER)) {
-            first = now;
+    boolean recordAnnouncement(Moment now, String interfaceName) {
+        if (firstAnnouncedAt.equals(Moment.NEVER)) {
+            firstAnnouncedAt = now;
         }
-        on = interfaceName;
+        iface = interfaceName;
         count++;
         round++;
         error = "";
@@ -113,18 +114,18 @@ final class AnnouncementState {
     }
 
     /** Records a round in which the address could not be announced. */
-    void failed(String why) {
+    void recordFailure(String reason) {
         round++;
-        error = why;
+        error = reason;
         duplicate = false;
     }
 
     /** Records that the kernel detected a duplicate; returns whether that is new. */
-    boolean duplicate(String why) {
-        boolean news = !duplicate;
-        failed(why);
+    boolean recordDuplicate(String reason) {
+        boolean isNew = !duplicate;
+        recordFailure(reason);
         duplicate = true;
-        return news;
+        return isNew;
     }
 
     /** Begins a neighbour check; returns empty while the previous one is running. */
@@ -133,16 +134,19 @@ final class AnnouncementState {
             return Optional.empty();
         }
         checking = true;
-        return Optional.of(first);
+        return Optional.of(firstAnnouncedAt);
     }
 
     /**
-     * @param asked the result of {@link #beginCheck}; a check from before a restart of the rounds
-     *     is discarded
+     * Records the results of a neighbour check.
+     *
+     * @param roundsStartedAt the result of {@link #beginCheck}; a check from before a restart of
+     *     the rounds is discarded
      */
-    void checked(Moment asked, Moment now, Map<InetAddress, NeighbourCheck.Answer> results) {
+    void recordCheckResults(
+            Moment roundsStartedAt, Moment now, Map<InetAddress, NeighbourCheck.Answer> results) {
         checking = false;
-        if (!asked.equals(first)) {
+        if (!roundsStartedAt.equals(firstAnnouncedAt)) {
             return;
         }
         answers.clear();
@@ -153,63 +157,67 @@ final class AnnouncementState {
         if (!confirmed) {
             confirmedAfter = Optional.empty();
         } else if (confirmedAfter.isEmpty()) {
-            confirmedAfter = Optional.of(now.since(first));
+            confirmedAfter = Optional.of(now.since(firstAnnouncedAt));
         }
     }
 
     /** Records the conflicting MAC address, empty for none; returns whether it is a new one. */
-    boolean conflict(String mac) {
-        boolean news = !mac.isEmpty() && !mac.equals(conflict);
-        conflict = mac;
-        return news;
+    boolean recordConflict(String mac) {
+        boolean isNew = !mac.isEmpty() && !mac.equals(conflictingMac);
+        conflictingMac = mac;
+        return isNew;
     }
 
     View view() {
         if (!error.isEmpty()) {
-            return of(duplicate ? VipStatus.CONFLICT : VipStatus.NOT_ANNOUNCED, error, true);
+            return viewOf(duplicate ? VipStatus.CONFLICT : VipStatus.NOT_ANNOUNCED, error, true);
         }
-        if (!conflict.isEmpty()) {
-            return of(VipStatus.CONFLICT, "%s also answers for it".formatted(conflict), true);
+        if (!conflictingMac.isEmpty()) {
+            return viewOf(
+                    VipStatus.CONFLICT, "%s also answers for it".formatted(conflictingMac), true);
         }
         String times = "announced %dx".formatted(count);
-        Optional<String> elsewhere = names(NeighbourCheck.Answer.Misdirected.class);
-        if (elsewhere.isPresent()) {
-            String what = "%s, not confirmed: %s sends to another host";
-            return of(VipStatus.NOT_CONFIRMED, what.formatted(times, elsewhere.get()), true);
+        Optional<String> misdirected =
+                neighboursWithAnswer(NeighbourCheck.Answer.Misdirected.class);
+        if (misdirected.isPresent()) {
+            String format = "%s, not confirmed: %s sends to another host";
+            return viewOf(
+                    VipStatus.NOT_CONFIRMED, format.formatted(times, misdirected.get()), true);
         }
-        Optional<String> confirmed = names(NeighbourCheck.Answer.Confirmed.class);
+        Optional<String> confirmed = neighboursWithAnswer(NeighbourCheck.Answer.Confirmed.class);
         if (confirmed.isPresent() && confirmedAfter.isPresent()) {
-            String what = "%s, confirmed by %s after %d ms";
+            String format = "%s, confirmed by %s after %d ms";
             long after = confirmedAfter.get().toMillis();
-            return of(VipStatus.CONFIRMED, what.formatted(times, confirmed.get(), after), false);
+            return viewOf(
+                    VipStatus.CONFIRMED, format.formatted(times, confirmed.get(), after), false);
         }
-        return unconfirmed(times);
+        return unconfirmedView(times);
     }
 
-    private View unconfirmed(String times) {
-        Optional<String> silent = names(NeighbourCheck.Answer.Silent.class);
+    private View unconfirmedView(String times) {
+        Optional<String> silent = neighboursWithAnswer(NeighbourCheck.Answer.Silent.class);
         if (silent.isPresent()) {
-            String what = "%s, not confirmed: %s does not answer";
-            return of(VipStatus.NOT_CONFIRMED, what.formatted(times, silent.get()), true);
+            String format = "%s, not confirmed: %s does not answer";
+            return viewOf(VipStatus.NOT_CONFIRMED, format.formatted(times, silent.get()), true);
         }
-        Optional<String> unproven = names(NeighbourCheck.Answer.Unproven.class);
+        Optional<String> unproven = neighboursWithAnswer(NeighbourCheck.Answer.Unproven.class);
         if (unproven.isPresent()) {
-            String what = "%s, not confirmed: %s does not answer pings";
-            return of(VipStatus.NOT_CONFIRMED, what.formatted(times, unproven.get()), false);
+            String format = "%s, not confirmed: %s does not answer pings";
+            return viewOf(VipStatus.NOT_CONFIRMED, format.formatted(times, unproven.get()), false);
         }
         for (NeighbourCheck.Answer answer : answers.values()) {
             if (answer instanceof NeighbourCheck.Answer.Failed(String reason)) {
-                return of(VipStatus.NOT_CONFIRMED, times + ", not confirmed: " + reason, true);
+                return viewOf(VipStatus.NOT_CONFIRMED, times + ", not confirmed: " + reason, true);
             }
         }
-        String why =
+        String suffix =
                 checking
                         ? ", checking the neighbours"
                         : ", not confirmed: no gateway, ping node or live peer in its subnet";
-        return of(VipStatus.ANNOUNCED, times + why, false);
+        return viewOf(VipStatus.ANNOUNCED, times + suffix, false);
     }
 
-    private Optional<String> names(Class<? extends NeighbourCheck.Answer> kind) {
+    private Optional<String> neighboursWithAnswer(Class<? extends NeighbourCheck.Answer> kind) {
         List<String> names =
                 answers.entrySet().stream()
                         .filter(answer -> kind.isInstance(answer.getValue()))
@@ -218,7 +226,7 @@ final class AnnouncementState {
         return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names));
     }
 
-    private View of(VipStatus state, String reason, boolean attention) {
-        return new View(on, state, reason, attention);
+    private View viewOf(VipStatus state, String reason, boolean attention) {
+        return new View(iface, state, reason, attention);
     }
 }

@@ -44,38 +44,41 @@ import java.util.function.Predicate;
  */
 public final class KernelLeases {
     /** If the kernel takes longer, the addresses keep their current lifetime. */
-    private static final Duration EXTEND_LIMIT = Duration.ofSeconds(2);
+    private static final Duration EXTEND_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long HUNDREDTH_NANOS = 10_000_000;
 
     private final DaemonContext context;
-    private final VipManager addresses;
+    private final VipManager vipManager;
     private final LeaseRenewer renewer;
-    private final Set<InetAddress> expected = new HashSet<>();
-    private Moment heartbeat = Moment.LONG_AGO;
-    private volatile Optional<AddressActions.Lease> current = Optional.empty();
+    private final Set<InetAddress> expectedAdditions = new HashSet<>();
+    private Moment lastHeartbeat = Moment.LONG_AGO;
+    private volatile Optional<AddressActions.Lease> currentLease = Optional.empty();
 
-    public KernelLeases(DaemonContext context, VipManager addresses) {
+    public KernelLeases(DaemonContext context, VipManager vipManager) {
         this.context = context;
-        this.addresses = addresses;
-        this.renewer = new LeaseRenewer(this::renewed, Netlink::open, context::enableRealtime);
+        this.vipManager = vipManager;
+        this.renewer = new LeaseRenewer(this::onRenewed, Netlink::open, context::enableRealtime);
     }
 
     /** Finds the addresses that the previous daemon left, before the first heartbeat. */
-    public List<AddressEvent> adopt(List<Group> left) {
-        Configuration files = context.configuration();
+    public List<AddressEvent> adopt(List<Group> leftoverGroups) {
+        Configuration configuration = context.configuration();
         AddressAdoption adoption =
-                AddressAdoption.of(
-                        left.stream()
-                                .flatMap(group -> addresses.of(group).stream())
+                AddressAdoption.adopt(
+                        leftoverGroups.stream()
+                                .flatMap(group -> vipManager.resolve(group).stream())
                                 .filter(this::supportsLease)
                                 .toList(),
-                        files.lease().seconds(files.timing()));
-        adoption.errors().forEach(complaint -> context.log(ERROR, complaint));
+                        configuration.lease().seconds(configuration.timing()));
+        adoption.errors().forEach(error -> context.log(ERROR, error));
         List<AddressEvent> events = new ArrayList<>();
-        for (Group group : left) {
+        for (Group group : leftoverGroups) {
             List<Vip> found =
-                    vips(addresses.of(group).stream().filter(adoption.found()::contains).toList());
+                    vips(
+                            vipManager.resolve(group).stream()
+                                    .filter(adoption.found()::contains)
+                                    .toList());
             events.add(new AddressEvent.Adopted(group.name(), found, adoption.leased()));
         }
         return events;
@@ -87,9 +90,9 @@ public final class KernelLeases {
                 && AddressResource.supportsVariables(script);
     }
 
-    public void heartbeatSent(Moment now, OptionalInt lease) {
-        heartbeat = now;
-        current =
+    public void onHeartbeatSent(Moment now, OptionalInt lease) {
+        lastHeartbeat = now;
+        currentLease =
                 lease.isEmpty()
                         ? Optional.empty()
                         : Optional.of(
@@ -99,14 +102,14 @@ public final class KernelLeases {
     }
 
     /** The lease that the last heartbeat covers; read on any thread when an address is added. */
-    public Optional<AddressActions.Lease> current() {
-        return current;
+    public Optional<AddressActions.Lease> currentLease() {
+        return currentLease;
     }
 
-    /** Adds {@link #current} to the environment of a script. */
-    public Map<String, String> with(Map<String, String> environment) {
+    /** Adds {@link #currentLease} to the environment of a script. */
+    public Map<String, String> withLeaseVariables(Map<String, String> environment) {
         Map<String, String> all = new TreeMap<>(environment);
-        current.ifPresent(
+        currentLease.ifPresent(
                 lease -> {
                     all.put("HA_ADDRESS_LEASE", "" + lease.seconds());
                     all.put("HA_ADDRESS_UNTIL", "" + lease.until().nanos() / HUNDREDTH_NANOS);
@@ -118,40 +121,41 @@ public final class KernelLeases {
         OptionalInt seconds = command.seconds();
         Lifetime lifetime =
                 seconds.isEmpty() ? Lifetime.FOREVER : Lifetime.ofSeconds(seconds.getAsInt());
-        List<AddressResource> all = new ArrayList<>(addresses.of(command.held()));
+        List<AddressResource> all = new ArrayList<>(vipManager.resolve(command.held()));
         Set<AddressResource> held = new HashSet<>(all);
-        all.addAll(addresses.of(command.adding()));
-        renewer.request(new LeaseRenewer.Request.Refresh(heartbeat, lifetime, all, held));
+        all.addAll(vipManager.resolve(command.adding()));
+        renewer.submit(new LeaseRenewer.Request.Refresh(lastHeartbeat, lifetime, all, held));
     }
 
     /** Called on the renewer's thread, which must not block on the event loop. */
-    private void renewed(LeaseRenewer.Result kept) {
+    private void onRenewed(LeaseRenewer.Result result) {
         Map<String, String> refused = new TreeMap<>();
-        kept.refused().forEach((address, why) -> refused.put(VipManager.vip(address).id(), why));
+        result.refused()
+                .forEach((address, reason) -> refused.put(VipManager.vip(address).id(), reason));
         AddressEvent event =
                 new AddressEvent.Renewed(
-                        kept.at(), vips(kept.kept()), vips(kept.missing()), refused);
+                        result.at(), vips(result.renewed()), vips(result.missing()), refused);
         context.loop()
-                .later(
+                .postAsync(
                         engine -> {
-                            kept.errors().forEach(complaint -> context.log(ERROR, complaint));
-                            engine.addressEvent(context.now(), event);
+                            result.errors().forEach(error -> context.log(ERROR, error));
+                            engine.onAddressEvent(context.now(), event);
                         });
     }
 
-    private static List<Vip> vips(Collection<AddressResource> some) {
-        return some.stream().map(VipManager::vip).toList();
+    private static List<Vip> vips(Collection<AddressResource> resources) {
+        return resources.stream().map(VipManager::vip).toList();
     }
 
     /** Extends the leases for a planned restart; blocks until the kernel has done so. */
     public void extend(AddressAction.Extend command) {
         CompletableFuture<LeaseRenewer.Result> done = new CompletableFuture<>();
-        renewer.request(
+        renewer.submit(
                 new LeaseRenewer.Request.Extend(
-                        command.until(), addresses.of(command.vips()), done));
+                        command.until(), vipManager.resolve(command.vips()), done));
         try {
-            LeaseRenewer.Result kept = done.get(EXTEND_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-            kept.errors().forEach(complaint -> context.log(WARN, complaint));
+            LeaseRenewer.Result result = done.get(EXTEND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            result.errors().forEach(error -> context.log(WARN, error));
         } catch (ExecutionException | TimeoutException e) {
             context.log(
                     WARN,
@@ -162,13 +166,16 @@ public final class KernelLeases {
     }
 
     public void drop(AddressAction.Drop command) {
-        renewer.request(new LeaseRenewer.Request.Drop(addresses.of(command.vips())));
+        renewer.submit(new LeaseRenewer.Request.Drop(vipManager.resolve(command.vips())));
     }
 
     /** The kernel has removed an address from that interface. */
-    public void removed(
-            Engine engine, InterfaceAddress gone, String from, List<InterfaceState> interfaces) {
-        reportRemoved(engine, from, it -> matches(it, gone, interfaces));
+    public void onAddressRemoved(
+            Engine engine,
+            InterfaceAddress gone,
+            String interfaceName,
+            List<InterfaceState> interfaces) {
+        reportRemoved(engine, interfaceName, it -> matches(it, gone, interfaces));
     }
 
     /** The kernel has exactly these addresses; notifications may have been lost. */
@@ -177,27 +184,34 @@ public final class KernelLeases {
         reportRemoved(engine, "its interface", it -> it.occurrences(interfaces, all).isEmpty());
     }
 
-    private void reportRemoved(Engine engine, String from, Predicate<AddressResource> gone) {
+    private void reportRemoved(
+            Engine engine, String interfaceName, Predicate<AddressResource> gone) {
         List<Vip> vips =
                 engine.managedAddresses().stream()
-                        .filter(it -> gone.test(addresses.of(it)))
+                        .filter(it -> gone.test(vipManager.resolve(it)))
                         .toList();
-        engine.addressEvent(context.now(), new AddressEvent.Removed(vips, from));
+        engine.onAddressEvent(context.now(), new AddressEvent.Removed(vips, interfaceName));
     }
 
-    /** The kernel's notification may arrive after the address has been stopped again. */
+    /**
+     * Records that this daemon adds the address, so that it is not attributed to another program.
+     * The kernel's notification may arrive after the address has been stopped again.
+     */
     public void expectAdded(AddressResource address) {
-        expected.add(address.address());
+        expectedAdditions.add(address.address());
     }
 
     /** Warns if another program has added one of the cluster's addresses. */
-    public void added(
-            Engine engine, InterfaceAddress address, String to, List<InterfaceState> interfaces) {
-        if (expected.remove(address.address())) {
+    public void onAddressAdded(
+            Engine engine,
+            InterfaceAddress address,
+            String interfaceName,
+            List<InterfaceState> interfaces) {
+        if (expectedAdditions.remove(address.address())) {
             return;
         }
         boolean foreign = false;
-        for (AddressResource it : addresses.configured(address.address())) {
+        for (AddressResource it : vipManager.resourcesWithAddress(address.address())) {
             if (engine.addressStatus(VipManager.vip(it))
                     .filter(AddressStatus::managed)
                     .isPresent()) {
@@ -210,7 +224,7 @@ public final class KernelLeases {
                     WARN,
                     ("Address %s was added to %s, but not by this cluster; if unintended, run:"
                                     + " ip addr del %s dev %s")
-                            .formatted(address, to, address, to));
+                            .formatted(address, interfaceName, address, interfaceName));
         }
     }
 

@@ -59,9 +59,9 @@ public final class KnownInterfaces {
      * was set down. An address that names no interface is safe, since a down interface has no
      * routes.
      */
-    public Optional<String> setDown(AddressResource address) {
+    public Optional<String> adminDownReason(AddressResource address) {
         return address.interfaceName()
-                .flatMap(name -> InterfaceState.named(name, states.values()))
+                .flatMap(name -> InterfaceState.findByName(name, states.values()))
                 .map(state -> state.ipInterface(states.values()))
                 .filter(state -> !state.up() && wasUp(state))
                 .map("%s was set down (ip link set %1$s up)"::formatted);

@@ -42,13 +42,13 @@ public final class LeaseRenewer {
         /**
          * Renews the leases, counted from the given heartbeat.
          *
-         * @param there the addresses that are known to have been added
+         * @param added the addresses that are known to have been added
          */
         record Refresh(
                 Moment heartbeat,
                 Lifetime lifetime,
                 List<AddressResource> addresses,
-                Set<AddressResource> there)
+                Set<AddressResource> added)
                 implements Request {}
 
         /**
@@ -66,23 +66,24 @@ public final class LeaseRenewer {
     /**
      * The result of a renewal.
      *
-     * @param kept the renewed addresses
+     * @param renewed the renewed addresses
      * @param missing addresses that had been added and have disappeared
      * @param refused addresses that will expire, each with the kernel's error
      * @param errors errors to log
      */
     record Result(
             Moment at,
-            Set<AddressResource> kept,
+            Set<AddressResource> renewed,
             Set<AddressResource> missing,
             Map<AddressResource, String> refused,
             List<String> errors) {}
 
     private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(REQUESTS_MAX);
-    private final Map<AddressResource, List<InterfaceAddress>> places = new LinkedHashMap<>();
+    private final Map<AddressResource, List<InterfaceAddress>> locatedEntries =
+            new LinkedHashMap<>();
     private final Set<Integer> promoted = new HashSet<>();
     private final Consumer<Result> listener;
-    private final Kernel kernel;
+    private final NetlinkOpener netlinkOpener;
     private final Runnable onStart;
     private Optional<Netlink> socket = Optional.empty();
     private Optional<Thread> thread = Optional.empty();
@@ -91,7 +92,7 @@ public final class LeaseRenewer {
     private Optional<Moment> validUntil = Optional.empty();
 
     /** Opens a netlink socket. */
-    public interface Kernel {
+    public interface NetlinkOpener {
         Netlink open() throws IOException;
     }
 
@@ -101,14 +102,14 @@ public final class LeaseRenewer {
      * @param listener receives the results on the renewer's thread
      * @param onStart runs first on that thread
      */
-    LeaseRenewer(Consumer<Result> listener, Kernel kernel, Runnable onStart) {
+    LeaseRenewer(Consumer<Result> listener, NetlinkOpener netlinkOpener, Runnable onStart) {
         this.listener = listener;
-        this.kernel = kernel;
+        this.netlinkOpener = netlinkOpener;
         this.onStart = onStart;
     }
 
     /** Queues a request without blocking. */
-    void request(Request request) {
+    void submit(Request request) {
         if (thread.isEmpty()) {
             Thread started =
                     Thread.ofPlatform().name("address lease").daemon().unstarted(this::run);
@@ -142,63 +143,64 @@ public final class LeaseRenewer {
     private void execute(Request request) {
         try {
             if (socket.isEmpty()) {
-                socket = Optional.of(kernel.open());
+                socket = Optional.of(netlinkOpener.open());
             }
             execute(socket.get(), request);
         } catch (IOException | RuntimeException | AssertionError e) {
             socket.ifPresent(Netlink::close);
             socket = Optional.empty();
-            places.clear();
-            failed(request, e.getMessage() == null ? e.toString() : e.getMessage());
+            locatedEntries.clear();
+            reportFailure(request, e.getMessage() == null ? e.toString() : e.getMessage());
         }
     }
 
     private void execute(Netlink netlink, Request request) {
         switch (request) {
             case Request.Refresh refresh -> listener.accept(refresh(netlink, refresh));
-            case Request.Extend leave -> leave.done().complete(leave(netlink, leave));
+            case Request.Extend extend -> extend.done().complete(extend(netlink, extend));
             case Request.Drop(List<AddressResource> addresses) -> drop(netlink, addresses);
         }
     }
 
-    private void failed(Request request, String why) {
+    private void reportFailure(Request request, String reason) {
         Map<AddressResource, String> refused = new LinkedHashMap<>();
-        request.addresses().forEach(address -> refused.put(address, why));
-        List<String> errors = List.of("cannot renew the leases of virtual IPs: " + why);
-        Result kept = new Result(BootClock.now(), Set.of(), Set.of(), refused, errors);
+        request.addresses().forEach(address -> refused.put(address, reason));
+        List<String> errors = List.of("cannot renew the leases of virtual IPs: " + reason);
+        Result result = new Result(BootClock.now(), Set.of(), Set.of(), refused, errors);
         switch (request) {
-            case Request.Extend leave -> leave.done().complete(kept);
-            case Request.Refresh _, Request.Drop _ -> listener.accept(kept);
+            case Request.Extend extend -> extend.done().complete(result);
+            case Request.Refresh _, Request.Drop _ -> listener.accept(result);
         }
     }
 
     private Result refresh(Netlink netlink, Request.Refresh request) {
         Moment begin = BootClock.now();
-        if (lifetime(request, begin).isEmpty() || lastsLonger(request, begin)) {
-            return new Result(begin, Set.of(), Set.of(), Map.of(), overdue(request, begin));
+        if (lifetime(request, begin).isEmpty() || outlastsLateRenewal(request, begin)) {
+            return new Result(
+                    begin, Set.of(), Set.of(), Map.of(), takeOverdueErrors(request, begin));
         }
-        boolean ends = !request.lifetime().forever();
-        Result kept =
+        boolean finite = !request.lifetime().isForever();
+        Result result =
                 refresh(
                         netlink,
                         request.addresses(),
-                        request.there(),
-                        ends,
+                        request.added(),
+                        finite,
                         () -> lifetime(request, BootClock.now()));
         validUntil =
                 lifetime(request, BootClock.now())
-                        .filter(_ -> ends && kept.errors().isEmpty())
+                        .filter(_ -> finite && result.errors().isEmpty())
                         .map(given -> begin.plus(Duration.ofSeconds(given.validSeconds())));
-        if (!ends) {
+        if (!finite) {
             // Locate the addresses again if they get a finite lifetime later.
-            places.clear();
+            locatedEntries.clear();
         }
-        return kept;
+        return result;
     }
 
     /** Reports a late renewal only if an address may have expired; the next heartbeat retries. */
-    private List<String> overdue(Request.Refresh request, Moment now) {
-        if (validUntil.filter(now::reached).isEmpty()) {
+    private List<String> takeOverdueErrors(Request.Refresh request, Moment now) {
+        if (validUntil.filter(now::hasReached).isEmpty()) {
             return List.of();
         }
         validUntil = Optional.empty();
@@ -210,136 +212,142 @@ public final class LeaseRenewer {
     }
 
     /** Whether the addresses already outlast what this late renewal would give them. */
-    private boolean lastsLonger(Request.Refresh request, Moment now) {
+    private boolean outlastsLateRenewal(Request.Refresh request, Moment now) {
         Moment next =
                 lifetime(request, now)
                         .map(given -> now.plus(Duration.ofSeconds(given.validSeconds())))
                         .orElse(now);
-        return late(request, now)
-                && places.keySet().containsAll(request.addresses())
-                && validUntil.filter(until -> until.reached(next)).isPresent();
+        return isLate(request, now)
+                && locatedEntries.keySet().containsAll(request.addresses())
+                && validUntil.filter(until -> until.hasReached(next)).isPresent();
     }
 
     /** The full lease, or its remainder if the renewal runs late after its heartbeat. */
     private static Optional<Lifetime> lifetime(Request.Refresh request, Moment now) {
-        Lifetime whole = request.lifetime();
-        if (whole.forever() || !late(request, now)) {
-            return Optional.of(whole);
+        Lifetime fullLifetime = request.lifetime();
+        if (fullLifetime.isForever() || !isLate(request, now)) {
+            return Optional.of(fullLifetime);
         }
         Duration allowed =
-                Duration.ofSeconds(whole.validSeconds()).plus(AddressLease.RENEWAL_DELAY_MAX);
-        return Lifetime.until(allowed.minus(now.since(request.heartbeat())));
+                Duration.ofSeconds(fullLifetime.validSeconds())
+                        .plus(AddressLease.RENEWAL_DELAY_MAX);
+        return Lifetime.ofRemaining(allowed.minus(now.since(request.heartbeat())));
     }
 
-    private static boolean late(Request.Refresh request, Moment now) {
+    private static boolean isLate(Request.Refresh request, Moment now) {
         return now.since(request.heartbeat()).compareTo(AddressLease.RENEWAL_DELAY_MAX) > 0;
     }
 
-    private Result leave(Netlink netlink, Request.Extend request) {
-        Result kept =
+    private Result extend(Netlink netlink, Request.Extend request) {
+        Result result =
                 refresh(
                         netlink,
                         request.addresses(),
                         Set.of(),
                         true,
-                        () -> Lifetime.until(left(request.until())));
-        if (kept.errors().isEmpty() && !kept.kept().containsAll(places.keySet())) {
+                        () -> Lifetime.ofRemaining(timeUntil(request.until())));
+        if (result.errors().isEmpty() && !result.renewed().containsAll(locatedEntries.keySet())) {
             String late = "no time was left to extend the leases for the next daemon";
-            return new Result(kept.at(), kept.kept(), kept.missing(), Map.of(), List.of(late));
+            return new Result(
+                    result.at(), result.renewed(), result.missing(), Map.of(), List.of(late));
         }
-        return kept;
+        return result;
     }
 
-    private static Duration left(Moment until) {
+    private static Duration timeUntil(Moment until) {
         Moment now = BootClock.now();
-        return now.reached(until) ? Duration.ZERO : until.since(now);
+        return now.hasReached(until) ? Duration.ZERO : until.since(now);
     }
 
     /**
-     * @param there addresses known to have been added, and so missing if they are not found
-     * @param ends the lifetime is finite
+     * Renews the addresses, with a second attempt if any is missing.
+     *
+     * @param added addresses known to have been added, and so missing if they are not found
+     * @param finite whether the lifetime is finite
      * @param lifetime evaluated for each address, because this thread may stall in between
      */
     private Result refresh(
             Netlink netlink,
             List<AddressResource> addresses,
-            Set<AddressResource> there,
-            boolean ends,
+            Set<AddressResource> added,
+            boolean finite,
             Supplier<Optional<Lifetime>> lifetime) {
-        Result first = refreshLocated(netlink, addresses, there, ends, lifetime);
+        Result first = refreshLocated(netlink, addresses, added, finite, lifetime);
         // A missing address may have been restored on another interface, so locate it again.
         return first.missing().isEmpty()
                 ? first
-                : refreshLocated(netlink, addresses, there, ends, lifetime);
+                : refreshLocated(netlink, addresses, added, finite, lifetime);
     }
 
     private Result refreshLocated(
             Netlink netlink,
             List<AddressResource> addresses,
-            Set<AddressResource> there,
-            boolean ends,
+            Set<AddressResource> added,
+            boolean finite,
             Supplier<Optional<Lifetime>> lifetime) {
         List<String> errors = new ArrayList<>();
-        places.keySet().retainAll(new HashSet<>(addresses));
-        Optional<String> lookupError = locate(netlink, addresses, ends);
+        locatedEntries.keySet().retainAll(new HashSet<>(addresses));
+        Optional<String> lookupError = locate(netlink, addresses, finite);
         lookupError.ifPresent(errors::add);
-        Set<AddressResource> kept = new HashSet<>();
-        Set<AddressResource> missing = new HashSet<>(lookupError.isEmpty() ? there : Set.of());
-        missing.removeAll(places.keySet());
+        Set<AddressResource> renewed = new HashSet<>();
+        Set<AddressResource> missing = new HashSet<>(lookupError.isEmpty() ? added : Set.of());
+        missing.removeAll(locatedEntries.keySet());
         Map<AddressResource, String> refused = new LinkedHashMap<>();
         for (AddressResource address : addresses) {
-            for (InterfaceAddress place : places.getOrDefault(address, List.of())) {
+            for (InterfaceAddress entry : locatedEntries.getOrDefault(address, List.of())) {
                 Optional<Lifetime> next = lifetime.get();
                 if (next.isEmpty()) {
                     // The rest keep their lifetime; the next request renews them or reports the
                     // delay.
-                    return new Result(BootClock.now(), kept, missing, refused, errors);
+                    return new Result(BootClock.now(), renewed, missing, refused, errors);
                 }
-                switch (netlink.refresh(place.withLifetime(next.get()))) {
-                    case AddressChange.Made _, AddressChange.AlreadyThere _ -> kept.add(address);
+                switch (netlink.refresh(entry.withLifetime(next.get()))) {
+                    case AddressChange.Made _, AddressChange.AlreadyThere _ -> renewed.add(address);
                     case AddressChange.NotThere _ -> missing.add(address);
                     case AddressChange.Refused(String reason) -> refused.put(address, reason);
                 }
             }
         }
-        missing.removeAll(kept);
-        places.keySet().removeAll(missing);
+        missing.removeAll(renewed);
+        locatedEntries.keySet().removeAll(missing);
         errors.addAll(refused.values());
-        return new Result(BootClock.now(), kept, missing, refused, errors);
+        return new Result(BootClock.now(), renewed, missing, refused, errors);
     }
 
     /** Locates the addresses whose interface is not known yet; returns the error, if any. */
     private Optional<String> locate(
-            Netlink netlink, List<AddressResource> addresses, boolean ends) {
-        if (places.keySet().containsAll(addresses)) {
+            Netlink netlink, List<AddressResource> addresses, boolean finite) {
+        if (locatedEntries.keySet().containsAll(addresses)) {
             return Optional.empty();
         }
         if (netlink.interfaces()
                         instanceof NetlinkAnswer.Success<List<InterfaceState>>(var interfaces)
                 && netlink.addresses()
                         instanceof NetlinkAnswer.Success<List<InterfaceAddress>>(var all)) {
-            HostAddresses here = new HostAddresses(interfaces, all);
+            HostAddresses hostAddresses = new HostAddresses(interfaces, all);
             for (AddressResource address : addresses) {
-                List<InterfaceAddress> found = here.occurrences(address);
-                if (!found.isEmpty() && !places.containsKey(address)) {
-                    places.put(address, ends ? apart(netlink, found) : found);
+                List<InterfaceAddress> found = hostAddresses.occurrences(address);
+                if (!found.isEmpty() && !locatedEntries.containsKey(address)) {
+                    locatedEntries.put(
+                            address, finite ? detachPrefixRoutes(netlink, found) : found);
                 }
             }
-            places.values().forEach(found -> promoteSecondaries(netlink, found));
+            locatedEntries.values().forEach(found -> promoteSecondaries(netlink, found));
             return Optional.empty();
         }
         return Optional.of("cannot list the addresses through netlink");
     }
 
-    private static List<InterfaceAddress> apart(Netlink netlink, List<InterfaceAddress> found) {
+    private static List<InterfaceAddress> detachPrefixRoutes(
+            Netlink netlink, List<InterfaceAddress> found) {
         return found.stream().map(netlink::detachPrefixRoute).toList();
     }
 
     /** Enables promote_secondaries, or an expiring address would remove others of its subnet. */
     private void promoteSecondaries(Netlink netlink, List<InterfaceAddress> found) {
-        for (InterfaceAddress place : found) {
-            if (place.ipv4() && promoted.add(place.index())) {
-                netlink.promoteSecondaries(place.index());
+        for (InterfaceAddress entry : found) {
+            if (entry.isIpv4() && promoted.add(entry.index())) {
+                netlink.promoteSecondaries(entry.index());
             }
         }
     }
@@ -347,8 +355,8 @@ public final class LeaseRenewer {
     private void drop(Netlink netlink, List<AddressResource> addresses) {
         locate(netlink, addresses, false);
         for (AddressResource address : addresses) {
-            places.getOrDefault(address, List.of()).forEach(netlink::delete);
+            locatedEntries.getOrDefault(address, List.of()).forEach(netlink::delete);
         }
-        places.clear();
+        locatedEntries.clear();
     }
 }

@@ -23,11 +23,11 @@ import java.util.List;
  */
 public final class StrandedAddresses {
     private final DaemonContext context;
-    private final VipManager vips;
+    private final VipManager vipManager;
 
-    public StrandedAddresses(DaemonContext context, VipManager vips) {
+    public StrandedAddresses(DaemonContext context, VipManager vipManager) {
         this.context = context;
-        this.vips = vips;
+        this.vipManager = vipManager;
     }
 
     /**
@@ -36,7 +36,7 @@ public final class StrandedAddresses {
      * @param before the interfaces before the change
      */
     public void remove(List<Vip> managed, List<InterfaceState> before) {
-        List<AddressResource> addresses = vips.of(managed);
+        List<AddressResource> addresses = vipManager.resolve(managed);
         if (!addresses.isEmpty()) {
             Thread.ofPlatform()
                     .daemon()
@@ -50,10 +50,12 @@ public final class StrandedAddresses {
             NetworkSnapshot network = NetworkSnapshot.read(netlink);
             for (AddressResource address : addresses) {
                 List<InterfaceAddress> current = network.occurrences(address);
-                for (InterfaceAddress place : address.occurrences(before, network.addresses())) {
-                    if (!current.contains(place)
-                            || network.on(place).filter(InterfaceState::isPort).isPresent()) {
-                        delete(netlink, place);
+                for (InterfaceAddress entry : address.occurrences(before, network.addresses())) {
+                    if (!current.contains(entry)
+                            || network.interfaceOf(entry)
+                                    .filter(InterfaceState::isPort)
+                                    .isPresent()) {
+                        delete(netlink, entry);
                     }
                 }
                 // The kernel's notification from a former master matches no resource.
@@ -61,7 +63,7 @@ public final class StrandedAddresses {
                     var event =
                             new AddressEvent.Removed(
                                     List.of(VipManager.vip(address)), "its former bridge or bond");
-                    context.loop().post(engine -> engine.addressEvent(context.now(), event));
+                    context.loop().post(engine -> engine.onAddressEvent(context.now(), event));
                 }
             }
         } catch (IOException e) {
@@ -69,16 +71,16 @@ public final class StrandedAddresses {
         }
     }
 
-    private void delete(Netlink netlink, InterfaceAddress place) {
-        if (place.ipv4()) {
-            netlink.promoteSecondaries(place.index());
+    private void delete(Netlink netlink, InterfaceAddress entry) {
+        if (entry.isIpv4()) {
+            netlink.promoteSecondaries(entry.index());
         }
-        switch (netlink.delete(place)) {
+        switch (netlink.delete(entry)) {
             case AddressChange.Made _ ->
                     context.log(
                             WARN,
                             "Moving %s: its interface joined or left a bridge or bond"
-                                    .formatted(place));
+                                    .formatted(entry));
             case AddressChange.Refused(String reason) -> context.log(ERROR, reason);
             case AddressChange.NotThere _, AddressChange.AlreadyThere _ -> {}
         }
@@ -86,7 +88,7 @@ public final class StrandedAddresses {
 
     private static boolean hadMaster(AddressResource address, List<InterfaceState> before) {
         return address.interfaceName()
-                .flatMap(name -> InterfaceState.named(name, before))
+                .flatMap(name -> InterfaceState.findByName(name, before))
                 .filter(InterfaceState::isPort)
                 .isPresent();
     }

@@ -62,10 +62,11 @@ public final class VipManager implements AutoCloseable {
     private final DaemonContext context;
     private final AddressProber prober;
     private final AnnouncementScheduler announcements;
-    private final boolean announces;
+    private final boolean canAnnounce;
     private final AtomicBoolean macRefreshPending = new AtomicBoolean();
-    private final Map<String, Optional<AddressResource>> read = new ConcurrentHashMap<>();
-    private final Set<InetAddress> added = new HashSet<>();
+    private final Map<String, Optional<AddressResource>> parsedResources =
+            new ConcurrentHashMap<>();
+    private final Set<InetAddress> pendingAdditions = new HashSet<>();
     private Moment nextScriptCheck = Moment.LONG_AGO;
     private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
     private volatile Moment lastHeartbeat = Moment.NEVER;
@@ -87,27 +88,27 @@ public final class VipManager implements AutoCloseable {
                 new AnnouncementScheduler(
                         new AnnouncementScheduler.Inputs(
                                 context::now,
-                                this::believedAlive,
+                                this::hasRecentHeartbeat,
                                 () -> configuration.addressRules().announceRefresh(),
-                                this::known,
+                                this::knownHosts,
                                 context::isVirtualIp,
                                 address -> announced.accept(address.resource()),
                                 context::log));
-        this.announces = Announcer.allowed() instanceof Outcome.Done;
+        this.canAnnounce = Announcer.checkPermission() instanceof Outcome.Done;
     }
 
     /** Whether this process may send announcements itself. */
-    public boolean announces() {
-        return announces;
+    public boolean canAnnounce() {
+        return canAnnounce;
     }
 
     /** Applies the configuration, at startup and after a reload. */
-    public void changed() {
+    public void onConfigurationChanged() {
         configuration = context.configuration();
-        read.clear();
+        parsedResources.clear();
         configured =
                 context.options().manageResources()
-                        ? configuration.groups().stream().flatMap(g -> of(g).stream()).toList()
+                        ? configuration.groups().stream().flatMap(g -> resolve(g).stream()).toList()
                         : List.of();
         nextScriptCheck = Moment.LONG_AGO;
         refreshMacs();
@@ -118,10 +119,10 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** Rereads the MAC addresses after a delay; calls during the delay are coalesced. */
-    private void refreshMacs(Duration pause) {
+    private void refreshMacs(Duration delay) {
         if (!configured.isEmpty() && macRefreshPending.compareAndSet(false, true)) {
             CompletableFuture.delayedExecutor(
-                            pause.toNanos(), TimeUnit.NANOSECONDS, prober.threads())
+                            delay.toNanos(), TimeUnit.NANOSECONDS, prober.executor())
                     .execute(
                             () -> {
                                 macRefreshPending.set(false);
@@ -141,14 +142,14 @@ public final class VipManager implements AutoCloseable {
                 refreshMacs();
                 announcements.restart(_ -> true);
             }
-            case NetworkEvent.AddressAdded(var one) -> {
-                if (added.isEmpty()) {
-                    context.loop().later(_ -> handleAdded());
+            case NetworkEvent.AddressAdded(var entry) -> {
+                if (pendingAdditions.isEmpty()) {
+                    context.loop().postAsync(_ -> handleAdded());
                 }
-                added.add(one.address());
+                pendingAdditions.add(entry.address());
             }
             case NetworkEvent.AddressChanged(var before, var after) -> {
-                if (before.usable() != after.usable()) {
+                if (before.isUsable() != after.isUsable()) {
                     announcements.restart(a -> a.address().equals(after.address()));
                 }
             }
@@ -161,31 +162,31 @@ public final class VipManager implements AutoCloseable {
 
     /** Handles added addresses in one batch, since a takeover adds hundreds. */
     private void handleAdded() {
-        Set<InetAddress> all = Set.copyOf(added);
-        added.clear();
+        Set<InetAddress> all = Set.copyOf(pendingAdditions);
+        pendingAdditions.clear();
         refreshMacs(ADD_BATCH_DELAY);
         announcements.restart(a -> all.contains(a.address()));
         if (all.stream().anyMatch(it -> it instanceof Inet4Address && !context.isVirtualIp(it))) {
-            announcements.putBehindOwn();
+            announcements.moveBehindHostAddresses();
         }
     }
 
     /** The addresses among the resources of a group. */
-    List<AddressResource> of(Group group) {
-        return group.resources().stream().flatMap(r -> of(r).stream()).toList();
+    List<AddressResource> resolve(Group group) {
+        return group.resources().stream().flatMap(r -> resolve(r).stream()).toList();
     }
 
     /** Parses a resource as an address; cached, because each start queries all resources. */
-    public Optional<AddressResource> of(Resource resource) {
-        return read.computeIfAbsent(resource.text(), _ -> AddressResource.of(resource));
+    public Optional<AddressResource> resolve(Resource resource) {
+        return parsedResources.computeIfAbsent(resource.text(), _ -> AddressResource.of(resource));
     }
 
-    public AddressResource of(Vip vip) {
-        return of(vip.resource()).orElseThrow();
+    public AddressResource resolve(Vip vip) {
+        return resolve(vip.resource()).orElseThrow();
     }
 
-    List<AddressResource> of(List<Vip> vips) {
-        return vips.stream().map(this::of).toList();
+    List<AddressResource> resolve(List<Vip> vips) {
+        return vips.stream().map(this::resolve).toList();
     }
 
     public static Vip vip(AddressResource address) {
@@ -193,19 +194,19 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** Whether an address in haresources names this interface. */
-    public boolean names(InterfaceState state) {
+    public boolean isConfiguredInterface(InterfaceState state) {
         return configured.stream()
                 .flatMap(it -> it.interfaceName().stream())
-                .anyMatch(state::isCalled);
+                .anyMatch(state::hasName);
     }
 
     /** The resources of haresources that name this IP address. */
-    List<AddressResource> configured(InetAddress address) {
+    List<AddressResource> resourcesWithAddress(InetAddress address) {
         return configured.stream().filter(it -> it.address().equals(address)).toList();
     }
 
     /** Reads source addresses of heartbeats; skips one whose scope has ceased to exist. */
-    public static List<InetAddress> parse(List<String> sources) {
+    public static List<InetAddress> parseSources(List<String> sources) {
         List<InetAddress> parsed = new ArrayList<>();
         for (String source : sources) {
             try {
@@ -218,35 +219,35 @@ public final class VipManager implements AutoCloseable {
     }
 
     public void probe(AddressAction.Probe probe) {
-        prober.probe(probe, of(probe.vips()));
+        prober.probe(probe, resolve(probe.vips()));
     }
 
     /**
      * The script environment, which disables the script's announcements if the daemon sends them.
      */
     public Map<String, String> environment(
-            Optional<AddressResource> address, Map<String, String> usual) {
-        if (!announces || address.isEmpty()) {
-            return usual;
+            Optional<AddressResource> address, Map<String, String> baseEnvironment) {
+        if (!canAnnounce || address.isEmpty()) {
+            return baseEnvironment;
         }
-        Map<String, String> more = new TreeMap<>(usual);
-        more.put(AddressResource.VARIABLES + "ANNOUNCE", "no");
-        return more;
+        Map<String, String> environment = new TreeMap<>(baseEnvironment);
+        environment.put(AddressResource.VARIABLE_PREFIX + "ANNOUNCE", "no");
+        return environment;
     }
 
     /**
      * A script has added the address.
      *
-     * @param then gets why the kernel does not use it, or nothing
+     * @param callback gets why the kernel does not use it, or nothing
      */
-    public void addedByScript(
-            AddressResource address, boolean force, Consumer<Optional<String>> then) {
+    public void onAddedByScript(
+            AddressResource address, boolean force, Consumer<Optional<String>> callback) {
         Consumer<Optional<String>> announce =
                 refusal -> {
                     if (refusal.isEmpty()) {
-                        added(List.of(address));
+                        startAnnouncing(List.of(address));
                     }
-                    then.accept(refusal);
+                    callback.accept(refusal);
                 };
         if (address.address() instanceof Inet4Address) {
             announce.accept(Optional.empty());
@@ -256,35 +257,37 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** Starts announcing the addresses; thread-safe. */
-    public void added(List<AddressResource> some) {
-        if (announces && !some.isEmpty()) {
-            announcements.begin(some);
+    public void startAnnouncing(List<AddressResource> addresses) {
+        if (canAnnounce && !addresses.isEmpty()) {
+            announcements.start(addresses);
         }
     }
 
     /** Stops announcing the addresses, then runs the callback on the event loop's thread. */
-    public void stopping(List<Resource> resources, Runnable then) {
-        List<AddressResource> addresses = resources.stream().flatMap(r -> of(r).stream()).toList();
-        announcements.end(addresses, () -> context.loop().post(_ -> then.run()));
+    public void stopAnnouncing(List<Resource> resources, Runnable callback) {
+        List<AddressResource> addresses =
+                resources.stream().flatMap(r -> resolve(r).stream()).toList();
+        announcements.stop(addresses, () -> context.loop().post(_ -> callback.run()));
     }
 
     public void announce(AddressAction.Announce command) {
-        if (announces) {
-            List<AddressResource> all = new ArrayList<>(of(command.active()));
-            added(List.copyOf(all));
-            all.addAll(of(command.unchanged()));
-            announcements.keep(all);
+        if (canAnnounce) {
+            List<AddressResource> all = new ArrayList<>(resolve(command.active()));
+            startAnnouncing(List.copyOf(all));
+            all.addAll(resolve(command.unchanged()));
+            announcements.retainOnly(all);
         }
     }
 
     // ---- heartbeats and peers ----
 
     /** Called after each heartbeat of this node. */
-    public void heartbeatSent() {
+    public void onHeartbeatSent() {
         lastHeartbeat = context.now();
-        if (lastHeartbeat.reached(nextScriptCheck)) {
+        if (lastHeartbeat.hasReached(nextScriptCheck)) {
             // Built-in addresses of one group start together; with one each, polling is pointless.
-            boolean several = configuration.groups().stream().anyMatch(it -> of(it).size() > 1);
+            boolean several =
+                    configuration.groups().stream().anyMatch(it -> resolve(it).size() > 1);
             nextScriptCheck = several ? lastHeartbeat.plus(SCRIPT_CHECK_INTERVAL) : Moment.NEVER;
             reportBuiltIn();
         }
@@ -294,7 +297,7 @@ public final class VipManager implements AutoCloseable {
     public void observePeers(List<Peer> peers) {
         List<String> sources = new ArrayList<>();
         for (Peer peer : peers) {
-            if (peer.alive() && !peer.departed()) {
+            if (peer.isAlive() && !peer.hasDeparted()) {
                 sources.addAll(peer.endpoints().sources());
             }
         }
@@ -303,21 +306,22 @@ public final class VipManager implements AutoCloseable {
 
     /** Reports the unmodified scripts to the core; all others run in haresources order. */
     private void reportBuiltIn() {
-        BuiltInAddresses now = new BuiltInAddresses(shipped(false), shipped(true));
-        if (!now.equals(builtIn)) {
-            builtIn = now;
-            context.loop().later(engine -> engine.addressesBuiltIn(context.now(), now));
+        BuiltInAddresses current =
+                new BuiltInAddresses(unmodifiedScripts(false), unmodifiedScripts(true));
+        if (!current.equals(builtIn)) {
+            builtIn = current;
+            context.loop().postAsync(engine -> engine.setBuiltInAddresses(context.now(), current));
         }
     }
 
-    private List<String> shipped(boolean v6) {
+    private List<String> unmodifiedScripts(boolean v6) {
         return AddressScripts.names().stream()
-                .filter(_ -> announces)
+                .filter(_ -> canAnnounce)
                 .filter(
                         name ->
                                 context.scripts().locate(name)
                                                 instanceof ScriptLocator.Located.Found(var script)
-                                        && AddressScripts.asShipped(script, v6))
+                                        && AddressScripts.isAsShipped(script, v6))
                 .toList();
     }
 
@@ -325,17 +329,17 @@ public final class VipManager implements AutoCloseable {
      * Whether the last heartbeat is so recent that no peer can have declared this node dead. After
      * a stall, an address that is still configured here may belong to another node.
      */
-    private boolean believedAlive() {
+    private boolean hasRecentHeartbeat() {
         Moment last = lastHeartbeat;
-        Duration half = Durations.part(configuration.timing().deadtime(), 2);
-        return !last.equals(Moment.NEVER) && !context.now().reached(last.plus(half));
+        Duration half = Durations.divide(configuration.timing().deadtime(), 2);
+        return !last.equals(Moment.NEVER) && !context.now().hasReached(last.plus(half));
     }
 
     /** The ping nodes and live peers, which may confirm an announcement; thread-safe. */
-    private Collection<InetAddress> known() {
-        Configuration now = configuration;
+    private Collection<InetAddress> knownHosts() {
+        Configuration current = configuration;
         Set<InetAddress> all = new LinkedHashSet<>();
-        for (MediumConfig medium : now.media()) {
+        for (MediumConfig medium : current.media()) {
             switch (medium) {
                 case MediumConfig.Ping ping -> ping.address().ifPresent(all::add);
                 case MediumConfig.Ping6 ping -> all.add(ping.address());
@@ -348,7 +352,7 @@ public final class VipManager implements AutoCloseable {
                         MediumConfig.PingGroup _ -> {}
             }
         }
-        all.addAll(parse(livePeers));
+        all.addAll(parseSources(livePeers));
         return all;
     }
 
@@ -363,20 +367,20 @@ public final class VipManager implements AutoCloseable {
     public List<StatusDocument.Address> view(Engine engine) {
         List<StatusDocument.Address> rows = new ArrayList<>();
         for (Group group : configuration.groups()) {
-            for (AddressResource address : of(group)) {
+            for (AddressResource address : resolve(group)) {
                 Optional<AddressStatus> status = engine.addressStatus(vip(address));
                 Optional<AnnouncementState.View> announced =
                         status.flatMap(AddressStatus::skipped)
-                                .map(VipManager::skipped)
+                                .map(VipManager::skippedView)
                                 .or(() -> announcements.view(address));
                 Optional<StatusDocument.Lease> lease =
                         status.filter(AddressStatus::managed).map(this::lease);
                 if (announced.isPresent() || lease.isPresent()) {
                     AnnouncementState.View view =
-                            announced.orElse(announces ? AnnouncementState.STARTING : BY_SCRIPT);
+                            announced.orElse(canAnnounce ? AnnouncementState.STARTING : BY_SCRIPT);
                     Optional<String> refused = status.flatMap(AddressStatus::renewalError);
                     rows.add(
-                            refused.map(view::notRenewed)
+                            refused.map(view::withRenewalError)
                                     .orElse(view)
                                     .row(address, group.name(), lease));
                 }
@@ -385,9 +389,9 @@ public final class VipManager implements AutoCloseable {
         return rows;
     }
 
-    private static AnnouncementState.View skipped(String why) {
+    private static AnnouncementState.View skippedView(String reason) {
         return new AnnouncementState.View(
-                "", VipStatus.MISSING, "its group runs without it: " + why, true);
+                "", VipStatus.MISSING, "its group runs without it: " + reason, true);
     }
 
     private StatusDocument.Lease lease(AddressStatus status) {

@@ -20,17 +20,17 @@ import java.util.regex.Pattern;
  * <pre>
  * h4j_admin     DIGEST
  * h4j_details   DIGEST           {@link AdminReport#detailsDigest}
- * h4j_settings  ROW ...          see {@link AdminSetting#row}
- * h4j_follows   WORD ...         for each row, {@link AdminSetting#resourcesWord}
- * h4j_history   ROW              see {@link SettingHistory#row}
+ * h4j_settings  ROW ...          see {@link AdminSetting#formatRow}
+ * h4j_follows   WORD ...         for each row, {@link AdminSetting#formatResources}
+ * h4j_history   ROW              see {@link SettingHistory#formatRow}
  * h4j_unprobed  SUM ...          {@link AdminReport#unprobedOwned}
  * h4j_probing   SUM ...          {@link AdminReport#unprobedOthers}
  * h4j_states    SUM STATE ...
  * </pre>
  */
 final class AdminFields {
-    private static final int ROW_WORDS = 8;
-    private static final Pattern SUM = Pattern.compile("[A-Za-z0-9_-]{1,20}");
+    private static final int ROW_TOKENS = 8;
+    private static final Pattern CHECKSUM = Pattern.compile("[A-Za-z0-9_-]{1,20}");
     private static final Function<String, Optional<AdminSetting>> SETTING_PARSER =
             AdminSetting::parse;
     private static final Function<String, Optional<List<String>>> RESOURCES_PARSER =
@@ -44,10 +44,10 @@ final class AdminFields {
         fields.add(Field.text("h4j_admin", report.digest()));
         write("h4j_details", report.detailsDigest().stream().toList(), fields);
         List<AdminSetting> settings = report.settings();
-        write("h4j_settings", settings.stream().map(AdminSetting::row).toList(), fields);
-        write("h4j_follows", settings.stream().map(AdminSetting::resourcesWord).toList(), fields);
+        write("h4j_settings", settings.stream().map(AdminSetting::formatRow).toList(), fields);
+        write("h4j_follows", settings.stream().map(AdminSetting::formatResources).toList(), fields);
         if (!report.history().equals(SettingHistory.NONE)) {
-            fields.add(Field.text("h4j_history", report.history().row()));
+            fields.add(Field.text("h4j_history", report.history().formatRow()));
         }
         write("h4j_unprobed", report.unprobedOwned(), fields);
         write("h4j_probing", report.unprobedOthers(), fields);
@@ -67,37 +67,38 @@ final class AdminFields {
                                 new AdminReport(
                                         digest,
                                         map.text("h4j_details"),
-                                        settings(map),
-                                        history(map),
-                                        sums(map, "h4j_unprobed"),
-                                        sums(map, "h4j_probing"),
-                                        states(map)));
+                                        readSettings(map),
+                                        readHistory(map),
+                                        readChecksums(map, "h4j_unprobed"),
+                                        readChecksums(map, "h4j_probing"),
+                                        readStates(map)));
     }
 
-    private static List<AdminSetting> settings(FieldMap map) {
-        List<String> words = words(map, "h4j_settings", ROW_WORDS);
-        List<String> follows = words(map, "h4j_follows", 1);
-        if (!follows.isEmpty() && follows.size() * ROW_WORDS != words.size()) {
+    private static List<AdminSetting> readSettings(FieldMap map) {
+        List<String> tokens = readTokens(map, "h4j_settings", ROW_TOKENS);
+        List<String> resourceTokens = readTokens(map, "h4j_follows", 1);
+        if (!resourceTokens.isEmpty() && resourceTokens.size() * ROW_TOKENS != tokens.size()) {
             map.fail("h4j_follows does not match h4j_settings");
             return List.of();
         }
         List<AdminSetting> settings = new ArrayList<>();
-        for (int i = 0; i < words.size(); i += ROW_WORDS) {
+        for (int i = 0; i < tokens.size(); i += ROW_TOKENS) {
             Optional<List<String>> resources =
                     map.parse(
-                            RESOURCES_PARSER, follows.isEmpty() ? "-" : follows.get(i / ROW_WORDS));
+                            RESOURCES_PARSER,
+                            resourceTokens.isEmpty() ? "-" : resourceTokens.get(i / ROW_TOKENS));
             if (resources.isEmpty()) {
                 map.fail("h4j_follows is not a list of checksums");
             }
             // Skip kinds that a later release may add; its heartbeat must still be accepted.
-            map.parse(SETTING_PARSER, String.join(" ", words.subList(i, i + ROW_WORDS)))
+            map.parse(SETTING_PARSER, String.join(" ", tokens.subList(i, i + ROW_TOKENS)))
                     .flatMap(it -> resources.map(it::withResources))
                     .ifPresent(settings::add);
         }
         return settings;
     }
 
-    private static SettingHistory history(FieldMap map) {
+    private static SettingHistory readHistory(FieldMap map) {
         Optional<String> row = map.text("h4j_history");
         Optional<SettingHistory> history = row.flatMap(SettingHistory::parse);
         if (row.isPresent() && history.isEmpty()) {
@@ -106,20 +107,20 @@ final class AdminFields {
         return history.orElse(SettingHistory.NONE);
     }
 
-    private static List<String> sums(FieldMap map, String name) {
-        List<String> sums = words(map, name, 1);
-        if (!sums.isEmpty() && !sums.stream().allMatch(SUM.asMatchPredicate())) {
+    private static List<String> readChecksums(FieldMap map, String name) {
+        List<String> checksums = readTokens(map, name, 1);
+        if (!checksums.isEmpty() && !checksums.stream().allMatch(CHECKSUM.asMatchPredicate())) {
             map.fail(name + " is not a list of checksums");
         }
-        return sums;
+        return checksums;
     }
 
-    private static SortedMap<String, GroupState> states(FieldMap map) {
-        List<String> words = words(map, "h4j_states", 2);
+    private static SortedMap<String, GroupState> readStates(FieldMap map) {
+        List<String> tokens = readTokens(map, "h4j_states", 2);
         SortedMap<String, GroupState> states = new TreeMap<>();
-        for (int i = 0; i < words.size(); i += 2) {
-            String group = words.get(i);
-            String name = words.get(i + 1);
+        for (int i = 0; i < tokens.size(); i += 2) {
+            String group = tokens.get(i);
+            String name = tokens.get(i + 1);
             Arrays.stream(GroupState.values())
                     .filter(it -> it.name().equals(name))
                     .forEach(it -> states.put(group, it));
@@ -127,12 +128,13 @@ final class AdminFields {
         return states;
     }
 
-    private static List<String> words(FieldMap map, String name, int perRow) {
-        List<String> words = map.text(name).map(it -> List.of(it.split(" ", -1))).orElse(List.of());
-        if (words.size() % perRow != 0 || words.size() > perRow * AdminReport.ENTRIES_MAX) {
+    private static List<String> readTokens(FieldMap map, String name, int perRow) {
+        List<String> tokens =
+                map.text(name).map(it -> List.of(it.split(" ", -1))).orElse(List.of());
+        if (tokens.size() % perRow != 0 || tokens.size() > perRow * AdminReport.ENTRIES_MAX) {
             map.fail(name + " has an incomplete row, or too many");
             return List.of();
         }
-        return words;
+        return tokens;
     }
 }

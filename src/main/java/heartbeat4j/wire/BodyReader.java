@@ -17,15 +17,15 @@ import java.util.OptionalInt;
 /** Reads the type-specific fields of a message; an unknown type becomes a custom message. */
 final class BodyReader {
     private static final List<String> STEPS =
-            Arrays.stream(Body.AskResources.Step.values()).map(BodyWriter::word).toList();
+            Arrays.stream(Body.AskResources.Step.values()).map(BodyWriter::wireName).toList();
 
     private BodyReader() {}
 
     static Body read(String type, FieldMap map) {
         return switch (type) {
-            case "status" -> status(map);
+            case "status" -> readStatus(map);
             case "NS_ackmsg" -> new Body.Ack(map.requiredHex("ackseq"));
-            case "NS_rexmit" -> retransmit(map);
+            case "NS_rexmit" -> readRetransmit(map);
             case "NS_nak_rexmit" ->
                     new Body.CannotRetransmit(
                             map.requiredHex("firstseq"), map.text("info").orElse(""));
@@ -36,11 +36,11 @@ final class BodyReader {
                             NodeLists.parse(map.required("nodelist")),
                             NodeLists.parse(map.text("delnodelist").orElse("")));
             case "starting" -> new Body.Starting();
-            case "resource" -> report(map);
-            case "ask_resources" -> new Body.AskResources(map.holdings("rsc_hold"), step(map));
+            case "resource" -> readResourceReport(map);
+            case "ask_resources" -> new Body.AskResources(map.holdings("rsc_hold"), readStep(map));
             case "hb_takeover" -> new Body.TakeoverRequest(map.required("rsc_hold"));
-            case "h4j_move" -> move(map);
-            case "shutdone" -> shutdownDone(map);
+            case "h4j_move" -> readMove(map);
+            case "shutdone" -> readShutdownDone(map);
             case "stonith" -> new Body.FenceReport(map.required("node"), map.required("result"));
             case "ip-request" -> new Body.GroupRequest(map.required("ipaddr"));
             case "ip-request-resp" ->
@@ -50,12 +50,12 @@ final class BodyReader {
                             map.text("ok").orElse(""));
             case "query-cstatus" ->
                     new Body.ClientQuery(map.required("cn"), map.required("from_id"));
-            case "respond-cstatus" -> clientAnswer(map);
+            case "respond-cstatus" -> readClientAnswer(map);
             default -> new Body.Custom(type);
         };
     }
 
-    private static Body status(FieldMap map) {
+    private static Body readStatus(FieldMap map) {
         String state = map.required("st");
         var deadtime = map.hex("dt");
         // Only its presence matters, as in Heartbeat 3; any value means flow control.
@@ -64,9 +64,9 @@ final class BodyReader {
                 state,
                 deadtime,
                 protocol,
-                claim(map),
+                readClaim(map),
                 OwnershipFields.read(map),
-                new AddressReport(lease(map), map.flag("h4j_asks").orElse(false)),
+                new AddressReport(readLease(map), map.flag("h4j_asks").orElse(false)),
                 HealthFields.read(map),
                 FenceFields.read(map),
                 ConfigDigestFields.read(map),
@@ -76,7 +76,7 @@ final class BodyReader {
                 ServiceFields.read(map));
     }
 
-    private static OptionalInt lease(FieldMap map) {
+    private static OptionalInt readLease(FieldMap map) {
         if (!map.has("h4j_lease")) {
             return OptionalInt.empty();
         }
@@ -88,7 +88,7 @@ final class BodyReader {
         return OptionalInt.of((int) seconds);
     }
 
-    private static Body retransmit(FieldMap map) {
+    private static Body readRetransmit(FieldMap map) {
         long first = map.requiredDecimal("firstseq");
         long last = map.requiredDecimal("lastseq");
         if (last < first) {
@@ -97,59 +97,59 @@ final class BodyReader {
         return new Body.Retransmit(first, last);
     }
 
-    private static Body report(FieldMap map) {
+    private static Body readResourceReport(FieldMap map) {
         return new Body.ResourceReport(
                 map.holdings("rsc_hold"),
-                map.takeIf("rtype", "full"),
+                map.consumeIfEquals("rtype", "full"),
                 map.flag("isstable"),
                 map.text("info").orElse(""),
-                claim(map));
+                readClaim(map));
     }
 
-    private static Optional<Body.Claim> claim(FieldMap map) {
+    private static Optional<Body.Claim> readClaim(FieldMap map) {
         if (!map.has("h4j_hold") && !map.has("h4j_stable") && !map.has("h4j_heard")) {
             return Optional.empty();
         }
         Holdings holdings = map.holdings("h4j_hold");
         map.required("h4j_stable");
         boolean stable = map.flag("h4j_stable").orElse(false);
-        Generation heard = new Generation(map.requiredHex("h4j_heard"));
-        long heardBeat = map.requiredHex("h4j_beat");
-        return Optional.of(new Body.Claim(holdings, stable, heard, heardBeat));
+        Generation ackedGeneration = new Generation(map.requiredHex("h4j_heard"));
+        long ackedSequence = map.requiredHex("h4j_beat");
+        return Optional.of(new Body.Claim(holdings, stable, ackedGeneration, ackedSequence));
     }
 
-    private static Body.AskResources.Step step(FieldMap map) {
-        String word = map.oneOf("info", STEPS);
+    private static Body.AskResources.Step readStep(FieldMap map) {
+        String token = map.oneOf("info", STEPS);
         for (Body.AskResources.Step step : Body.AskResources.Step.values()) {
-            if (BodyWriter.word(step).equals(word)) {
+            if (BodyWriter.wireName(step).equals(token)) {
                 return step;
             }
         }
         return Body.AskResources.Step.NOT;
     }
 
-    private static Body move(FieldMap map) {
+    private static Body readMove(FieldMap map) {
         String group = map.nonEmpty("group");
         String to = map.required("to");
-        long left = map.requiredHex("millis");
-        if (!NodeName.isValid(to) || left < 0) {
+        long remainingMillis = map.requiredHex("millis");
+        if (!NodeName.isValid(to) || remainingMillis < 0) {
             map.fail("to or millis is malformed");
             return new Body.Custom("h4j_move");
         }
         return new Body.MoveRequest(
                 new GroupName(group),
                 NodeName.of(to),
-                Duration.ofMillis(left),
+                Duration.ofMillis(remainingMillis),
                 map.text("reason").orElse(""));
     }
 
-    private static Body shutdownDone(FieldMap map) {
-        map.takeIf("st", "dead");
+    private static Body readShutdownDone(FieldMap map) {
+        map.consumeIfEquals("st", "dead");
         return new Body.ShutdownDone();
     }
 
-    private static Body clientAnswer(FieldMap map) {
-        map.takeIf("result", "OK");
+    private static Body readClientAnswer(FieldMap map) {
+        map.consumeIfEquals("result", "OK");
         return new Body.ClientAnswer(map.required("cn"), map.required("to_id"), map.required("cs"));
     }
 }

@@ -51,9 +51,13 @@ final class BodyWriter {
         BodyWriter writer = new BodyWriter(destination, fields);
         String type = type(body);
         switch (body) {
-            case Body.ReplyNodes reply -> writer.to().text("t", type).reply(reply);
+            case Body.ReplyNodes reply ->
+                    writer.addDestination().addText("t", type).writeNodeLists(reply);
             case Body.CannotRetransmit(long sequence, String info) ->
-                    writer.text("t", type).hex("firstseq", sequence).to().text("info", info);
+                    writer.addText("t", type)
+                            .addHex("firstseq", sequence)
+                            .addDestination()
+                            .addText("info", info);
             case Body.Status _,
                     Body.Ack _,
                     Body.Retransmit _,
@@ -72,58 +76,67 @@ final class BodyWriter {
                     Body.ClientAnswer _,
                     Body.Custom _,
                     Body.Unreadable _ ->
-                    writer.text("t", type).to().writeBody(body);
+                    writer.addText("t", type).addDestination().writeBody(body);
         }
     }
 
     /** Writes the type-specific fields that follow {@code t} and {@code dest}. */
     private void writeBody(Body body) {
         switch (body) {
-            case Body.Status status -> status(status);
-            case Body.Ack(long sequence) -> hex("ackseq", sequence);
+            case Body.Status status -> writeStatus(status);
+            case Body.Ack(long sequence) -> addHex("ackseq", sequence);
             case Body.Retransmit(long first, long last) ->
                     // Decimal, unlike all other sequence numbers.
-                    text("firstseq", Long.toString(first)).text("lastseq", Long.toString(last));
+                    addText("firstseq", Long.toString(first))
+                            .addText("lastseq", Long.toString(last));
             case Body.CannotRetransmit(long sequence, String info) ->
-                    hex("firstseq", sequence).text("info", info);
-            case Body.PingStatus(String state, String info) -> text("st", state).text("info", info);
-            case Body.ReplyNodes nodes -> reply(nodes);
-            case Body.ResourceReport report -> report(report);
+                    addHex("firstseq", sequence).addText("info", info);
+            case Body.PingStatus(String state, String info) ->
+                    addText("st", state).addText("info", info);
+            case Body.ReplyNodes nodes -> writeNodeLists(nodes);
+            case Body.ResourceReport report -> writeResourceReport(report);
             case Body.AskResources(Holdings scope, Body.AskResources.Step step) ->
-                    text("rsc_hold", scope.word()).text("info", word(step));
-            case Body.TakeoverRequest(String scope) -> text("rsc_hold", scope);
-            case Body.MoveRequest(GroupName group, NodeName to, Duration left, String reason) ->
-                    text("group", group.text())
-                            .text("to", to.text())
-                            .hex("millis", left.toMillis())
-                            .text("reason", reason);
-            case Body.ShutdownDone _ -> text("st", "dead");
+                    addText("rsc_hold", scope.word()).addText("info", wireName(step));
+            case Body.TakeoverRequest(String scope) -> addText("rsc_hold", scope);
+            case Body.MoveRequest(
+                            GroupName group,
+                            NodeName to,
+                            Duration remaining,
+                            String reason) ->
+                    addText("group", group.text())
+                            .addText("to", to.text())
+                            .addHex("millis", remaining.toMillis())
+                            .addText("reason", reason);
+            case Body.ShutdownDone _ -> addText("st", "dead");
             case Body.FenceReport(String node, String result) ->
-                    text("node", node).text("result", result);
-            case Body.GroupRequest(String group) -> text("ipaddr", group);
+                    addText("node", node).addText("result", result);
+            case Body.GroupRequest(String group) -> addText("ipaddr", group);
             case Body.GroupRequestAnswer(String group, String weOwn, String ok) ->
-                    text("ipaddr", group).text("weown", weOwn).text("ok", ok);
-            case Body.ClientQuery(String client, String asker) ->
-                    text("cn", client).text("from_id", asker);
-            case Body.ClientAnswer(String client, String asker, String state) ->
-                    text("result", "OK").text("cn", client).text("to_id", asker).text("cs", state);
+                    addText("ipaddr", group).addText("weown", weOwn).addText("ok", ok);
+            case Body.ClientQuery(String client, String requester) ->
+                    addText("cn", client).addText("from_id", requester);
+            case Body.ClientAnswer(String client, String requester, String state) ->
+                    addText("result", "OK")
+                            .addText("cn", client)
+                            .addText("to_id", requester)
+                            .addText("cs", state);
             case Body.RequestNodes _, Body.Starting _, Body.Custom _, Body.Unreadable _ -> {}
         }
     }
 
-    private void status(Body.Status status) {
-        text("st", status.state());
-        status.deadtimeMillis().ifPresent(dt -> hex("dt", dt));
+    private void writeStatus(Body.Status status) {
+        addText("st", status.state());
+        status.deadtimeMillis().ifPresent(dt -> addHex("dt", dt));
         if (status.protocol()) {
-            text("protocol", "1");
+            addText("protocol", "1");
         }
-        status.claim().ifPresent(this::claim);
-        status.addresses().lease().ifPresent(seconds -> text("h4j_lease", "" + seconds));
+        status.claim().ifPresent(this::writeClaim);
+        status.addresses().lease().ifPresent(seconds -> addText("h4j_lease", "" + seconds));
         if (status.addresses().probes()) {
-            text("h4j_asks", "1");
+            addText("h4j_asks", "1");
         }
         HealthFields.write(status.health(), fields);
-        status.ownership().ifPresent(voice -> OwnershipFields.write(voice, fields));
+        status.ownership().ifPresent(ownership -> OwnershipFields.write(ownership, fields));
         FenceFields.write(status.fence(), fields);
         ConfigDigestFields.write(status.files(), fields);
         status.reception().ifPresent(reception -> ReceptionFields.write(reception, fields));
@@ -132,59 +145,59 @@ final class BodyWriter {
         status.services().ifPresent(report -> ServiceFields.write(report, fields));
     }
 
-    private void report(Body.ResourceReport report) {
-        text("rsc_hold", report.holdings().word());
+    private void writeResourceReport(Body.ResourceReport report) {
+        addText("rsc_hold", report.holdings().word());
         if (report.full()) {
-            text("rtype", "full");
+            addText("rtype", "full");
         }
-        report.stable().ifPresent(stable -> flag("isstable", stable));
+        report.stable().ifPresent(stable -> addFlag("isstable", stable));
         if (!report.info().isEmpty()) {
-            text("info", report.info());
+            addText("info", report.info());
         }
-        report.claim().ifPresent(this::claim);
+        report.claim().ifPresent(this::writeClaim);
     }
 
-    private void claim(Body.Claim claim) {
-        text("h4j_hold", claim.holdings().word());
-        flag("h4j_stable", claim.stable());
-        hex("h4j_heard", claim.heard().number());
-        hex("h4j_beat", claim.acknowledged());
+    private void writeClaim(Body.Claim claim) {
+        addText("h4j_hold", claim.holdings().word());
+        addFlag("h4j_stable", claim.stable());
+        addHex("h4j_heard", claim.heard().number());
+        addHex("h4j_beat", claim.acknowledged());
     }
 
-    private void reply(Body.ReplyNodes reply) {
-        text("nodelist", list(reply.nodes()));
+    private void writeNodeLists(Body.ReplyNodes reply) {
+        addText("nodelist", formatNodeList(reply.nodes()));
         // A list must not be empty on the wire.
-        text("delnodelist", reply.deleted().isEmpty() ? " " : list(reply.deleted()));
+        addText("delnodelist", reply.deleted().isEmpty() ? " " : formatNodeList(reply.deleted()));
     }
 
-    private static String list(List<String> nodes) {
+    private static String formatNodeList(List<String> nodes) {
         StringBuilder list = new StringBuilder();
         for (String node : nodes) {
-            check(NodeLists.isWord(node), "node \"%s\" in a list of nodes", node);
+            check(NodeLists.isToken(node), "node \"%s\" in a list of nodes", node);
             list.append(node).append(' ');
         }
         return list.toString();
     }
 
-    static String word(Body.AskResources.Step step) {
+    static String wireName(Body.AskResources.Step step) {
         return step.name().toLowerCase(Locale.ROOT);
     }
 
-    private BodyWriter to() {
-        destination.ifPresent(node -> text("dest", node.text()));
+    private BodyWriter addDestination() {
+        destination.ifPresent(node -> addText("dest", node.text()));
         return this;
     }
 
-    private BodyWriter text(String name, String value) {
+    private BodyWriter addText(String name, String value) {
         fields.add(Field.text(name, value));
         return this;
     }
 
-    private BodyWriter hex(String name, long value) {
-        return text(name, Long.toHexString(value));
+    private BodyWriter addHex(String name, long value) {
+        return addText(name, Long.toHexString(value));
     }
 
-    private void flag(String name, boolean value) {
-        text(name, value ? "1" : "0");
+    private void addFlag(String name, boolean value) {
+        addText(name, value ? "1" : "0");
     }
 }

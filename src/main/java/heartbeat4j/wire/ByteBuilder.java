@@ -7,13 +7,13 @@ final class ByteBuilder {
     private byte[] bytes;
     private int length;
 
-    ByteBuilder(int expected) {
-        bytes = new byte[Math.max(expected, 16)];
+    ByteBuilder(int initialCapacity) {
+        bytes = new byte[Math.max(initialCapacity, 16)];
     }
 
-    ByteBuilder add(byte one) {
-        ensure(1);
-        bytes[length++] = one;
+    ByteBuilder add(byte value) {
+        ensureCapacity(1);
+        bytes[length++] = value;
         return this;
     }
 
@@ -26,7 +26,7 @@ final class ByteBuilder {
     }
 
     ByteBuilder add(byte[] more, int from, int to) {
-        ensure(to - from);
+        ensureCapacity(to - from);
         System.arraycopy(more, from, bytes, length, to - from);
         length += to - from;
         return this;
@@ -34,7 +34,7 @@ final class ByteBuilder {
 
     ByteBuilder addAscii(String text) {
         int count = text.length();
-        ensure(count);
+        ensureCapacity(count);
         for (int i = 0; i < count; i++) {
             bytes[length + i] = (byte) text.charAt(i);
         }
@@ -42,11 +42,11 @@ final class ByteBuilder {
         return this;
     }
 
-    byte[] bytes() {
+    byte[] toByteArray() {
         return Arrays.copyOf(bytes, length);
     }
 
-    private void ensure(int more) {
+    private void ensureCapacity(int more) {
         if (bytes.length - length < more) {
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
         }

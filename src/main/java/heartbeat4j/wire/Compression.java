@@ -56,7 +56,7 @@ public enum Compression {
                             + Limits.COMPRESSED_BYTES_MAX
                             + " bytes");
         }
-        try (InputStream stream = inflating(bytes)) {
+        try (InputStream stream = decompressingStream(bytes)) {
             byte[] inflated = stream.readNBytes(Limits.INFLATED_BYTES_MAX);
             return stream.read() < 0
                     ? new Decoded.Accepted<>(inflated)
@@ -70,7 +70,7 @@ public enum Compression {
         }
     }
 
-    private InputStream inflating(byte[] bytes) throws IOException {
+    private InputStream decompressingStream(byte[] bytes) throws IOException {
         return switch (this) {
             case ZLIB -> new InflaterInputStream(new ByteArrayInputStream(bytes));
             case BZ2 -> new BZip2CompressorInputStream(new ByteArrayInputStream(bytes));

@@ -29,21 +29,21 @@ final class ConfigDigestFields {
     private static final int KINDS_MAX = 50;
 
     private static final Pattern KIND = Pattern.compile("[a-z_]{1,30}=[A-Za-z0-9_-]{1,20}");
-    private static final Pattern SUM = Pattern.compile("[A-Za-z0-9_-]{1,20}|\\*");
+    private static final Pattern CHECKSUM = Pattern.compile("[A-Za-z0-9_-]{1,20}|\\*");
     private static final Function<String, Optional<ConfigDigest>> FILES_PARSER =
             ConfigDigestFields::parseFiles;
     private static final Function<String, Optional<SortedSet<String>>> SUMS_PARSER =
-            ConfigDigestFields::parseSums;
+            ConfigDigestFields::parseChecksums;
 
     private ConfigDigestFields() {}
 
-    static void write(ConfigDigest files, List<Field> fields) {
-        if (!files.sums().isEmpty()) {
+    static void write(ConfigDigest digest, List<Field> fields) {
+        if (!digest.sums().isEmpty()) {
             StringJoiner text = new StringJoiner(" ");
-            files.sums().forEach((kind, sum) -> text.add(kind + "=" + sum));
+            digest.sums().forEach((kind, sum) -> text.add(kind + "=" + sum));
             fields.add(Field.text("h4j_files", text.toString()));
         }
-        files.held()
+        digest.held()
                 .ifPresent(
                         held -> {
                             fields.add(Field.text("h4j_runs", String.join(" ", held.runs())));
@@ -56,37 +56,42 @@ final class ConfigDigestFields {
         if (!map.has("h4j_files")) {
             return ConfigDigest.NONE;
         }
-        ConfigDigest files = parse(map, "h4j_files", FILES_PARSER).orElse(ConfigDigest.NONE);
-        if (!files.sums().containsKey(ConfigDigest.GROUPS)) {
+        ConfigDigest digest = parse(map, "h4j_files", FILES_PARSER).orElse(ConfigDigest.NONE);
+        if (!digest.sums().containsKey(ConfigDigest.GROUPS)) {
             map.fail("h4j_files does not name " + ConfigDigest.GROUPS);
             return ConfigDigest.NONE;
         }
-        return map.has("h4j_runs") ? new ConfigDigest(files.sums(), Optional.of(held(map))) : files;
+        return map.has("h4j_runs")
+                ? new ConfigDigest(digest.sums(), Optional.of(readHeld(map)))
+                : digest;
     }
 
     private static Optional<ConfigDigest> parseFiles(String text) {
-        return words(text, KIND, KINDS_MAX).map(ConfigDigestFields::digest);
+        return splitTokens(text, KIND, KINDS_MAX).map(ConfigDigestFields::toDigest);
     }
 
-    private static ConfigDigest digest(List<String> words) {
+    private static ConfigDigest toDigest(List<String> tokens) {
         SortedMap<String, String> sums = new TreeMap<>();
-        for (String word : words) {
-            String[] parts = word.split("=", 2);
+        for (String token : tokens) {
+            String[] parts = token.split("=", 2);
             sums.put(parts[0], parts[1]);
         }
         return new ConfigDigest(sums, Optional.empty());
     }
 
-    private static Held held(FieldMap map) {
-        return new Held(sums(map, "h4j_runs"), sums(map, "h4j_wants"), sums(map, "h4j_lines"));
+    private static Held readHeld(FieldMap map) {
+        return new Held(
+                readChecksums(map, "h4j_runs"),
+                readChecksums(map, "h4j_wants"),
+                readChecksums(map, "h4j_lines"));
     }
 
-    private static SortedSet<String> sums(FieldMap map, String name) {
+    private static SortedSet<String> readChecksums(FieldMap map, String name) {
         return parse(map, name, SUMS_PARSER).orElseGet(TreeSet::new);
     }
 
-    private static Optional<SortedSet<String>> parseSums(String text) {
-        return words(text, SUM, Held.SUMS_MAX)
+    private static Optional<SortedSet<String>> parseChecksums(String text) {
+        return splitTokens(text, CHECKSUM, Held.SUMS_MAX)
                 .map(sums -> Collections.unmodifiableSortedSet(new TreeSet<>(sums)));
     }
 
@@ -99,10 +104,10 @@ final class ConfigDigestFields {
         return value;
     }
 
-    private static Optional<List<String>> words(String text, Pattern word, int wordsMax) {
-        List<String> words = text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
+    private static Optional<List<String>> splitTokens(String text, Pattern token, int tokensMax) {
+        List<String> tokens = text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
         boolean valid =
-                words.size() <= wordsMax && words.stream().allMatch(word.asMatchPredicate());
-        return valid ? Optional.of(words) : Optional.empty();
+                tokens.size() <= tokensMax && tokens.stream().allMatch(token.asMatchPredicate());
+        return valid ? Optional.of(tokens) : Optional.empty();
     }
 }

@@ -1,8 +1,8 @@
 package heartbeat4j.wire;
 
 import static heartbeat4j.wire.OwnershipFields.append;
-import static heartbeat4j.wire.OwnershipFields.hex;
 import static heartbeat4j.wire.OwnershipFields.isHex;
+import static heartbeat4j.wire.OwnershipFields.parseHex;
 
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
@@ -41,16 +41,16 @@ final class ConnectivityFields {
         fields.add(Field.text(RENEW, connectivity.renewing() ? "1" : "0"));
         StringBuilder dead = new StringBuilder();
         connectivity.declaredDead().forEach(node -> append(dead, node.text()));
-        add(fields, DEAD, dead);
+        addIfNotEmpty(fields, DEAD, dead);
         StringBuilder holders = new StringBuilder();
         for (Holder holder : connectivity.holders()) {
             append(holders, holder.node().text());
             append(holders, holder.haresources());
         }
-        add(fields, HOLDERS, holders);
+        addIfNotEmpty(fields, HOLDERS, holders);
         StringBuilder reports = new StringBuilder();
         connectivity.relayed().forEach(report -> write(report, reports));
-        add(fields, RELAY, reports);
+        addIfNotEmpty(fields, RELAY, reports);
     }
 
     private static void write(Report report, StringBuilder text) {
@@ -65,7 +65,7 @@ final class ConnectivityFields {
         }
     }
 
-    private static void add(List<Field> fields, String name, StringBuilder value) {
+    private static void addIfNotEmpty(List<Field> fields, String name, StringBuilder value) {
         if (!value.isEmpty()) {
             fields.add(Field.text(name, value.toString()));
         }
@@ -76,9 +76,9 @@ final class ConnectivityFields {
         if (!map.has(RENEW)) {
             return Optional.empty();
         }
-        List<String> dead = tokens(map, DEAD);
-        Optional<List<Holder>> holders = holders(tokens(map, HOLDERS));
-        Optional<List<Report>> reports = reports(tokens(map, RELAY));
+        List<String> dead = readTokens(map, DEAD);
+        Optional<List<Holder>> holders = parseHolders(readTokens(map, HOLDERS));
+        Optional<List<Report>> reports = parseReports(readTokens(map, RELAY));
         if (!dead.stream().allMatch(NodeName::isValid) || holders.isEmpty() || reports.isEmpty()) {
             map.fail("%s, %s or %s is malformed".formatted(DEAD, HOLDERS, RELAY));
             return Optional.empty();
@@ -91,13 +91,13 @@ final class ConnectivityFields {
                         reports.get()));
     }
 
-    private static List<String> tokens(FieldMap map, String name) {
+    private static List<String> readTokens(FieldMap map, String name) {
         return map.has(name)
                 ? Arrays.stream(map.required(name).split(" ")).filter(it -> !it.isEmpty()).toList()
                 : List.of();
     }
 
-    private static Optional<List<Holder>> holders(List<String> tokens) {
+    private static Optional<List<Holder>> parseHolders(List<String> tokens) {
         List<Holder> holders = new ArrayList<>();
         for (int i = 0; i < tokens.size(); i += 2) {
             if (i + 1 == tokens.size() || !NodeName.isValid(tokens.get(i))) {
@@ -108,11 +108,11 @@ final class ConnectivityFields {
         return Optional.of(holders);
     }
 
-    private static Optional<List<Report>> reports(List<String> tokens) {
+    private static Optional<List<Report>> parseReports(List<String> tokens) {
         List<Report> reports = new ArrayList<>();
         int next = 0;
         while (next < tokens.size()) {
-            Optional<Report> report = report(tokens.subList(next, tokens.size()));
+            Optional<Report> report = parseReport(tokens.subList(next, tokens.size()));
             if (report.isEmpty()) {
                 return Optional.empty();
             }
@@ -123,14 +123,14 @@ final class ConnectivityFields {
     }
 
     /** Reads the report at the start of the tokens. */
-    private static Optional<Report> report(List<String> tokens) {
+    private static Optional<Report> parseReport(List<String> tokens) {
         boolean valid =
                 tokens.size() >= REPORT_HEADER
                         && NodeName.isValid(tokens.get(0))
                         && isHex(tokens.get(1))
                         && isHex(tokens.get(2))
                         && isHex(tokens.get(4))
-                        && hex(tokens.get(4))
+                        && parseHex(tokens.get(4))
                                 <= Math.min(
                                         OwnershipReport.ENTRIES_MAX,
                                         (tokens.size() - REPORT_HEADER) / 2);
@@ -138,8 +138,9 @@ final class ConnectivityFields {
             return Optional.empty();
         }
         List<OwnershipReport.Entry> claims = new ArrayList<>();
-        for (int i = REPORT_HEADER; claims.size() < hex(tokens.get(4)); i += 2) {
-            Optional<OwnershipReport.Stance> stance = OwnershipFields.stance(tokens.get(i + 1));
+        for (int i = REPORT_HEADER; claims.size() < parseHex(tokens.get(4)); i += 2) {
+            Optional<OwnershipReport.Stance> stance =
+                    OwnershipFields.parseStance(tokens.get(i + 1));
             if (stance.isEmpty()) {
                 return Optional.empty();
             }
@@ -153,8 +154,8 @@ final class ConnectivityFields {
         return Optional.of(
                 new Report(
                         NodeName.of(tokens.get(0)),
-                        new Generation(hex(tokens.get(1))),
-                        hex(tokens.get(2)),
+                        new Generation(parseHex(tokens.get(1))),
+                        parseHex(tokens.get(2)),
                         tokens.get(3),
                         claims));
     }

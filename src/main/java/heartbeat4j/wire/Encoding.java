@@ -33,11 +33,11 @@ public enum Encoding {
     }
 
     boolean startsAt(byte[] bytes, int from, int to) {
-        return Octets.match(start, bytes, from, to);
+        return Octets.matchesAt(start, bytes, from, to);
     }
 
     boolean endsAt(byte[] bytes, int from, int to) {
-        return Octets.match(end, bytes, from, to);
+        return Octets.matchesAt(end, bytes, from, to);
     }
 
     String start() {

@@ -22,7 +22,7 @@ public record EncodingOptions(
         check(compressionBytes >= 0, "compression threshold %d", compressionBytes);
     }
 
-    boolean compresses(int bytes) {
+    boolean shouldCompress(int bytes) {
         return bytes >= Limits.UNCOMPRESSED_BYTES_MAX || (compressAll && bytes > compressionBytes);
     }
 }

@@ -36,19 +36,20 @@ public sealed interface Envelope {
 
     private static Envelope openNetstring(byte[] packet) {
         Netstrings items = new Netstrings(packet, Encoding.MARK_BYTES, packet.length);
-        while (!Encoding.NETSTRING.endsAt(packet, items.at(), packet.length)) {
+        while (!Encoding.NETSTRING.endsAt(packet, items.position(), packet.length)) {
             if (!items.next()) {
-                return new Rejected("malformed netstring at byte " + items.at());
+                return new Rejected("malformed netstring at byte " + items.position());
             }
         }
-        int bodyEnd = items.at() + Encoding.MARK_BYTES;
+        int bodyEnd = items.position() + Encoding.MARK_BYTES;
         // What follows the signature is ignored, as Heartbeat does; nothing ever reads it.
         Netstrings trailer = new Netstrings(packet, bodyEnd, packet.length);
         if (bodyEnd == packet.length || !trailer.next()) {
             return new Rejected("not signed");
         }
         byte[] body = Arrays.copyOf(packet, bodyEnd);
-        return signed(Encoding.NETSTRING, body, packet, trailer.start(), trailer.end(), body);
+        return parseSignature(
+                Encoding.NETSTRING, body, packet, trailer.start(), trailer.end(), body);
     }
 
     private static Envelope openClassic(byte[] packet) {
@@ -61,7 +62,7 @@ public sealed interface Envelope {
             if (end == packet.length) {
                 return new Rejected("the closing <<< is missing");
             }
-            if (!Octets.match(Encoding.AUTH, packet, at, end)) {
+            if (!Octets.matchesAt(Encoding.AUTH, packet, at, end)) {
                 signed.add(packet, at, end == at ? end : end + 1);
             } else if (tokenStart < 0) {
                 tokenStart = at + Encoding.AUTH.length();
@@ -71,7 +72,13 @@ public sealed interface Envelope {
         }
         return tokenStart < 0
                 ? new Rejected("not signed")
-                : signed(Encoding.CLASSIC, signed.bytes(), packet, tokenStart, tokenEnd, packet);
+                : parseSignature(
+                        Encoding.CLASSIC,
+                        signed.toByteArray(),
+                        packet,
+                        tokenStart,
+                        tokenEnd,
+                        packet);
     }
 
     private static int lineEnd(byte[] packet, int from) {
@@ -83,7 +90,7 @@ public sealed interface Envelope {
     }
 
     /** Parses the signature {@code N token}: a key number, whitespace and a token. */
-    private static Envelope signed(
+    private static Envelope parseSignature(
             Encoding encoding, byte[] signed, byte[] packet, int from, int to, byte[] body) {
         String text = new String(packet, from, to - from, StandardCharsets.ISO_8859_1).strip();
         int digits = 0;
@@ -91,10 +98,11 @@ public sealed interface Envelope {
             digits++;
         }
         String token = text.substring(digits).strip();
-        boolean blank = digits < text.length() && Character.isWhitespace(text.charAt(digits));
+        boolean hasSeparator =
+                digits < text.length() && Character.isWhitespace(text.charAt(digits));
         if (digits == 0
                 || digits > 4
-                || !blank
+                || !hasSeparator
                 || token.length() > Limits.TOKEN_CHARACTERS_MAX
                 || !token.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
             return new Rejected("malformed signature: a key number and a token are expected");
@@ -115,6 +123,6 @@ public sealed interface Envelope {
                 .add(':')
                 .addAscii(signature)
                 .add(',')
-                .bytes();
+                .toByteArray();
     }
 }

@@ -24,28 +24,28 @@ final class FenceFields {
     private static final String SELF_FENCE = "h4j_self_fence";
     private static final String OFF = "off";
     private static final String WANTED = "wanted";
-    private static final int ROW = 3;
+    private static final int ROW_TOKENS = 3;
     private static final int NODES_MAX = 1000;
 
     private FenceFields() {}
 
-    static void write(FencingState words, List<Field> fields) {
-        if (words.empty()) {
+    static void write(FencingState state, List<Field> fields) {
+        if (state.isEmpty()) {
             return;
         }
         StringBuilder text = new StringBuilder();
-        text.append(words.hasDevice() ? '1' : '0')
+        text.append(state.hasDevice() ? '1' : '0')
                 .append(' ')
-                .append(words.requestsFencing() ? '1' : '0');
-        for (Silent silent : words.silent()) {
+                .append(state.requestsFencing() ? '1' : '0');
+        for (Silent silent : state.silent()) {
             text.append(' ').append(silent.node().text());
             text.append(' ').append(Long.toHexString(silent.generation().number()));
             text.append(' ').append(silent.off() ? OFF : WANTED);
         }
         fields.add(Field.text(NAME, text.toString()));
-        if (words.selfFence() != SelfFenceState.OFF) {
+        if (state.selfFence() != SelfFenceState.OFF) {
             fields.add(
-                    Field.text(SELF_FENCE, words.selfFence() == SelfFenceState.ARMED ? "1" : "0"));
+                    Field.text(SELF_FENCE, state.selfFence() == SelfFenceState.ARMED ? "1" : "0"));
         }
     }
 
@@ -53,47 +53,47 @@ final class FenceFields {
         if (!map.has(NAME)) {
             return FencingState.NONE;
         }
-        List<String> words =
+        List<String> tokens =
                 Arrays.stream(map.required(NAME).split(" ")).filter(w -> !w.isEmpty()).toList();
-        boolean flags =
-                words.size() % ROW == 2
-                        && words.size() / ROW <= NODES_MAX
-                        && isFlag(words.get(0))
-                        && isFlag(words.get(1));
+        boolean validHeader =
+                tokens.size() % ROW_TOKENS == 2
+                        && tokens.size() / ROW_TOKENS <= NODES_MAX
+                        && isFlag(tokens.get(0))
+                        && isFlag(tokens.get(1));
         List<Silent> rows = new ArrayList<>();
-        for (int i = 2; flags && i < words.size(); i += ROW) {
-            row(words.subList(i, i + ROW)).ifPresent(rows::add);
+        for (int i = 2; validHeader && i < tokens.size(); i += ROW_TOKENS) {
+            parseRow(tokens.subList(i, i + ROW_TOKENS)).ifPresent(rows::add);
         }
-        if (!flags || rows.size() != words.size() / ROW) {
+        if (!validHeader || rows.size() != tokens.size() / ROW_TOKENS) {
             map.fail(NAME + " is malformed");
             return FencingState.NONE;
         }
         return new FencingState(
-                words.get(0).equals("1"), words.get(1).equals("1"), rows, selfFence(map));
+                tokens.get(0).equals("1"), tokens.get(1).equals("1"), rows, readSelfFence(map));
     }
 
-    private static SelfFenceState selfFence(FieldMap map) {
+    private static SelfFenceState readSelfFence(FieldMap map) {
         if (!map.has(SELF_FENCE)) {
             return SelfFenceState.OFF;
         }
         return map.required(SELF_FENCE).equals("1") ? SelfFenceState.ARMED : SelfFenceState.UNARMED;
     }
 
-    private static boolean isFlag(String word) {
-        return word.equals("0") || word.equals("1");
+    private static boolean isFlag(String token) {
+        return token.equals("0") || token.equals("1");
     }
 
-    private static Optional<Silent> row(List<String> words) {
+    private static Optional<Silent> parseRow(List<String> tokens) {
         boolean valid =
-                NodeName.isValid(words.get(0))
-                        && words.get(1).matches("[0-9a-f]{1,15}")
-                        && List.of(OFF, WANTED).contains(words.get(2));
+                NodeName.isValid(tokens.get(0))
+                        && tokens.get(1).matches("[0-9a-f]{1,15}")
+                        && List.of(OFF, WANTED).contains(tokens.get(2));
         return valid
                 ? Optional.of(
                         new Silent(
-                                NodeName.of(words.get(0)),
-                                new Generation(Long.parseLong(words.get(1), 16)),
-                                words.get(2).equals(OFF)))
+                                NodeName.of(tokens.get(0)),
+                                new Generation(Long.parseLong(tokens.get(1), 16)),
+                                tokens.get(2).equals(OFF)))
                 : Optional.empty();
     }
 }

@@ -24,36 +24,40 @@ final class FieldMap {
     private static final NodeName INVALID_NODE = new NodeName("?");
 
     private final List<Field> fields;
-    private final Map<String, Field.Value> first;
-    private final Set<String> taken;
-    private final ParsedTexts parsed;
+    private final Map<String, Field.Value> firstByName;
+    private final Set<String> consumed;
+    private final ParsedTexts parseCache;
     private String problem = "";
 
     FieldMap(List<Field> fields) {
         this(fields, new ParsedTexts());
     }
 
-    FieldMap(List<Field> fields, ParsedTexts parsed) {
-        this(fields, HashMap.newHashMap(fields.size()), HashSet.newHashSet(fields.size()), parsed);
+    FieldMap(List<Field> fields, ParsedTexts parseCache) {
+        this(
+                fields,
+                HashMap.newHashMap(fields.size()),
+                HashSet.newHashSet(fields.size()),
+                parseCache);
         for (Field field : fields) {
-            first.putIfAbsent(field.name(), field.value());
+            firstByName.putIfAbsent(field.name(), field.value());
         }
     }
 
     private FieldMap(
             List<Field> fields,
-            Map<String, Field.Value> first,
-            Set<String> taken,
-            ParsedTexts parsed) {
+            Map<String, Field.Value> firstByName,
+            Set<String> consumed,
+            ParsedTexts parseCache) {
         this.fields = fields;
-        this.first = first;
-        this.taken = taken;
-        this.parsed = parsed;
+        this.firstByName = firstByName;
+        this.consumed = consumed;
+        this.parseCache = parseCache;
     }
 
     /** A view that shares the fields and their consumed state, but records its own errors. */
     FieldMap withOwnErrors() {
-        return new FieldMap(fields, first, taken, parsed);
+        return new FieldMap(fields, firstByName, consumed, parseCache);
     }
 
     Optional<String> problem() {
@@ -68,19 +72,22 @@ final class FieldMap {
     }
 
     /** The text fields that were not consumed, in order. */
-    List<Text> rest() {
+    List<Text> unconsumedTexts() {
         List<Text> rest = new ArrayList<>();
         for (Field field : fields) {
-            if (field.value() instanceof Field.Text(String text) && !taken.contains(field.name())) {
+            if (field.value() instanceof Field.Text(String text)
+                    && !consumed.contains(field.name())) {
                 rest.add(new Text(field.name(), text));
             }
         }
         return rest;
     }
 
-    /** Marks all fields of this name as consumed, which excludes them from {@link #rest}. */
-    void take(String name) {
-        taken.add(name);
+    /**
+     * Marks all fields of this name as consumed, which excludes them from {@link #unconsumedTexts}.
+     */
+    void consume(String name) {
+        consumed.add(name);
     }
 
     void fail(String reason) {
@@ -94,8 +101,8 @@ final class FieldMap {
     }
 
     Optional<String> text(String name) {
-        take(name);
-        return switch (first.get(name)) {
+        consume(name);
+        return switch (firstByName.get(name)) {
             case null -> Optional.empty();
             case Field.Text(String text) -> Optional.of(text);
             case Field.Binary _, Field.Struct _, Field.TextList _, Field.Compressed _ -> {
@@ -115,7 +122,7 @@ final class FieldMap {
 
     /** Parses a text that rarely changes between messages; see {@link ParsedTexts#parse}. */
     <T> T parse(Function<String, T> parser, String text) {
-        return parsed.parse(parser, text);
+        return parseCache.parse(parser, text);
     }
 
     String nonEmpty(String name) {
@@ -127,16 +134,17 @@ final class FieldMap {
     }
 
     /** Consumes the field and returns true if it has exactly this text. */
-    boolean takeIf(String name, String text) {
-        boolean same = first.get(name) instanceof Field.Text(String given) && given.equals(text);
+    boolean consumeIfEquals(String name, String text) {
+        boolean same =
+                firstByName.get(name) instanceof Field.Text(String actual) && actual.equals(text);
         if (same) {
-            take(name);
+            consume(name);
         }
         return same;
     }
 
     boolean has(String name) {
-        return first.containsKey(name);
+        return firstByName.containsKey(name);
     }
 
     OptionalLong hex(String name) {
@@ -195,8 +203,8 @@ final class FieldMap {
     }
 
     NodeUuid uuid(String name) {
-        take(name);
-        return switch (first.get(name)) {
+        consume(name);
+        return switch (firstByName.get(name)) {
             case null -> NodeUuid.UNKNOWN;
             case Field.Binary(Octets octets) when octets.length() == NodeUuid.BYTES ->
                     NodeUuid.of(octets.bytes());
@@ -212,10 +220,10 @@ final class FieldMap {
     }
 
     Holdings holdings(String name) {
-        String word = required(name);
-        Optional<Holdings> holdings = Holdings.parse(word);
+        String token = required(name);
+        Optional<Holdings> holdings = Holdings.parse(token);
         if (holdings.isEmpty()) {
-            failValue(name, word, "none, local, foreign or all");
+            failValue(name, token, "none, local, foreign or all");
         }
         return holdings.orElse(Holdings.NONE);
     }
@@ -229,10 +237,10 @@ final class FieldMap {
     }
 
     /** A required text field with one of these values. */
-    String oneOf(String name, List<String> words) {
+    String oneOf(String name, List<String> allowed) {
         String text = required(name);
-        if (!words.contains(text)) {
-            failValue(name, text, "one of " + String.join(", ", words));
+        if (!allowed.contains(text)) {
+            failValue(name, text, "one of " + String.join(", ", allowed));
         }
         return text;
     }

@@ -9,7 +9,7 @@ import java.util.List;
  */
 abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     final byte[] bytes;
-    private int budget = Limits.FIELDS_MAX;
+    private int fieldsRemaining = Limits.FIELDS_MAX;
     private String problem = "";
 
     FieldReader(byte[] bytes) {
@@ -17,16 +17,16 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     }
 
     Decoded<Packet> read(Encoding encoding) {
-        List<Field> fields = message(0, bytes.length, 0);
+        List<Field> fields = readMessage(0, bytes.length, 0);
         return problem.isEmpty()
                 ? new Decoded.Accepted<>(new Packet(encoding, fields))
                 : new Decoded.Rejected<>(problem);
     }
 
     /** Parses the fields between two offsets; the result is meaningless after an error. */
-    abstract List<Field> message(int from, int to, int depth);
+    abstract List<Field> readMessage(int from, int to, int depth);
 
-    final boolean failed() {
+    final boolean hasFailed() {
         return !problem.isEmpty();
     }
 
@@ -40,13 +40,13 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
 
     /** Counts a field; records an error and returns false if the packet has too many. */
     final boolean countField() {
-        if (--budget < 0) {
+        if (--fieldsRemaining < 0) {
             fail("more than " + Limits.FIELDS_MAX + " fields");
         }
-        return budget >= 0;
+        return fieldsRemaining >= 0;
     }
 
-    final Field.Text text(String name, int from, int to) {
+    final Field.Text readText(String name, int from, int to) {
         String text = LosslessUtf8.decode(bytes, from, to);
         if (text.indexOf(0) >= 0) {
             fail("field " + name + ": text contains a NUL byte");
@@ -54,14 +54,14 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
         return new Field.Text(text);
     }
 
-    final Field.Value list(String name, int from, int to) {
+    final Field.Value readList(String name, int from, int to) {
         List<String> texts = new ArrayList<>();
         Netstrings items = new Netstrings(bytes, from, to);
-        while (!failed() && !items.exhausted() && countField()) {
+        while (!hasFailed() && !items.isExhausted() && countField()) {
             if (!items.next() || items.start() == items.end()) {
                 fail("field " + name + ": malformed list");
             } else {
-                texts.add(text(name, items.start(), items.end()).text());
+                texts.add(readText(name, items.start(), items.end()).text());
             }
         }
         if (texts.isEmpty()) {
@@ -71,7 +71,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     }
 
     /** The offset of the byte, or the end of the range if it is absent. */
-    final int find(byte wanted, int from, int to) {
+    final int indexOf(byte wanted, int from, int to) {
         int at = from;
         while (at < to && bytes[at] != wanted) {
             at++;
@@ -80,7 +80,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     }
 
     /** Reads the name in front of the equals sign. */
-    final String name(int from, int to) {
+    final String readName(int from, int to) {
         String name = LosslessUtf8.decode(bytes, from, to);
         if (!isName(name)) {
             fail("malformed field name");

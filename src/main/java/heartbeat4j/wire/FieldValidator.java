@@ -22,16 +22,16 @@ final class FieldValidator {
      *
      * @param classic whether the fields are also written in the more restrictive classic format
      */
-    static Optional<String> problem(List<Field> fields, boolean classic) {
-        return Optional.ofNullable(new FieldValidator(classic).problem(fields, 0));
+    static Optional<String> findProblem(List<Field> fields, boolean classic) {
+        return Optional.ofNullable(new FieldValidator(classic).findProblem(fields, 0));
     }
 
-    private String problem(List<Field> fields, int depth) {
+    private String findProblem(List<Field> fields, int depth) {
         if (depth > Limits.DEPTH_MAX) {
             return "structs nested deeper than " + Limits.DEPTH_MAX;
         }
         for (Field field : fields) {
-            String problem = problem(field, depth);
+            String problem = findProblem(field, depth);
             if (problem != null) {
                 return problem;
             }
@@ -39,9 +39,9 @@ final class FieldValidator {
         return null;
     }
 
-    private String problem(Field field, int depth) {
+    private String findProblem(Field field, int depth) {
         String name = field.name();
-        if (!FieldReader.isName(name) || !fits(name, depth) || holdsTextNewline(name)) {
+        if (!FieldReader.isName(name) || !isEncodable(name, depth) || containsNewlineEscape(name)) {
             return "malformed field name \"" + excerpt(name) + "\"";
         }
         if (++count > Limits.FIELDS_MAX) {
@@ -49,8 +49,10 @@ final class FieldValidator {
         }
         return switch (field.value()) {
             case Field.Text(String text) ->
-                    fits(text, depth) && !holdsTextNewline(text) ? null : invalidValue(name, text);
-            case Field.Struct(List<Field> fields) -> problem(fields, depth + 1);
+                    isEncodable(text, depth) && !containsNewlineEscape(text)
+                            ? null
+                            : invalidValue(name, text);
+            case Field.Struct(List<Field> fields) -> findProblem(fields, depth + 1);
             case Field.TextList(List<String> texts) -> listProblem(name, texts, depth);
             case Field.Binary _, Field.Compressed _ -> null;
         };
@@ -69,24 +71,28 @@ final class FieldValidator {
             return "more than " + Limits.FIELDS_MAX + " fields";
         }
         for (String text : texts) {
-            boolean lines = classic && (text.indexOf('\n') >= 0 || holdsTextNewline(text));
-            if (text.isEmpty() || lines || !fits(text, depth)) {
+            boolean hasNewline =
+                    classic && (text.indexOf('\n') >= 0 || containsNewlineEscape(text));
+            if (text.isEmpty() || hasNewline || !isEncodable(text, depth)) {
                 return invalidValue(name, text);
             }
         }
-        return FieldWriter.list(texts).length > Limits.LIST_BYTES_MAX
+        return FieldWriter.encodeList(texts).length > Limits.LIST_BYTES_MAX
                 ? "field " + name + ": list of more than " + Limits.LIST_BYTES_MAX + " bytes"
                 : null;
     }
 
-    private boolean fits(String text, int depth) {
+    private boolean isEncodable(String text, int depth) {
         return text.indexOf(0) < 0
                 && LosslessUtf8.isEncodable(text)
                 && !(classic && depth > 0 && text.chars().anyMatch(ClassicDelimiters::isReserved));
     }
 
-    /** The classic form would turn it into a newline. */
-    private boolean holdsTextNewline(String text) {
+    /**
+     * Whether the text contains the byte that stands for a newline in the classic format, and so
+     * would not be decoded unchanged.
+     */
+    private boolean containsNewlineEscape(String text) {
         return classic && text.indexOf(ClassicDelimiters.TEXT_NEWLINE) >= 0;
     }
 

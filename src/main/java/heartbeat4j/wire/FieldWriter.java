@@ -5,12 +5,12 @@ import java.util.List;
 
 /** Serialises fields that {@link FieldValidator} has validated; equal fields give equal bytes. */
 final class FieldWriter {
-    private static final int FIELD_BYTES_USUAL = 40;
+    private static final int FIELD_BYTES_ESTIMATE = 40;
 
     private FieldWriter() {}
 
-    static byte[] netstring(List<Field> fields) {
-        ByteBuilder bytes = new ByteBuilder(fields.size() * FIELD_BYTES_USUAL);
+    static byte[] encodeNetstring(List<Field> fields) {
+        ByteBuilder bytes = new ByteBuilder(fields.size() * FIELD_BYTES_ESTIMATE);
         bytes.addAscii(Encoding.NETSTRING.start());
         for (Field field : fields) {
             byte[] name = LosslessUtf8.encode(field.name());
@@ -25,30 +25,30 @@ final class FieldWriter {
                     .add(value)
                     .add(',');
         }
-        return bytes.addAscii(Encoding.NETSTRING.end()).bytes();
+        return bytes.addAscii(Encoding.NETSTRING.end()).toByteArray();
     }
 
     private static byte[] netstringValue(Field.Value value) {
         return switch (value) {
             case Field.Text(String text) -> LosslessUtf8.encode(text);
             case Field.Binary(Octets octets) -> octets.bytes();
-            case Field.Struct(List<Field> fields) -> netstring(fields);
-            case Field.TextList(List<String> texts) -> list(texts);
+            case Field.Struct(List<Field> fields) -> encodeNetstring(fields);
+            case Field.TextList(List<String> texts) -> encodeList(texts);
             case Field.Compressed(Octets octets) -> octets.bytes();
         };
     }
 
-    static byte[] list(List<String> texts) {
-        ByteBuilder bytes = new ByteBuilder(texts.size() * FIELD_BYTES_USUAL);
+    static byte[] encodeList(List<String> texts) {
+        ByteBuilder bytes = new ByteBuilder(texts.size() * FIELD_BYTES_ESTIMATE);
         for (String text : texts) {
             byte[] encoded = LosslessUtf8.encode(text);
             bytes.addAscii(Integer.toString(encoded.length)).add(':').add(encoded).add(',');
         }
-        return bytes.bytes();
+        return bytes.toByteArray();
     }
 
-    static byte[] classic(List<Field> fields) {
-        return classicEnclosed(classicLines(fields), 0);
+    static byte[] encodeClassic(List<Field> fields) {
+        return addClassicMarkers(classicLines(fields), 0);
     }
 
     /** The lines that a signature of the classic form covers. */
@@ -57,7 +57,7 @@ final class FieldWriter {
     }
 
     /** Adds the start and end markers to the output of {@link #classicLines}. */
-    static byte[] classicEnclosed(byte[] lines, int depth) {
+    static byte[] addClassicMarkers(byte[] lines, int depth) {
         byte lineEnd = ClassicDelimiters.lineEnd(depth);
         return new ByteBuilder(lines.length + 2 * Encoding.MARK_BYTES)
                 .addAscii(">>>")
@@ -65,11 +65,11 @@ final class FieldWriter {
                 .add(lines)
                 .addAscii("<<<")
                 .add(lineEnd)
-                .bytes();
+                .toByteArray();
     }
 
     private static byte[] classicLines(List<Field> fields, int depth) {
-        ByteBuilder bytes = new ByteBuilder(fields.size() * FIELD_BYTES_USUAL);
+        ByteBuilder bytes = new ByteBuilder(fields.size() * FIELD_BYTES_ESTIMATE);
         for (Field field : fields) {
             if (!(field.value() instanceof Field.Text)) {
                 bytes.add('(').add(field.value().digit()).add(')');
@@ -79,7 +79,7 @@ final class FieldWriter {
                     .add(classicValue(field.value(), depth))
                     .add(ClassicDelimiters.lineEnd(depth));
         }
-        return bytes.bytes();
+        return bytes.toByteArray();
     }
 
     private static byte[] classicValue(Field.Value value, int depth) {
@@ -88,8 +88,8 @@ final class FieldWriter {
                     LosslessUtf8.encode(text.replace('\n', (char) ClassicDelimiters.TEXT_NEWLINE));
             case Field.Binary(Octets octets) -> Base64.getEncoder().encode(octets.bytes());
             case Field.Struct(List<Field> fields) ->
-                    classicEnclosed(classicLines(fields, depth + 1), depth + 1);
-            case Field.TextList(List<String> texts) -> list(texts);
+                    addClassicMarkers(classicLines(fields, depth + 1), depth + 1);
+            case Field.TextList(List<String> texts) -> encodeList(texts);
             case Field.Compressed(Octets octets) -> Base64.getEncoder().encode(octets.bytes());
         };
     }

@@ -26,7 +26,7 @@ final class HealthFields {
     /** About four months; a larger value is malformed. */
     private static final long MILLIS_MAX = 10_000_000_000L;
 
-    private static final String UNFIT = "unfit";
+    private static final String UNHEALTHY_TOKEN = "unfit";
 
     private HealthFields() {}
 
@@ -44,71 +44,74 @@ final class HealthFields {
             fields.add(Field.text("h4j_undecided", "1"));
         }
         if (!report.penalty().equals(HealthPenalty.NONE)) {
-            fields.add(Field.text("h4j_points", text(report.penalty())));
+            fields.add(Field.text("h4j_points", formatPenalty(report.penalty())));
         }
     }
 
-    private static String text(HealthPenalty points) {
-        StringBuilder text = new StringBuilder(word(points.others()));
+    private static String formatPenalty(HealthPenalty points) {
+        StringBuilder text = new StringBuilder(formatPoints(points.others()));
         points.named()
                 .forEach(
                         (group, penalty) ->
-                                text.append(' ').append(group).append(' ').append(word(penalty)));
+                                text.append(' ')
+                                        .append(group)
+                                        .append(' ')
+                                        .append(formatPoints(penalty)));
         return text.toString();
     }
 
-    private static String word(int points) {
-        return points == HealthPenalty.UNHEALTHY ? UNFIT : "" + points;
+    private static String formatPoints(int points) {
+        return points == HealthPenalty.UNHEALTHY ? UNHEALTHY_TOKEN : "" + points;
     }
 
     static HealthReport read(FieldMap map) {
         long health = map.has("h4j_health") ? map.requiredDecimal("h4j_health") : 0;
-        Holdings unfit = map.has("h4j_unfit") ? map.holdings("h4j_unfit") : Holdings.NONE;
-        boolean stops = map.has("h4j_stops");
-        long millis = stops ? map.requiredHex("h4j_stops") : 1;
-        boolean known = 0 <= health && health <= HealthReport.HEALTH_MAX;
-        if (!known || millis < 1 || millis > MILLIS_MAX) {
+        Holdings failedStarts = map.has("h4j_unfit") ? map.holdings("h4j_unfit") : Holdings.NONE;
+        boolean hasTiebreakWait = map.has("h4j_stops");
+        long millis = hasTiebreakWait ? map.requiredHex("h4j_stops") : 1;
+        boolean inRange = 0 <= health && health <= HealthReport.HEALTH_MAX;
+        if (!inRange || millis < 1 || millis > MILLIS_MAX) {
             map.fail("h4j_health or h4j_stops is out of range");
             return HealthReport.HEALTHY;
         }
-        Optional<Duration> stopsAfter =
-                stops ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
+        Optional<Duration> tiebreakWait =
+                hasTiebreakWait ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
         return new HealthReport(
                 (int) health,
-                unfit,
-                stopsAfter,
-                points(map),
+                failedStarts,
+                tiebreakWait,
+                readPenalty(map),
                 map.flag("h4j_undecided").orElse(false));
     }
 
-    private static HealthPenalty points(FieldMap map) {
+    private static HealthPenalty readPenalty(FieldMap map) {
         if (!map.has("h4j_points")) {
             return HealthPenalty.NONE;
         }
-        String[] words = map.required("h4j_points").split(" ", -1);
-        OptionalInt others = number(words[0]);
+        String[] tokens = map.required("h4j_points").split(" ", -1);
+        OptionalInt others = parsePoints(tokens[0]);
         TreeMap<GroupName, Integer> named = new TreeMap<>();
-        for (int i = 1; i + 1 < words.length; i += 2) {
-            OptionalInt penalty = number(words[i + 1]);
-            if (!words[i].isEmpty() && penalty.isPresent()) {
-                named.put(new GroupName(words[i]), penalty.getAsInt());
+        for (int i = 1; i + 1 < tokens.length; i += 2) {
+            OptionalInt penalty = parsePoints(tokens[i + 1]);
+            if (!tokens[i].isEmpty() && penalty.isPresent()) {
+                named.put(new GroupName(tokens[i]), penalty.getAsInt());
             }
         }
-        boolean whole =
-                1 + 2 * named.size() == words.length && named.size() <= HealthPenalty.NAMED_MAX;
-        if (others.isEmpty() || !whole) {
+        boolean complete =
+                1 + 2 * named.size() == tokens.length && named.size() <= HealthPenalty.NAMED_MAX;
+        if (others.isEmpty() || !complete) {
             map.fail("h4j_points is malformed");
             return HealthPenalty.NONE;
         }
         return new HealthPenalty(others.getAsInt(), named);
     }
 
-    private static OptionalInt number(String word) {
-        if (word.equals(UNFIT)) {
+    private static OptionalInt parsePoints(String token) {
+        if (token.equals(UNHEALTHY_TOKEN)) {
             return OptionalInt.of(HealthPenalty.UNHEALTHY);
         }
         boolean valid =
-                word.matches("[0-9]{1,7}") && Integer.parseInt(word) < HealthPenalty.UNHEALTHY;
-        return valid ? OptionalInt.of(Integer.parseInt(word)) : OptionalInt.empty();
+                token.matches("[0-9]{1,7}") && Integer.parseInt(token) < HealthPenalty.UNHEALTHY;
+        return valid ? OptionalInt.of(Integer.parseInt(token)) : OptionalInt.empty();
     }
 }

@@ -22,11 +22,11 @@ final class LosslessUtf8 {
                     .decode(ByteBuffer.wrap(bytes, from, to - from))
                     .toString();
         } catch (CharacterCodingException e) {
-            return escaped(bytes, from, to);
+            return decodeEscaped(bytes, from, to);
         }
     }
 
-    private static String escaped(byte[] bytes, int from, int to) {
+    private static String decodeEscaped(byte[] bytes, int from, int to) {
         StringBuilder text = new StringBuilder(to - from);
         for (int i = from; i < to; i++) {
             text.append((char) (bytes[i] < 0 ? ESCAPE | (bytes[i] & 0xff) : bytes[i]));
@@ -40,15 +40,15 @@ final class LosslessUtf8 {
         for (int i = 0; i < ascii.length; i++) {
             char c = text.charAt(i);
             if (c >= 0x80) {
-                return encodeOther(text);
+                return encodeNonAscii(text);
             }
             ascii[i] = (byte) c;
         }
         return ascii;
     }
 
-    private static byte[] encodeOther(String text) {
-        if (!holdsEscape(text)) {
+    private static byte[] encodeNonAscii(String text) {
+        if (!containsEscape(text)) {
             return text.getBytes(StandardCharsets.UTF_8);
         }
         ByteBuilder bytes = new ByteBuilder(text.length());
@@ -61,10 +61,10 @@ final class LosslessUtf8 {
                                 bytes.add(Character.toString(c).getBytes(StandardCharsets.UTF_8));
                             }
                         });
-        return bytes.bytes();
+        return bytes.toByteArray();
     }
 
-    private static boolean holdsEscape(String text) {
+    private static boolean containsEscape(String text) {
         for (int i = 0; i < text.length(); i++) {
             // Only a low surrogate without a preceding high surrogate is an escape.
             if (isEscape(text.charAt(i))

@@ -23,7 +23,7 @@ import java.util.function.Function;
  * The heartbeat fields that carry a {@link MemberReport}.
  *
  * <pre>
- * h4j_members  see {@link MemberList#encoded}
+ * h4j_members  see {@link MemberList#encode}
  * h4j_change   STAGE [KIND NODE GENERATION SEQUENCE] ...    absent while all nodes agree
  * </pre>
  *
@@ -39,21 +39,24 @@ final class MemberFields {
     private MemberFields() {}
 
     static void write(MemberReport report, List<Field> fields) {
-        fields.add(Field.text(MEMBERS, report.members().encoded()));
-        StringJoiner text = new StringJoiner(" ").add(word(report.stage()));
-        report.unaccounted().forEach(node -> text.add(row("u", node, Generation.UNKNOWN, 0)));
-        report.echoes().forEach(it -> text.add(row("e", it.node(), it.generation(), it.beat())));
-        report.stopped().forEach((node, generation) -> text.add(row("s", node, generation, 0)));
-        if (!text.toString().equals(word(Stage.SETTLED))) {
+        fields.add(Field.text(MEMBERS, report.members().encode()));
+        StringJoiner text = new StringJoiner(" ").add(wireName(report.stage()));
+        report.unaccounted().forEach(node -> text.add(formatRow("u", node, Generation.UNKNOWN, 0)));
+        report.echoes()
+                .forEach(it -> text.add(formatRow("e", it.node(), it.generation(), it.beat())));
+        report.stopped()
+                .forEach((node, generation) -> text.add(formatRow("s", node, generation, 0)));
+        if (!text.toString().equals(wireName(Stage.SETTLED))) {
             fields.add(Field.text(CHANGE, text.toString()));
         }
     }
 
-    private static String word(Stage stage) {
+    private static String wireName(Stage stage) {
         return stage.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String row(String kind, NodeName node, Generation generation, long sequence) {
+    private static String formatRow(
+            String kind, NodeName node, Generation generation, long sequence) {
         return String.join(
                 " ",
                 kind,
@@ -83,22 +86,22 @@ final class MemberFields {
         return report;
     }
 
-    private static Optional<MemberReport> parse(MemberList list, List<String> words) {
-        if (words.size() % COLUMNS != 1) {
+    private static Optional<MemberReport> parse(MemberList list, List<String> tokens) {
+        if (tokens.size() % COLUMNS != 1) {
             return Optional.empty();
         }
         SortedSet<NodeName> unaccounted = new TreeSet<>();
         List<Echo> echoes = new ArrayList<>();
         SortedMap<NodeName, Generation> stopped = new TreeMap<>();
-        for (int i = 1; i < words.size(); i += COLUMNS) {
-            OptionalLong number = Numbers.parse(words.get(i + 2), 16);
-            OptionalLong sequence = Numbers.parse(words.get(i + 3), 16);
-            if (!NodeName.isValid(words.get(i + 1)) || number.isEmpty() || sequence.isEmpty()) {
+        for (int i = 1; i < tokens.size(); i += COLUMNS) {
+            OptionalLong number = Numbers.parse(tokens.get(i + 2), 16);
+            OptionalLong sequence = Numbers.parse(tokens.get(i + 3), 16);
+            if (!NodeName.isValid(tokens.get(i + 1)) || number.isEmpty() || sequence.isEmpty()) {
                 return Optional.empty();
             }
-            NodeName node = NodeName.of(words.get(i + 1));
+            NodeName node = NodeName.of(tokens.get(i + 1));
             Generation generation = new Generation(number.getAsLong());
-            switch (words.get(i)) {
+            switch (tokens.get(i)) {
                 case "u" -> unaccounted.add(node);
                 case "e" -> echoes.add(new Echo(node, generation, sequence.getAsLong()));
                 case "s" -> stopped.put(node, generation);
@@ -108,7 +111,7 @@ final class MemberFields {
             }
         }
         return List.of(Stage.values()).stream()
-                .filter(stage -> word(stage).equals(words.getFirst()))
+                .filter(stage -> wireName(stage).equals(tokens.getFirst()))
                 .findFirst()
                 .map(stage -> new MemberReport(list, stage, unaccounted, echoes, stopped));
     }

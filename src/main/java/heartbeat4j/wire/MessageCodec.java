@@ -54,47 +54,50 @@ public final class MessageCodec {
         return decode(fields, new ParsedTexts());
     }
 
-    static Decoded<Message> decode(List<Field> fields, ParsedTexts parsed) {
-        FieldMap map = new FieldMap(fields, parsed);
-        Body body = body(map.nonEmpty("t"), map);
+    static Decoded<Message> decode(List<Field> fields, ParsedTexts parseCache) {
+        FieldMap map = new FieldMap(fields, parseCache);
+        Body body = readBody(map.nonEmpty("t"), map);
         Header header =
                 new Header(
                         map.node("src"),
                         map.uuid("srcuuid"),
-                        body.numbered() ? map.positiveHex("seq") : 0,
+                        body.isSequenced() ? map.positiveHex("seq") : 0,
                         new Generation(map.hex("hg").orElse(0)),
                         map.positiveHex("ts"),
                         map.text("ld").orElse(""),
                         map.ttl(),
                         map.optionalNode("dest"),
                         map.uuid("destuuid"));
-        map.take("auth");
-        if (!body.numbered()) {
-            map.take("seq");
+        map.consume("auth");
+        if (!body.isSequenced()) {
+            map.consume("seq");
         }
-        return map.result(() -> new Message(header, body, map.rest()));
+        return map.result(() -> new Message(header, body, map.unconsumedTexts()));
     }
 
-    private static Body body(String type, FieldMap map) {
-        FieldMap own = map.withOwnErrors();
-        Body body = BodyReader.read(type, own);
-        return own.problem().<Body>map(why -> new Body.Unreadable(type, why)).orElse(body);
+    private static Body readBody(String type, FieldMap map) {
+        FieldMap bodyFields = map.withOwnErrors();
+        Body body = BodyReader.read(type, bodyFields);
+        return bodyFields
+                .problem()
+                .<Body>map(reason -> new Body.Unreadable(type, reason))
+                .orElse(body);
     }
 
     /** Decodes a message from a local script, which has no header yet. */
-    public static Decoded<Draft> draft(List<Field> fields) {
+    public static Decoded<Draft> decodeDraft(List<Field> fields) {
         FieldMap map = new FieldMap(fields);
         String type = map.nonEmpty("t");
         Optional<NodeName> destination = map.optionalNode("dest");
-        HEADER.forEach(map::take);
+        HEADER.forEach(map::consume);
         Body body = BodyReader.read(type, map);
-        return map.result(() -> new Draft(destination, body, map.rest()));
+        return map.result(() -> new Draft(destination, body, map.unconsumedTexts()));
     }
 
     /** The fields to send; the daemon has stamped time and load into the header. */
     public static List<Field> encode(Message message) {
         Header header = message.header();
-        boolean numbered = message.body().numbered();
+        boolean numbered = message.body().isSequenced();
         List<Field> fields = new ArrayList<>();
         BodyWriter.write(message.body(), header.destination(), fields);
         for (Text text : message.extra()) {

@@ -12,7 +12,7 @@ final class NetstringReader extends FieldReader {
     }
 
     @Override
-    List<Field> message(int from, int to, int depth) {
+    List<Field> readMessage(int from, int to, int depth) {
         if (depth > Limits.DEPTH_MAX) {
             return fail("structs nested deeper than " + Limits.DEPTH_MAX);
         }
@@ -21,22 +21,22 @@ final class NetstringReader extends FieldReader {
         }
         List<Field> fields = new ArrayList<>();
         Netstrings items = new Netstrings(bytes, from + Encoding.MARK_BYTES, to);
-        while (!failed() && !Encoding.NETSTRING.endsAt(bytes, items.at(), to)) {
+        while (!hasFailed() && !Encoding.NETSTRING.endsAt(bytes, items.position(), to)) {
             if (!items.next()) {
-                return fail("malformed netstring at byte " + items.at());
+                return fail("malformed netstring at byte " + items.position());
             }
             if (countField()) {
-                fields.add(field(items.start(), items.end(), depth));
+                fields.add(readField(items.start(), items.end(), depth));
             }
         }
-        int end = items.at() + Encoding.MARK_BYTES;
+        int end = items.position() + Encoding.MARK_BYTES;
         // A compressed message may end in a NUL, as Heartbeat's C strings do.
         boolean closed = end == to || (depth == 0 && end == to - 1 && bytes[end] == 0);
-        return failed() || closed ? fields : fail("bytes after the closing %%%");
+        return hasFailed() || closed ? fields : fail("bytes after the closing %%%");
     }
 
-    private Field field(int from, int to, int depth) {
-        int equals = find((byte) '=', from, to);
+    private Field readField(int from, int to, int depth) {
+        int equals = indexOf((byte) '=', from, to);
         if (to - from < PREFIX_BYTES
                 || bytes[from] != '('
                 || bytes[from + 2] != ')'
@@ -45,17 +45,17 @@ final class NetstringReader extends FieldReader {
             fail("a field at byte " + from + " is not of the form (type)name=value");
             return Field.text("?", "");
         }
-        String name = name(from + PREFIX_BYTES, equals);
-        return new Field(name, value((char) bytes[from + 1], name, equals + 1, to, depth));
+        String name = readName(from + PREFIX_BYTES, equals);
+        return new Field(name, readValue((char) bytes[from + 1], name, equals + 1, to, depth));
     }
 
-    private Field.Value value(char digit, String name, int from, int to, int depth) {
+    private Field.Value readValue(char digit, String name, int from, int to, int depth) {
         return switch (digit) {
-            case '0' -> text(name, from, to);
+            case '0' -> readText(name, from, to);
             case '1' -> new Field.Binary(Octets.of(bytes, from, to));
             // 5 is a struct whose sender could not compress it.
-            case '2', '5' -> new Field.Struct(message(from, to, depth + 1));
-            case '3' -> list(name, from, to);
+            case '2', '5' -> new Field.Struct(readMessage(from, to, depth + 1));
+            case '3' -> readList(name, from, to);
             case '4' -> new Field.Compressed(Octets.of(bytes, from, to));
             default -> {
                 fail("field " + name + ": no such type");

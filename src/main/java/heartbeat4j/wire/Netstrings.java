@@ -7,28 +7,28 @@ package heartbeat4j.wire;
 final class Netstrings {
     private final byte[] bytes;
     private final int limit;
-    private int at;
+    private int position;
     private int start;
     private int end;
 
     Netstrings(byte[] bytes, int from, int to) {
         this.bytes = bytes;
-        this.at = from;
+        this.position = from;
         this.limit = to;
     }
 
     /** Advances over one item; false if there is no well-formed item at this offset. */
     boolean next() {
         int length = 0;
-        int i = at;
+        int i = position;
         while (i < limit && bytes[i] >= '0' && bytes[i] <= '9') {
-            if (i - at == Limits.LENGTH_DIGITS_MAX) {
+            if (i - position == Limits.LENGTH_DIGITS_MAX) {
                 return false;
             }
             length = length * 10 + bytes[i] - '0';
             i++;
         }
-        if (i == at || i == limit || bytes[i] != ':' || length > limit - i - 2) {
+        if (i == position || i == limit || bytes[i] != ':' || length > limit - i - 2) {
             return false;
         }
         start = i + 1;
@@ -36,7 +36,7 @@ final class Netstrings {
         if (bytes[end] != ',') {
             return false;
         }
-        at = end + 1;
+        position = end + 1;
         return true;
     }
 
@@ -51,11 +51,11 @@ final class Netstrings {
     }
 
     /** The offset after the item. */
-    int at() {
-        return at;
+    int position() {
+        return position;
     }
 
-    boolean exhausted() {
-        return at == limit;
+    boolean isExhausted() {
+        return position == limit;
     }
 }

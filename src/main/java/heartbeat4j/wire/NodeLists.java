@@ -8,10 +8,10 @@ final class NodeLists {
     private NodeLists() {}
 
     static List<String> parse(String text) {
-        return Arrays.stream(text.split("[ \t\n]+")).filter(word -> !word.isEmpty()).toList();
+        return Arrays.stream(text.split("[ \t\n]+")).filter(token -> !token.isEmpty()).toList();
     }
 
-    static boolean isWord(String text) {
+    static boolean isToken(String text) {
         return !text.isEmpty() && text.chars().noneMatch(c -> c == ' ' || c == '\t' || c == '\n');
     }
 }

@@ -20,12 +20,12 @@ public final class Octets {
     }
 
     /** Whether the ASCII text occurs at offset {@code from} and ends by offset {@code to}. */
-    static boolean match(String word, byte[] bytes, int from, int to) {
-        if (to - from < word.length()) {
+    static boolean matchesAt(String text, byte[] bytes, int from, int to) {
+        if (to - from < text.length()) {
             return false;
         }
-        for (int i = 0; i < word.length(); i++) {
-            if (bytes[from + i] != word.charAt(i)) {
+        for (int i = 0; i < text.length(); i++) {
+            if (bytes[from + i] != text.charAt(i)) {
                 return false;
             }
         }

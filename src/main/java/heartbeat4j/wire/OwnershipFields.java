@@ -26,8 +26,8 @@ import java.util.function.Function;
  */
 final class OwnershipFields {
     private static final String NONE = "-";
-    private static final int ECHO_WORDS = 3;
-    private static final int GROUP_WORDS = 5;
+    private static final int ECHO_TOKENS = 3;
+    private static final int GROUP_TOKENS = 5;
     private static final int NODES_MAX = 1000;
     private static final int HEX_DIGITS_MAX = 13;
     private static final Function<String, Optional<List<OwnershipReport.Entry>>> GROUPS_PARSER =
@@ -49,12 +49,12 @@ final class OwnershipFields {
         }
         add(fields, "h4j_echo", echoes.toString());
         StringBuilder groups = new StringBuilder();
-        for (OwnershipReport.Entry word : report.entries()) {
-            row(groups, word.group().text(), word.stance(), word.vote(), word.handover());
+        for (OwnershipReport.Entry entry : report.entries()) {
+            appendRow(groups, entry.group().text(), entry.stance(), entry.vote(), entry.handover());
         }
         for (OwnershipReport.Run run :
                 report.runs().map(OwnershipReport.Runs::all).orElse(List.of())) {
-            row(
+            appendRow(
                     groups,
                     Integer.toHexString(run.groups()),
                     run.stance(),
@@ -67,29 +67,29 @@ final class OwnershipFields {
         report.connectivity().ifPresent(it -> ConnectivityFields.write(it, fields));
     }
 
-    private static void row(
+    private static void appendRow(
             StringBuilder text,
-            String which,
+            String groupOrCount,
             Stance stance,
             Optional<NodeName> vote,
-            Optional<OwnershipReport.Handover> handing) {
-        append(text, which);
+            Optional<OwnershipReport.Handover> handover) {
+        append(text, groupOrCount);
         append(text, wireName(stance));
         append(text, vote.map(NodeName::text).orElse(NONE));
-        append(text, handing.map(it -> it.to().text()).orElse(NONE));
-        append(text, handing.map(OwnershipFields::moved).orElse(NONE));
+        append(text, handover.map(it -> it.to().text()).orElse(NONE));
+        append(text, handover.map(OwnershipFields::formatManualMove).orElse(NONE));
     }
 
     private static void add(List<Field> fields, String name, String value) {
         fields.add(Field.text(name, value));
     }
 
-    static void append(StringBuilder text, String word) {
-        text.append(word).append(' ');
+    static void append(StringBuilder text, String token) {
+        text.append(token).append(' ');
     }
 
-    private static String moved(OwnershipReport.Handover handing) {
-        return handing.manual() ? "m" + Long.toHexString(handing.left().toMillis()) : NONE;
+    private static String formatManualMove(OwnershipReport.Handover handover) {
+        return handover.manual() ? "m" + Long.toHexString(handover.left().toMillis()) : NONE;
     }
 
     /** Empty when the message has no such fields. */
@@ -104,7 +104,11 @@ final class OwnershipFields {
         boolean quorate = map.flag("h4j_quorate").orElse(false);
         long voteTimeout = map.requiredHex("h4j_patience");
         Optional<List<OwnershipReport.Echo>> echoes =
-                rows(map.required("h4j_echo"), ECHO_WORDS, NODES_MAX, OwnershipFields::echo);
+                parseRows(
+                        map.required("h4j_echo"),
+                        ECHO_TOKENS,
+                        NODES_MAX,
+                        OwnershipFields::parseEcho);
         Optional<List<OwnershipReport.Entry>> entries =
                 compact
                         ? Optional.of(List.of())
@@ -120,11 +124,11 @@ final class OwnershipFields {
                         Duration.ofMillis(voteTimeout),
                         echoes.get(),
                         entries.get(),
-                        compact ? runs(map) : Optional.empty(),
+                        compact ? readRuns(map) : Optional.empty(),
                         ConnectivityFields.read(map)));
     }
 
-    private static Optional<OwnershipReport.Runs> runs(FieldMap map) {
+    private static Optional<OwnershipReport.Runs> readRuns(FieldMap map) {
         Optional<List<OwnershipReport.Run>> runs =
                 map.parse(RUNS_PARSER, map.required("h4j_short"));
         if (runs.isEmpty()) {
@@ -135,16 +139,18 @@ final class OwnershipFields {
     }
 
     private static Optional<List<OwnershipReport.Entry>> parseGroups(String text) {
-        return rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::parseEntry);
+        return parseRows(
+                text, GROUP_TOKENS, OwnershipReport.ENTRIES_MAX, OwnershipFields::parseEntry);
     }
 
     private static Optional<List<OwnershipReport.Run>> parseRuns(String text) {
-        return rows(text, GROUP_WORDS, OwnershipReport.ENTRIES_MAX, OwnershipFields::run);
+        return parseRows(
+                text, GROUP_TOKENS, OwnershipReport.ENTRIES_MAX, OwnershipFields::parseRun);
     }
 
-    private static Optional<OwnershipReport.Run> run(List<String> words) {
-        long count = isHex(words.getFirst()) ? hex(words.getFirst()) : 0;
-        return parseEntry(words)
+    private static Optional<OwnershipReport.Run> parseRun(List<String> tokens) {
+        long count = isHex(tokens.getFirst()) ? parseHex(tokens.getFirst()) : 0;
+        return parseEntry(tokens)
                 .filter(_ -> 0 < count && count <= OwnershipReport.ENTRIES_MAX)
                 .map(
                         it ->
@@ -153,16 +159,16 @@ final class OwnershipFields {
     }
 
     /** Parses rows of tokens; empty if one is malformed or incomplete, or if there are too many. */
-    private static <T> Optional<List<T>> rows(
+    private static <T> Optional<List<T>> parseRows(
             String text, int width, int rowsMax, Function<List<String>, Optional<T>> reader) {
-        List<String> words = new ArrayList<>(Arrays.asList(text.split(" ", -1)));
-        words.removeIf(String::isEmpty);
-        if (words.size() % width != 0 || words.size() > width * rowsMax) {
+        List<String> tokens = new ArrayList<>(Arrays.asList(text.split(" ", -1)));
+        tokens.removeIf(String::isEmpty);
+        if (tokens.size() % width != 0 || tokens.size() > width * rowsMax) {
             return Optional.empty();
         }
         List<T> rows = new ArrayList<>();
-        for (int i = 0; i < words.size(); i += width) {
-            Optional<T> row = reader.apply(words.subList(i, i + width));
+        for (int i = 0; i < tokens.size(); i += width) {
+            Optional<T> row = reader.apply(tokens.subList(i, i + width));
             if (row.isEmpty()) {
                 return Optional.empty();
             }
@@ -171,66 +177,68 @@ final class OwnershipFields {
         return Optional.of(List.copyOf(rows));
     }
 
-    private static Optional<OwnershipReport.Echo> echo(List<String> words) {
+    private static Optional<OwnershipReport.Echo> parseEcho(List<String> tokens) {
         boolean valid =
-                NodeName.isValid(words.get(0)) && isHex(words.get(1)) && isHex(words.get(2));
+                NodeName.isValid(tokens.get(0)) && isHex(tokens.get(1)) && isHex(tokens.get(2));
         return valid
                 ? Optional.of(
                         new OwnershipReport.Echo(
-                                NodeName.of(words.get(0)),
-                                new Generation(hex(words.get(1))),
-                                hex(words.get(2))))
+                                NodeName.of(tokens.get(0)),
+                                new Generation(parseHex(tokens.get(1))),
+                                parseHex(tokens.get(2))))
                 : Optional.empty();
     }
 
-    private static Optional<OwnershipReport.Entry> parseEntry(List<String> words) {
-        String vote = words.get(2);
-        String to = words.get(3);
-        String moved = words.get(4);
-        boolean stays = moved.startsWith("m") && isHex(moved.substring(1));
+    private static Optional<OwnershipReport.Entry> parseEntry(List<String> tokens) {
+        String vote = tokens.get(2);
+        String to = tokens.get(3);
+        String moved = tokens.get(4);
+        boolean manual = moved.startsWith("m") && isHex(moved.substring(1));
         boolean valid =
-                NodeName.isValid(vote) && NodeName.isValid(to) && (stays || moved.equals(NONE));
+                NodeName.isValid(vote) && NodeName.isValid(to) && (manual || moved.equals(NONE));
         if (!valid) {
             return Optional.empty();
         }
-        Duration left = stays ? Duration.ofMillis(hex(moved.substring(1))) : Duration.ZERO;
-        return stance(words.get(1))
+        Duration remaining =
+                manual ? Duration.ofMillis(parseHex(moved.substring(1))) : Duration.ZERO;
+        return parseStance(tokens.get(1))
                 .map(
                         stance ->
                                 new OwnershipReport.Entry(
-                                        new GroupName(words.get(0)),
+                                        new GroupName(tokens.get(0)),
                                         stance,
-                                        node(vote),
-                                        node(to).map(
+                                        parseNode(vote),
+                                        parseNode(to)
+                                                .map(
                                                         n ->
                                                                 new OwnershipReport.Handover(
-                                                                        n, stays, left))));
+                                                                        n, manual, remaining))));
     }
 
-    static Optional<Stance> stance(String word) {
-        return Arrays.stream(Stance.values()).filter(s -> wireName(s).equals(word)).findFirst();
+    static Optional<Stance> parseStance(String token) {
+        return Arrays.stream(Stance.values()).filter(s -> wireName(s).equals(token)).findFirst();
     }
 
     static String wireName(Stance stance) {
         return stance.name().toLowerCase(Locale.ROOT);
     }
 
-    private static Optional<NodeName> node(String word) {
-        return word.equals(NONE) ? Optional.empty() : Optional.of(NodeName.of(word));
+    private static Optional<NodeName> parseNode(String token) {
+        return token.equals(NONE) ? Optional.empty() : Optional.of(NodeName.of(token));
     }
 
     /** Whether it is a hexadecimal number that fits a long even when multiplied by 1000. */
-    static boolean isHex(String word) {
-        for (int i = 0; i < word.length(); i++) {
-            char c = word.charAt(i);
+    static boolean isHex(String token) {
+        for (int i = 0; i < token.length(); i++) {
+            char c = token.charAt(i);
             if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) {
                 return false;
             }
         }
-        return !word.isEmpty() && word.length() <= HEX_DIGITS_MAX;
+        return !token.isEmpty() && token.length() <= HEX_DIGITS_MAX;
     }
 
-    static long hex(String word) {
-        return Long.parseLong(word, 16);
+    static long parseHex(String token) {
+        return Long.parseLong(token, 16);
     }
 }

@@ -18,7 +18,7 @@ public final class PacketCodec {
      * compressed. Never throws, whatever the input.
      */
     public static Decoded<Packet> decode(byte[] body) {
-        return read(body).then(PacketCodec::inflated);
+        return read(body).then(PacketCodec::inflateIfCompressed);
     }
 
     /** Parses the fields without decompressing. */
@@ -36,7 +36,7 @@ public final class PacketCodec {
         };
     }
 
-    private static Decoded<Packet> inflated(Packet packet) {
+    private static Decoded<Packet> inflateIfCompressed(Packet packet) {
         for (Field field : packet.fields()) {
             if (field.name().equals(PAYLOAD) && field.value() instanceof Field.Binary payload) {
                 return inflate(payload.octets(), packet.fields());
@@ -50,11 +50,11 @@ public final class PacketCodec {
      * fields.
      */
     private static Decoded<Packet> inflate(Octets octets, List<Field> siblings) {
-        Optional<String> word = firstText(siblings, ALGORITHM);
-        Optional<Compression> compression = word.flatMap(Compression::parse);
+        Optional<String> algorithm = firstText(siblings, ALGORITHM);
+        Optional<Compression> compression = algorithm.flatMap(Compression::parse);
         if (compression.isEmpty()) {
             return new Decoded.Rejected<>(
-                    ALGORITHM + " is " + word.orElse("missing") + "; expected zlib or bz2");
+                    ALGORITHM + " is " + algorithm.orElse("missing") + "; expected zlib or bz2");
         }
         return compression
                 .get()
@@ -101,43 +101,44 @@ public final class PacketCodec {
      * @param sign gives key number and token for the inner signature
      */
     public static Encoded encode(
-            List<Field> fields, EncodingOptions sending, Function<byte[], String> sign) {
+            List<Field> fields, EncodingOptions options, Function<byte[], String> sign) {
         // No receiver verifies the inner signature, so it is omitted where the classic format
         // cannot represent the fields.
-        boolean signedInside =
-                sending.innerSignature()
-                        && fields.stream().allMatch(PacketCodec::plain)
-                        && FieldValidator.problem(fields, true).isEmpty();
+        boolean withInnerSignature =
+                options.innerSignature()
+                        && fields.stream().allMatch(PacketCodec::isFlat)
+                        && FieldValidator.findProblem(fields, true).isEmpty();
         Optional<String> problem =
-                signedInside ? Optional.empty() : FieldValidator.problem(fields, false);
+                withInnerSignature ? Optional.empty() : FieldValidator.findProblem(fields, false);
         if (problem.isPresent()) {
             return new Encoded.Refused(problem.get());
         }
-        List<Field> complete = signedInside ? with(fields, auth(fields, sign)) : fields;
-        byte[] body = FieldWriter.netstring(complete);
+        List<Field> complete =
+                withInnerSignature ? append(fields, authField(fields, sign)) : fields;
+        byte[] body = FieldWriter.encodeNetstring(complete);
         // The threshold applies to the classic text. Even with base64 that is less than twice the
         // size of the netstring, so ordinary packets need not generate it.
-        if (sending.compresses(2 * body.length)) {
-            byte[] text = signedInside ? FieldWriter.classic(complete) : body;
-            if (sending.compresses(text.length)) {
-                body = compressed(signedInside ? withNul(text) : text, sending.compression());
+        if (options.shouldCompress(2 * body.length)) {
+            byte[] text = withInnerSignature ? FieldWriter.encodeClassic(complete) : body;
+            if (options.shouldCompress(text.length)) {
+                body = compress(withInnerSignature ? withNul(text) : text, options.compression());
             }
         }
-        return fitting(body, Limits.PACKET_BYTES_MAX - Limits.TRAILER_BYTES_MAX);
+        return checkSize(body, Limits.PACKET_BYTES_MAX - Limits.TRAILER_BYTES_MAX);
     }
 
-    private static Field auth(List<Field> fields, Function<byte[], String> sign) {
+    private static Field authField(List<Field> fields, Function<byte[], String> sign) {
         return Field.text(AUTH, sign.apply(FieldWriter.classicLines(fields)));
     }
 
-    private static boolean plain(Field field) {
+    private static boolean isFlat(Field field) {
         return switch (field.value()) {
             case Field.Text _, Field.Binary _, Field.TextList _ -> true;
             case Field.Struct _, Field.Compressed _ -> false;
         };
     }
 
-    private static List<Field> with(List<Field> fields, Field last) {
+    private static List<Field> append(List<Field> fields, Field last) {
         List<Field> all = new ArrayList<>(fields.size() + 1);
         all.addAll(fields);
         all.add(last);
@@ -145,17 +146,17 @@ public final class PacketCodec {
     }
 
     private static byte[] withNul(byte[] text) {
-        return new ByteBuilder(text.length + 1).add(text).add((byte) 0).bytes();
+        return new ByteBuilder(text.length + 1).add(text).add((byte) 0).toByteArray();
     }
 
-    private static byte[] compressed(byte[] text, Compression compression) {
-        return FieldWriter.netstring(
+    private static byte[] compress(byte[] text, Compression compression) {
+        return FieldWriter.encodeNetstring(
                 List.of(
                         Field.binary(PAYLOAD, compression.compress(text)),
                         Field.text(ALGORITHM, compression.word())));
     }
 
-    private static Encoded fitting(byte[] body, int bytesMax) {
+    private static Encoded checkSize(byte[] body, int bytesMax) {
         return body.length <= bytesMax
                 ? new Encoded.Body(body)
                 : new Encoded.Refused(
@@ -167,32 +168,33 @@ public final class PacketCodec {
 
     /** A signed packet in the classic form, for serial lines; complete, without an envelope. */
     public static Encoded encodeClassic(List<Field> fields, Function<byte[], String> sign) {
-        Optional<String> problem = FieldValidator.problem(fields, true);
+        Optional<String> problem = FieldValidator.findProblem(fields, true);
         if (problem.isPresent()) {
             return new Encoded.Refused(problem.get());
         }
-        return fitting(
-                FieldWriter.classic(with(fields, auth(fields, sign))), Limits.PACKET_BYTES_MAX);
+        return checkSize(
+                FieldWriter.encodeClassic(append(fields, authField(fields, sign))),
+                Limits.PACKET_BYTES_MAX);
     }
 
     /** Encodes the fields unchanged: nothing is added, compressed or signed. */
     public static Encoded write(List<Field> fields, Encoding encoding) {
-        Optional<String> problem = FieldValidator.problem(fields, encoding == Encoding.CLASSIC);
+        Optional<String> problem = FieldValidator.findProblem(fields, encoding == Encoding.CLASSIC);
         if (problem.isPresent()) {
             return new Encoded.Refused(problem.get());
         }
         byte[] bytes =
                 switch (encoding) {
-                    case NETSTRING -> FieldWriter.netstring(fields);
-                    case CLASSIC -> FieldWriter.classic(fields);
+                    case NETSTRING -> FieldWriter.encodeNetstring(fields);
+                    case CLASSIC -> FieldWriter.encodeClassic(fields);
                 };
-        return fitting(bytes, Limits.INFLATED_BYTES_MAX);
+        return checkSize(bytes, Limits.INFLATED_BYTES_MAX);
     }
 
     /** The text that the inner signature covers: all fields but {@code auth}, in classic form. */
     public static Encoded innerSignedText(List<Field> fields) {
         List<Field> covered = fields.stream().filter(f -> !f.name().equals(AUTH)).toList();
-        return FieldValidator.problem(covered, true)
+        return FieldValidator.findProblem(covered, true)
                 .<Encoded>map(Encoded.Refused::new)
                 .orElseGet(() -> new Encoded.Body(FieldWriter.classicLines(covered)));
     }

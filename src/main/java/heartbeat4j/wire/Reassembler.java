@@ -29,7 +29,7 @@ public final class Reassembler {
                     .thenComparingLong(Segment.Id::sequence);
 
     private final SequencedMap<NodeName, Map<Segment.Id, Buffer>> senders = new LinkedHashMap<>();
-    private final ParsedTexts parsed = new ParsedTexts();
+    private final ParsedTexts parseCache = new ParsedTexts();
 
     /**
      * Returns the message in a packet body. For a segment that is the heartbeat which it completes,
@@ -40,15 +40,15 @@ public final class Reassembler {
     }
 
     private Decoded<Message> decode(List<Field> fields) {
-        Decoded<Message> decoded = MessageCodec.decode(fields, parsed);
+        Decoded<Message> decoded = MessageCodec.decode(fields, parseCache);
         if (decoded instanceof Decoded.Accepted<Message>(Message message)
                 && Segment.TYPE.equals(message.body())) {
-            return Segment.read(fields).then(it -> buffer(it.id()).add(it).orElse(decoded));
+            return Segment.read(fields).then(it -> bufferFor(it.id()).add(it).orElse(decoded));
         }
         return decoded;
     }
 
-    private Buffer buffer(Segment.Id id) {
+    private Buffer bufferFor(Segment.Id id) {
         Map<Segment.Id, Buffer> buffers =
                 senders.computeIfAbsent(id.source(), _ -> new LinkedHashMap<>());
         if (senders.size() > SENDERS_MAX) {
@@ -74,7 +74,8 @@ public final class Reassembler {
         Optional<Decoded<Message>> add(Segment segment) {
             int count = segment.id().count();
             if (complete.isPresent()) {
-                // Once for each further copy: a duplicate shows that its link works.
+                // Return the heartbeat again for each further copy of its last segment, because a
+                // duplicate shows that the link on which it arrived works.
                 return segment.index() == count - 1 ? complete : Optional.empty();
             }
             parts.put(segment.index(), segment.data());
@@ -89,9 +90,9 @@ public final class Reassembler {
             ByteBuilder joined = new ByteBuilder(parts.size() * Segment.PAYLOAD_BYTES_MAX);
             parts.values().forEach(part -> joined.add(part.bytes()));
             return Compression.ZLIB
-                    .inflate(joined.bytes())
+                    .inflate(joined.toByteArray())
                     .then(PacketCodec::decode)
-                    .then(packet -> MessageCodec.decode(packet.fields(), parsed));
+                    .then(packet -> MessageCodec.decode(packet.fields(), parseCache));
         }
     }
 }

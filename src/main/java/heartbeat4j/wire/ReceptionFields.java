@@ -35,10 +35,10 @@ final class ReceptionFields {
     }
 
     static Optional<ReceptionReport> read(FieldMap map) {
-        return map.text(NAME).map(text -> new ReceptionReport(rows(text, map)));
+        return map.text(NAME).map(text -> new ReceptionReport(parseRows(text, map)));
     }
 
-    private static List<OwnershipReport.Echo> rows(String text, FieldMap map) {
+    private static List<OwnershipReport.Echo> parseRows(String text, FieldMap map) {
         List<String> cells = text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
         List<OwnershipReport.Echo> rows = new ArrayList<>();
         for (int i = 0; i + COLUMNS <= cells.size(); i += COLUMNS) {

@@ -52,38 +52,38 @@ public record Segment(Id id, int index, Octets data) {
         // Measured on a segment whose numbers and length prefix have the most digits.
         Octets full = Octets.of(new byte[PAYLOAD_BYTES_MAX]);
         int overhead = write(header, checksum, COUNT_MAX, COUNT_MAX, full).length - full.length();
-        int room = PAYLOAD_BYTES_MAX - Limits.TRAILER_BYTES_MAX - overhead;
-        int count = Math.ceilDiv(compressed.length, room);
+        int dataBytesMax = PAYLOAD_BYTES_MAX - Limits.TRAILER_BYTES_MAX - overhead;
+        int count = Math.ceilDiv(compressed.length, dataBytesMax);
         List<byte[]> bodies = new ArrayList<>();
         for (int index = 0; index < count; index++) {
-            int end = Math.min(compressed.length, (index + 1) * room);
-            Octets data = Octets.of(compressed, index * room, end);
+            int end = Math.min(compressed.length, (index + 1) * dataBytesMax);
+            Octets data = Octets.of(compressed, index * dataBytesMax, end);
             bodies.add(write(header, checksum, index, count, data));
         }
         return bodies;
     }
 
     private static byte[] write(
-            Message.Header whole, CRC32 checksum, int index, int count, Octets data) {
+            Message.Header original, CRC32 checksum, int index, int count, Octets data) {
         Message.Header header =
                 new Message.Header(
-                        whole.source(),
-                        whole.uuid(),
+                        original.source(),
+                        original.uuid(),
                         0,
-                        whole.generation(),
-                        whole.sentAt(),
+                        original.generation(),
+                        original.sentAt(),
                         "",
-                        whole.ttl(),
+                        original.ttl(),
                         Optional.of(NO_NODE),
                         NodeUuid.UNKNOWN);
         List<Field> fields =
                 new ArrayList<>(MessageCodec.encode(new Message(header, TYPE, List.of())));
-        fields.add(Field.text("seg_seq", Long.toHexString(whole.sequence())));
+        fields.add(Field.text("seg_seq", Long.toHexString(original.sequence())));
         fields.add(Field.text("seg_crc", Long.toHexString(checksum.getValue())));
         fields.add(Field.text("seg_index", Integer.toString(index)));
         fields.add(Field.text("seg_count", Integer.toString(count)));
         fields.add(new Field(DATA, new Field.Binary(data)));
-        return FieldWriter.netstring(fields);
+        return FieldWriter.encodeNetstring(fields);
     }
 
     /** Reads the fields of a message of this {@link #TYPE}. */

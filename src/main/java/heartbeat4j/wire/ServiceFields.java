@@ -97,7 +97,7 @@ final class ServiceFields {
     }
 
     static Optional<ServiceReport> read(FieldMap map) {
-        String[] words = map.text("h4j_service").orElse("").split(" ", -1);
+        String[] tokens = map.text("h4j_service").orElse("").split(" ", -1);
         List<ServiceReport.Script> scripts =
                 map.text("h4j_scripts").map(ServiceFields::parseScripts).orElse(List.of());
         Optional<HostProblem> problem =
@@ -105,11 +105,11 @@ final class ServiceFields {
                         .map(PROBLEM::matcher)
                         .filter(Matcher::matches)
                         .map(it -> new HostProblem(it.group(2), it.group(1).equals("critical")));
-        if (words.length != 3) {
+        if (tokens.length != 3) {
             return Optional.empty();
         }
-        return parseConditions(words[2])
-                .map(groups -> new ServiceReport(words[0], words[1], groups, scripts, problem));
+        return parseConditions(tokens[2])
+                .map(groups -> new ServiceReport(tokens[0], tokens[1], groups, scripts, problem));
     }
 
     private static Optional<List<GroupCondition>> parseConditions(String text) {
@@ -139,8 +139,8 @@ final class ServiceFields {
 
     private static List<ServiceReport.Script> parseScripts(String text) {
         List<ServiceReport.Script> scripts = new ArrayList<>();
-        for (String word : text.split(" ", -1)) {
-            Matcher script = SCRIPT.matcher(word);
+        for (String token : text.split(" ", -1)) {
+            Matcher script = SCRIPT.matcher(token);
             if (scripts.size() < ServiceReport.SCRIPTS_MAX && script.matches()) {
                 scripts.add(
                         new ServiceReport.Script(

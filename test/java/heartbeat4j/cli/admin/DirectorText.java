@@ -16,7 +16,7 @@ public final class DirectorText {
 
     /** Queries the daemon at this control socket; describes the failure if it does not answer. */
     public static String of(Path socket) {
-        ControlResult result = ControlClient.ask(socket, new ControlRequest.Balancer());
+        ControlResult result = ControlClient.send(socket, new ControlRequest.Balancer());
         if (!(result instanceof ControlResult.Answered answer)) {
             return result.toString();
         }

@@ -77,7 +77,7 @@ class ProgressReporterTest {
         ExitCode code =
                 progress.run(
                         () -> ExitCode.OK,
-                        it -> WaitGoals.stopped(WaitGoals.named(it, GROUP.text())),
+                        it -> WaitGoals.allStopped(WaitGoals.groupsNamed(it, GROUP.text())),
                         Duration.ofMinutes(1));
         steps.removeIf(it -> it.contains("not taken yet"));
         return code;
@@ -147,7 +147,7 @@ class ProgressReporterTest {
         StatusView view = new StatusView(disabled(List.of()), false);
 
         String line =
-                view.text()
+                view.render()
                         .lines()
                         .filter(it -> it.startsWith("Group 192"))
                         .findFirst()

@@ -14,7 +14,7 @@ class GetoptTest {
     }
 
     @Test
-    void switchesMayStandAfterParametersAndJoined() {
+    void optionsMayFollowOperandsAndBeCombined() {
         Getopt parsed = parse("node", "-mv", "eth0");
 
         assertTrue(parsed.has('m') && parsed.has('v'));
@@ -23,14 +23,14 @@ class GetoptTest {
     }
 
     @Test
-    void argumentStandsJoinedOrApart() {
+    void optionArgumentMayBeAttachedOrSeparate() {
         assertEquals(Optional.of("deadtime"), parse("-pdeadtime").argument('p'));
         assertEquals(Optional.of("deadtime"), parse("-mp", "deadtime").argument('p'));
         assertEquals(Optional.of("b"), parse("-pa", "-p", "b").argument('p'));
     }
 
     @Test
-    void doubleDashEndsTheSwitches() {
+    void doubleDashEndsTheOptions() {
         Getopt parsed = parse("-m", "--", "-v");
 
         assertEquals(List.of("-v"), parsed.operands());
@@ -38,7 +38,7 @@ class GetoptTest {
     }
 
     @Test
-    void switchesAreCounted() {
+    void repeatedOptionsAreCounted() {
         assertEquals(3, parse("-v", "-vv").count('v'));
     }
 
@@ -48,7 +48,7 @@ class GetoptTest {
     }
 
     @Test
-    void complaintsAreGetopts() {
+    void errorMessagesMatchGetopt() {
         assertEquals(Optional.of("tool: invalid option -- 'x'"), parse("-x").firstError());
         assertEquals(Optional.of("tool: invalid option -- ':'"), parse("-:").firstError());
         assertEquals(Optional.of("tool: invalid option -- '-'"), parse("--verbose").firstError());

@@ -8,7 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.daemon.config.ConfigReader;
 
@@ -34,23 +34,23 @@ class CheckCommandTest {
     private static final String HA_CF =
             "logfile /var/log/ha-log\nbcast lo\nnode alice bob\nauto_failback off\n";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private final StringWriter out = new StringWriter();
 
     private void write(String haCf) throws IOException {
-        Files.writeString(folder.resolve("ha.cf"), haCf);
-        Files.writeString(folder.resolve("authkeys"), "auth 1\n1 sha1 " + SECRET + "\n");
+        Files.writeString(directory.resolve("ha.cf"), haCf);
+        Files.writeString(directory.resolve("authkeys"), "auth 1\n1 sha1 " + SECRET + "\n");
         Files.setPosixFilePermissions(
-                folder.resolve("authkeys"), PosixFilePermissions.fromString("rw-------"));
-        Files.writeString(folder.resolve("haresources"), "alice web\n");
-        Path script = Files.createDirectories(folder.resolve("resource.d")).resolve("web");
+                directory.resolve("authkeys"), PosixFilePermissions.fromString("rw-------"));
+        Files.writeString(directory.resolve("haresources"), "alice web\n");
+        Path script = Files.createDirectories(directory.resolve("resource.d")).resolve("web");
         Files.writeString(script, "#!/bin/sh\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     private int check(String... more) {
-        List<String> arguments = new ArrayList<>(List.of("--dir", folder.toString()));
+        List<String> arguments = new ArrayList<>(List.of("--dir", directory.toString()));
         arguments.addAll(List.of(more));
         return new CommandLine(new CheckCommand())
                 .setOut(new PrintWriter(out))
@@ -68,7 +68,7 @@ class CheckCommandTest {
 
         String[] parts = out.toString().split("\n\n", -1);
         List<String> head = parts[0].lines().toList();
-        assertEquals(folder + ": valid: 0 errors, 0 warnings, 1 note", head.getFirst());
+        assertEquals(directory + ": valid: 0 errors, 0 warnings, 1 note", head.getFirst());
         assertEquals(1, head.stream().filter(line -> line.startsWith("ha.cf:")).count());
         assertEquals(2, parts.length);
         assertEquals(
@@ -116,7 +116,7 @@ class CheckCommandTest {
         assertTrue(text.contains("initdead 30 s (from deadtime)"), text);
         assertTrue(text.contains("auto_failback: off: a group stays"), text);
         assertTrue(text.contains("group web prefers alice: web"), text);
-        assertTrue(text.startsWith(folder + ": valid: 0 errors, 0 warnings, 0 notes\n"), text);
+        assertTrue(text.startsWith(directory + ": valid: 0 errors, 0 warnings, 0 notes\n"), text);
         assertFalse(text.contains(SECRET));
     }
 
@@ -129,7 +129,7 @@ class CheckCommandTest {
         assertEquals(5, exit);
         assertEquals(
                 List.of(
-                        folder
+                        directory
                                 + ": INVALID, heartbeat would not start: 1 error, 0 warnings, 0"
                                 + " notes",
                         "ha.cf:5: unknown directive \"deadtme\", did you mean \"deadtime\"?"),
@@ -147,12 +147,12 @@ class CheckCommandTest {
             })
     void malformedVirtualIpIsAnErrorThatDoesNotStopTheDaemon(String address) throws IOException {
         write(HA_CF);
-        Files.writeString(folder.resolve("haresources"), "alice " + address + " web\n");
+        Files.writeString(directory.resolve("haresources"), "alice " + address + " web\n");
 
         assertEquals(5, check("--node", "alice"), out.toString());
         assertTrue(
                 out.toString().contains("a virtual IP would not start: 1 error"), out.toString());
-        Judged.accepted(ConfigReader.read(folder, Optional.of("alice")));
+        TestConfig.assertAccepted(ConfigReader.read(directory, Optional.of("alice")));
     }
 
     @Test
@@ -180,7 +180,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void missingFolderIsThreeErrors() {
+    void missingDirectoryIsThreeErrors() {
         assertEquals(5, check("--node", "alice"));
 
         assertTrue(out.toString().contains("3 errors"), out.toString());
@@ -189,7 +189,7 @@ class CheckCommandTest {
     @Test
     void nodeinfoGivesThisNodeItsName() throws IOException {
         write(HA_CF);
-        Files.writeString(folder.resolve("nodeinfo"), "bob\n");
+        Files.writeString(directory.resolve("nodeinfo"), "bob\n");
 
         assertEquals(0, check(), out.toString());
         assertTrue(out.toString().contains("bob (this node)"));
@@ -198,15 +198,15 @@ class CheckCommandTest {
     @Test
     void fileOfALoadBalancerCountsWhenAGroupNeedsIt() throws IOException {
         write(HA_CF);
-        Path balancer = folder.resolve("ldirectord.cf");
+        Path balancer = directory.resolve("ldirectord.cf");
         Files.writeString(balancer, "virtual = 192.0.2.100:80\n\treal = 198.51.100.11:80 nat\n");
 
         int unused = check("--node", "alice");
         assertEquals(0, unused, out.toString());
         assertTrue(out.toString().contains("(haresources does not name it)"), out.toString());
 
-        Files.copy(folder.resolve("resource.d/web"), folder.resolve("resource.d/ldirectord"));
-        Files.writeString(folder.resolve("haresources"), "alice ldirectord::ldirectord.cf\n");
+        Files.copy(directory.resolve("resource.d/web"), directory.resolve("resource.d/ldirectord"));
+        Files.writeString(directory.resolve("haresources"), "alice ldirectord::ldirectord.cf\n");
         int used = check("--node", "alice");
 
         assertEquals(5, used, out.toString());
@@ -216,8 +216,8 @@ class CheckCommandTest {
     @Test
     void errorInHaCfDoesNotMakeTheLoadBalancerFileUnused() throws IOException {
         write(HA_CF + "bogus 1\n");
-        Files.writeString(folder.resolve("ldirectord.cf"), "checktimeout = 3\n");
-        Files.writeString(folder.resolve("haresources"), "alice director::ldirectord.cf\n");
+        Files.writeString(directory.resolve("ldirectord.cf"), "checktimeout = 3\n");
+        Files.writeString(directory.resolve("haresources"), "alice director::ldirectord.cf\n");
 
         assertEquals(5, check("--node", "alice"), out.toString());
         assertTrue(out.toString().contains("ldirectord.cf: valid"), out.toString());
@@ -227,7 +227,7 @@ class CheckCommandTest {
     @Test
     void missingFileOfALoadBalancerIsAWarningAsAMissingScriptIs() throws IOException {
         write(HA_CF);
-        Files.writeString(folder.resolve("haresources"), "alice ldirectord::ldirectord.cf\n");
+        Files.writeString(directory.resolve("haresources"), "alice ldirectord::ldirectord.cf\n");
 
         assertEquals(0, check("--node", "alice"), out.toString());
         assertTrue(
@@ -241,8 +241,8 @@ class CheckCommandTest {
     @Test
     void loadBalancerFileWithoutAServiceIsAWarning() throws IOException {
         write(HA_CF);
-        Files.writeString(folder.resolve("haresources"), "alice director::ldirectord.cf\n");
-        Files.writeString(folder.resolve("ldirectord.cf"), "");
+        Files.writeString(directory.resolve("haresources"), "alice director::ldirectord.cf\n");
+        Files.writeString(directory.resolve("ldirectord.cf"), "");
 
         assertEquals(6, check("--node", "alice", "--strict"), out.toString());
         assertTrue(out.toString().contains("defines no virtual service"), out.toString());
@@ -251,7 +251,7 @@ class CheckCommandTest {
     @Test
     void excessProblemsOfALoadBalancerFileAreCounted() throws IOException {
         write(HA_CF);
-        Files.writeString(folder.resolve("ldirectord.cf"), "nonsense = 1\n".repeat(803));
+        Files.writeString(directory.resolve("ldirectord.cf"), "nonsense = 1\n".repeat(803));
 
         check("--node", "alice");
 
@@ -267,7 +267,7 @@ class CheckCommandTest {
     void loadBalancerIsExplained() throws IOException {
         write(HA_CF);
         Files.writeString(
-                folder.resolve("ldirectord.cf"),
+                directory.resolve("ldirectord.cf"),
                 "virtual = 192.0.2.100:80\n\treal = 198.51.100.11:80 masq\n");
 
         check("--node", "alice", "--verbose");

@@ -23,15 +23,15 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Judges the corpus on a real host, made of a network namespace with the interfaces on which
- * Heartbeat's verdicts were found.
+ * Runs ha check on the corpus in a network namespace. It has the same interfaces as the host on
+ * which Heartbeat's verdicts were recorded.
  */
 @Tag("lab")
 class CheckLabIT {
     private static final String HOST = "hb-check-" + ProcessHandle.current().pid();
     private static final int SECONDS_MAX = 240;
 
-    @TempDir private static Path folder;
+    @TempDir private static Path directory;
 
     @BeforeAll
     static void buildHost() throws Exception {
@@ -62,10 +62,10 @@ class CheckLabIT {
     void verdictsOnARealHostAreThoseOfHeartbeat() throws Exception {
         Map<String, Boolean> expected = new TreeMap<>();
         Map<String, Boolean> differences = Corpus.differences();
-        List<String> command = new ArrayList<>(onHost("primary"));
+        List<String> command = new ArrayList<>(checkCommandOnHost("primary"));
         for (Corpus.Case c : Corpus.cases()) {
             if (c.text("setup").isEmpty()) {
-                command.add(copied(c).toString());
+                command.add(copyCase(c).toString());
                 expected.put(c.name(), differences.getOrDefault(c.name(), c.accepted()));
             }
         }
@@ -83,8 +83,10 @@ class CheckLabIT {
         assertTrue(verdicts.size() > 270, "cases: " + verdicts.size());
     }
 
-    /** One JVM for all cases, in a network and a host name of its own. */
-    private static List<String> onHost(String name) {
+    /**
+     * Returns the command that checks all cases in one JVM, in its own network and UTS namespaces.
+     */
+    private static List<String> checkCommandOnHost(String name) {
         return List.of(
                 "ip",
                 "netns",
@@ -106,8 +108,8 @@ class CheckLabIT {
                 CheckMain.class.getName());
     }
 
-    private static Path copied(Corpus.Case c) throws IOException {
-        Path copy = Files.createDirectories(folder.resolve(c.name()));
+    private static Path copyCase(Corpus.Case c) throws IOException {
+        Path copy = Files.createDirectories(directory.resolve(c.name()));
         for (String file : List.of("ha.cf", "authkeys", "haresources", "nodeinfo")) {
             if (c.text(file).isPresent()) {
                 Files.writeString(
@@ -129,7 +131,7 @@ class CheckLabIT {
     }
 
     private static String run(String... command) throws Exception {
-        Path output = Files.createTempFile(folder, "output", ".txt");
+        Path output = Files.createTempFile(directory, "output", ".txt");
         Process process =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)

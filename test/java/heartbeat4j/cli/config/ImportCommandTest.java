@@ -25,13 +25,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Imports whole configurations, as the public introductions to keepalived build them; {@code
- * -Drewrite} writes the results down, to be read before they are committed.
+ * Imports complete configurations like those of keepalived tutorials. {@code -Drewrite} updates the
+ * expected files; review them before committing.
  */
 class ImportCommandTest {
     private static final Path CASES = Path.of("test/config/keepalived");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -52,101 +52,102 @@ class ImportCommandTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void configurationBecomesTheFilesBesideIt(String name) throws IOException {
+    void importProducesTheExpectedFiles(String name) throws IOException {
         Path from = CASES.resolve(name);
         Path expected = from.resolve("expected");
-        List<Object> arguments = new ArrayList<>(List.of("-o", folder, from.resolve("alice.conf")));
+        List<Object> arguments =
+                new ArrayList<>(List.of("-o", directory, from.resolve("alice.conf")));
         boolean both = Files.exists(from.resolve("bob.conf"));
         arguments.addAll(both ? List.of(from.resolve("bob.conf")) : List.of("--node", "alice"));
 
         int exit = run(arguments.toArray());
 
         assertEquals(0, exit, out + " " + err);
-        String said = out.toString().replace(from + "/", "").replace(folder.toString(), "DIR");
-        Files.writeString(folder.resolve("output.txt"), said);
-        Files.deleteIfExists(folder.resolve("authkeys"));
-        for (String file : names(folder)) {
-            String text = Files.readString(folder.resolve(file));
+        String output = out.toString().replace(from + "/", "").replace(directory.toString(), "DIR");
+        Files.writeString(directory.resolve("output.txt"), output);
+        Files.deleteIfExists(directory.resolve("authkeys"));
+        for (String file : names(directory)) {
+            String text = Files.readString(directory.resolve(file));
             if (System.getProperty("rewrite") != null) {
                 Files.createDirectories(expected);
                 Files.writeString(expected.resolve(file), text);
             }
             assertEquals(Files.readString(expected.resolve(file)), text, file);
         }
-        assertEquals(names(expected), names(folder));
+        assertEquals(names(expected), names(directory));
     }
 
-    private static List<String> names(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<String> names(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(path -> path.getFileName().toString()).sorted().toList();
         }
     }
 
     @Test
-    void keyIsFreshAndForRootAlone() throws IOException {
+    void generatedKeyIsRandomAndReadableOnlyByItsOwner() throws IOException {
         Path web = CASES.resolve("web/alice.conf");
 
-        run(web, "--node", "alice", "--peer", "bob", "-o", folder.resolve("one"));
-        run(web, "--node", "alice", "--peer", "bob", "-o", folder.resolve("two"));
+        run(web, "--node", "alice", "--peer", "bob", "-o", directory.resolve("one"));
+        run(web, "--node", "alice", "--peer", "bob", "-o", directory.resolve("two"));
 
-        Path keys = folder.resolve("one/authkeys");
+        Path keys = directory.resolve("one/authkeys");
         String text = Files.readString(keys);
         assertTrue(text.matches("(?s).*\nauth 1\n1 sha256 [0-9a-f]{64}\n"), text);
         assertFalse(text.contains("swordfish"), text);
-        assertNotEquals(text, Files.readString(folder.resolve("two/authkeys")));
+        assertNotEquals(text, Files.readString(directory.resolve("two/authkeys")));
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(keys)));
         assertFalse(out.toString().contains("sha256"), out.toString());
     }
 
     @Test
-    void secondImportKeepsTheKeyAndReplacesNothingUnasked() throws IOException {
+    void secondImportKeepsTheKeyAndOverwritesOnlyWithForce() throws IOException {
         Path web = CASES.resolve("web/alice.conf");
-        run(web, "--node", "alice", "--peer", "bob", "-o", folder);
-        String key = Files.readString(folder.resolve("authkeys"));
+        run(web, "--node", "alice", "--peer", "bob", "-o", directory);
+        String key = Files.readString(directory.resolve("authkeys"));
 
-        int same = run(web, "--node", "alice", "--peer", "bob", "-o", folder);
-        int other = run(web, "--node", "alice", "--peer", "carol", "-o", folder);
-        int forced = run(web, "--node", "alice", "--peer", "carol", "-o", folder, "--force");
+        int same = run(web, "--node", "alice", "--peer", "bob", "-o", directory);
+        int other = run(web, "--node", "alice", "--peer", "carol", "-o", directory);
+        int forced = run(web, "--node", "alice", "--peer", "carol", "-o", directory, "--force");
 
         assertEquals(List.of(0, 1, 0), List.of(same, other, forced), out.toString());
-        assertEquals(key, Files.readString(folder.resolve("authkeys")));
-        assertTrue(Files.readString(folder.resolve("ha.cf")).contains("node alice carol"));
+        assertEquals(key, Files.readString(directory.resolve("authkeys")));
+        assertTrue(Files.readString(directory.resolve("ha.cf")).contains("node alice carol"));
     }
 
     @Test
-    void mistakesAreToldWithTheirPlaceAndNothingIsWritten() throws IOException {
-        Path bad = Files.writeString(folder.resolve("bad.conf"), "vrrp_instance V1 {\n");
+    void errorsAreReportedWithTheirPositionAndNothingIsWritten() throws IOException {
+        Path bad = Files.writeString(directory.resolve("bad.conf"), "vrrp_instance V1 {\n");
 
-        int exit = run(bad, "--peer", "bob", "-o", folder.resolve("new"));
+        int exit = run(bad, "--peer", "bob", "-o", directory.resolve("new"));
 
         assertEquals(5, exit);
         assertTrue(out.toString().startsWith(bad + ":1:18: expected \"}\""), out.toString());
-        assertFalse(Files.exists(folder.resolve("new")));
+        assertFalse(Files.exists(directory.resolve("new")));
     }
 
     @Test
-    void includedFilesAreFoundAsAShellFindsThem() throws IOException {
-        Path parts = Files.createDirectories(folder.resolve("conf.d"));
+    void includeExpandsShellGlobs() throws IOException {
+        Path parts = Files.createDirectories(directory.resolve("conf.d"));
         Files.writeString(
                 parts.resolve("web.conf"),
                 "vrrp_instance V {\nvirtual_ipaddress {\n192.0.2.9/24\n}\nvirtual_router_id 9\n}");
         Files.writeString(parts.resolve("web.conf~"), "}");
-        Path all = Files.writeString(folder.resolve("all.conf"), "include conf.d/*.conf\n");
+        Path all = Files.writeString(directory.resolve("all.conf"), "include conf.d/*.conf\n");
 
-        int exit = run(all, "--node", "alice", "--peer", "bob", "-o", folder.resolve("new"));
+        int exit = run(all, "--node", "alice", "--peer", "bob", "-o", directory.resolve("new"));
 
         assertEquals(0, exit, out.toString());
-        assertTrue(Files.readString(folder.resolve("new/haresources")).contains("192.0.2.9/24"));
+        assertTrue(Files.readString(directory.resolve("new/haresources")).contains("192.0.2.9/24"));
     }
 
     @Test
-    void includedFileThatIsNotThereIsToldAndToBeBrought() throws IOException {
-        Path web = Files.copy(CASES.resolve("web/alice.conf"), folder.resolve("a.conf"));
+    void missingIncludeIsReportedAsAManualStep() throws IOException {
+        Path web = Files.copy(CASES.resolve("web/alice.conf"), directory.resolve("a.conf"));
         Files.writeString(web, "include conf.d/*.conf\n", StandardOpenOption.APPEND);
-        Files.createDirectories(folder.resolve("conf.d/folder.conf"));
+        Files.createDirectories(directory.resolve("conf.d/folder.conf"));
 
-        int exit = run(web, "--node", "alice", "--peer", "bob", "-o", folder.resolve("new"));
+        int exit = run(web, "--node", "alice", "--peer", "bob", "-o", directory.resolve("new"));
 
         assertEquals(0, exit, out.toString());
         assertTrue(out.toString().contains("include conf.d/*.conf: file not found"), "" + out);
@@ -154,10 +155,10 @@ class ImportCommandTest {
     }
 
     @Test
-    void nodeMayHaveTheNameThatKeepalivedWasStartedWith() throws IOException {
+    void nodeCanBeMappedToAKeepalivedConfigId() throws IOException {
         Path one =
                 Files.writeString(
-                        folder.resolve("one.conf"),
+                        directory.resolve("one.conf"),
                         """
                         vrrp_instance V {
                           interface eth0
@@ -170,18 +171,18 @@ class ImportCommandTest {
                         }
                         """);
 
-        int exit = run(one, "--node", "alice=high", "--peer", "bob=low", "-o", folder);
+        int exit = run(one, "--node", "alice=high", "--peer", "bob=low", "-o", directory);
 
         assertEquals(0, exit, out.toString());
-        assertTrue(Files.readString(folder.resolve("haresources")).contains("\nbob 192.0.2.9"));
+        assertTrue(Files.readString(directory.resolve("haresources")).contains("\nbob 192.0.2.9"));
         assertFalse(out.toString().contains("@high"), out.toString());
     }
 
     @Test
-    void commandsThatLookAtServersGetTheirArguments() throws Exception {
+    void miscCheckCommandsKeepTheirArguments() throws Exception {
         Path file =
                 Files.writeString(
-                        folder.resolve("a.conf"),
+                        directory.resolve("a.conf"),
                         """
                         virtual_server 192.0.2.10 80 {
                           real_server 198.51.100.21 80 {
@@ -210,13 +211,13 @@ class ImportCommandTest {
                         }
                         """);
 
-        assertEquals(0, run(file, "--node", "alice", "-o", folder), out.toString());
+        assertEquals(0, run(file, "--node", "alice", "-o", directory), out.toString());
 
-        assertEquals(0, checked("192.0.2.10", "198.51.100.21"));
-        assertEquals(0, checked("192.0.2.10", "198.51.100.22"));
-        assertEquals(7, checked("192.0.2.10", "198.51.100.23"));
-        assertEquals(6, checked("[2001:db8::10]", "[2001:db8::1]"));
-        assertEquals(0, checked("192.0.2.10", "198.51.100.24"));
+        assertEquals(0, runCheckScript("192.0.2.10", "198.51.100.21"));
+        assertEquals(0, runCheckScript("192.0.2.10", "198.51.100.22"));
+        assertEquals(7, runCheckScript("192.0.2.10", "198.51.100.23"));
+        assertEquals(6, runCheckScript("[2001:db8::10]", "[2001:db8::1]"));
+        assertEquals(0, runCheckScript("192.0.2.10", "198.51.100.24"));
     }
 
     @ParameterizedTest
@@ -225,7 +226,7 @@ class ImportCommandTest {
             throws Exception {
         Path file =
                 Files.writeString(
-                        folder.resolve("a.conf"),
+                        directory.resolve("a.conf"),
                         """
                         virtual_server 192.0.2.10 80 {
                           lb_kind NAT
@@ -244,27 +245,27 @@ class ImportCommandTest {
                         """
                                 .formatted(port, method));
 
-        assertEquals(0, run(file, "--node", "alice", "-o", folder), out.toString());
+        assertEquals(0, run(file, "--node", "alice", "-o", directory), out.toString());
 
-        assertEquals(7, checked("192.0.2.10", "198.51.100.21"));
-        assertEquals(6, checked("192.0.2.10", "198.51.100.21", "8080"));
+        assertEquals(7, runCheckScript("192.0.2.10", "198.51.100.21"));
+        assertEquals(6, runCheckScript("192.0.2.10", "198.51.100.21", "8080"));
     }
 
-    private int checked(String service, String server) throws Exception {
-        return checked(service, server, "80");
+    private int runCheckScript(String service, String server) throws Exception {
+        return runCheckScript(service, server, "80");
     }
 
-    /** As ldirectord calls it. */
-    private int checked(String service, String server, String port) throws Exception {
-        String script = folder.resolve("ldirectord-checks").toString();
+    /** Runs the generated check script with the arguments that ldirectord passes. */
+    private int runCheckScript(String service, String server, String port) throws Exception {
+        String script = directory.resolve("ldirectord-checks").toString();
         return new ProcessBuilder(script, service, "80", server, port).start().waitFor();
     }
 
     @Test
-    void ldirectordFileIsPrintedInOneForm() throws IOException {
+    void ldirectordFileIsPrintedInCanonicalForm() throws IOException {
         Path file =
                 Files.writeString(
-                        folder.resolve("ldirectord.cf"),
+                        directory.resolve("ldirectord.cf"),
                         "virtual=192.0.2.9:80\n\treal=192.0.2.1:80 gate\n\tcomment=\u00c5rhus\n");
 
         int exit = run(file);
@@ -287,7 +288,7 @@ class ImportCommandTest {
         String text =
                 "virtual = 192.0.2.9:80\n    real = 192.0.2.1:80 masq\n    scheduler = best\n";
 
-        int exit = run(Files.writeString(folder.resolve("ldirectord.cf"), text));
+        int exit = run(Files.writeString(directory.resolve("ldirectord.cf"), text));
 
         assertEquals(0, exit, err.toString());
         assertEquals(text, out.toString());
@@ -298,17 +299,17 @@ class ImportCommandTest {
     void filesOfUnknownHostsAreAUsageError() {
         Path web = CASES.resolve("web/alice.conf");
 
-        int exit = run(web, web, "-o", folder);
+        int exit = run(web, web, "-o", directory);
 
         assertEquals(2, exit);
         assertTrue(err.toString().contains("--node NAME --node NAME"), err.toString());
     }
 
     @Test
-    void missingFileIsToldInOneLine() {
-        int exit = run(folder.resolve("none.conf"), "-o", folder);
+    void missingFileIsReportedInOneLine() {
+        int exit = run(directory.resolve("none.conf"), "-o", directory);
 
         assertEquals(1, exit);
-        assertEquals(folder.resolve("none.conf") + ": there is no such file\n", err.toString());
+        assertEquals(directory.resolve("none.conf") + ": there is no such file\n", err.toString());
     }
 }

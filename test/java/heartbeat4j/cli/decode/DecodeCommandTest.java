@@ -51,7 +51,7 @@ class DecodeCommandTest {
     }
 
     @Test
-    void aHeartbeatIsShownInWords() throws IOException {
+    void heartbeatIsPrintedFieldByField() throws IOException {
         int exit = run(vector("status-active-sha1").hex(), "--key", "sha1:LabSecretKey1");
 
         assertEquals(
@@ -84,7 +84,7 @@ class DecodeCommandTest {
         assertEquals(0, run(vector.hex(), "--json", "--key", vector.keyNumber() + ":" + key));
         assertEquals(0, run(vector.hex(), "--json", "--key", key));
         assertFalse(
-                out.toString().contains(Inspection.Verification.NOT_CHECKED.word()),
+                out.toString().contains(Inspection.Verification.NOT_CHECKED.label()),
                 out.toString());
         assertEquals(1, run(vector.hex(), "--json", "--key", "sha1:another"));
         assertTrue(out.toString().contains("\"verdict\":\"wrong\""), out.toString());

@@ -11,8 +11,8 @@ class DemoTimelineTest {
     private final DemoTimeline timeline = new DemoTimeline("begin");
 
     @Test
-    void eventsAreToldInOrderOfTimeFromTheRealBeginning() {
-        timeline.beganAt(1_000_000);
+    void eventsAreSortedAndTimedRelativeToTheStart() {
+        timeline.setStartTime(1_000_000);
         timeline.add(1_900_000, "client: answered by secondary");
         timeline.add(1_500_000, "secondary: node primary: is dead");
         timeline.add(990_000, "client: last answer, from primary");
@@ -27,8 +27,8 @@ class DemoTimelineTest {
     }
 
     @Test
-    void whatWasLongBeforeOrIsSaidTwiceIsLeftOut() {
-        timeline.beganAt(10_000_000);
+    void oldAndDuplicateEventsAreOmitted() {
+        timeline.setStartTime(10_000_000);
         timeline.add(1, "another story");
         timeline.add(10_000_001, "twice");
         timeline.add(10_000_002, "twice");
@@ -37,9 +37,9 @@ class DemoTimelineTest {
     }
 
     @Test
-    void endlessEventsAreCutOff() {
+    void numberOfEventsIsBounded() {
         for (int i = 0; i < 1000; i++) {
-            timeline.add(DemoTimeline.now(), "event " + i);
+            timeline.add(DemoTimeline.nowMicros(), "event " + i);
         }
 
         assertTrue(timeline.lines().size() < 100);

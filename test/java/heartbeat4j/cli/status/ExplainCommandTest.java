@@ -22,12 +22,12 @@ import java.util.List;
 import java.util.Optional;
 
 class ExplainCommandTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     private ExitCode explain(StatusDocument document, Optional<String> name) throws IOException {
-        Path socket = folder.resolve("control");
+        Path socket = directory.resolve("control");
         try (FakeDaemon _ = FakeDaemon.showing(socket, document)) {
             return ExplainCommand.explain(
                     socket, name, new PrintWriter(out, true), new PrintWriter(err, true));
@@ -159,7 +159,7 @@ class ExplainCommandTest {
     }
 
     @Test
-    void unknownNameIsAnsweredWithThoseThatThereAre() throws IOException {
+    void unknownNameListsTheValidNames() throws IOException {
         assertEquals(ExitCode.FAILURE, explain(StatusFixture.healthy(), Optional.of("web")));
 
         assertEquals(
@@ -175,7 +175,7 @@ class ExplainCommandTest {
         assertEquals(
                 ExitCode.FAILURE,
                 ExplainCommand.explain(
-                        folder.resolve("control"), Optional.empty(), writer, writer));
+                        directory.resolve("control"), Optional.empty(), writer, writer));
         assertEquals("Heartbeat is not running on this machine.\n", out.toString());
     }
 }

@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.Optional;
 
 class ObserverViewTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final StringWriter out = new StringWriter();
 
     private ExitCode show(StatusDocument document) throws IOException {
-        Path socket = folder.resolve("observe");
+        Path socket = directory.resolve("observe");
         try (FakeDaemon _ = FakeDaemon.showing(socket, document)) {
             PrintWriter writer = new PrintWriter(out);
             return StatusQuery.show(
@@ -36,7 +36,7 @@ class ObserverViewTest {
     }
 
     @Test
-    void clusterIsShownBesideWhatWouldBeDone() throws IOException {
+    void observedStateIsShownWithThePredictedPlacement() throws IOException {
         assertEquals(ExitCode.DEGRADED, show(StatusFixture.observed(List.of("nobody has it"))));
 
         assertEquals(
@@ -63,12 +63,12 @@ class ObserverViewTest {
     }
 
     @Test
-    void clusterThatDoesWhatWouldBeDoneIsWell() throws IOException {
+    void clusterWithoutDifferencesIsOk() throws IOException {
         assertEquals(ExitCode.OK, show(StatusFixture.observed(List.of())));
     }
 
     @Test
-    void observationSurvivesItsWayThroughJson() {
+    void observationSurvivesAJsonRoundTrip() {
         StatusDocument document = StatusFixture.observed(List.of("one", "two"));
 
         assertEquals(

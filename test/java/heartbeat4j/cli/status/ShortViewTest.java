@@ -28,7 +28,7 @@ class ShortViewTest {
 
     private static String text(StatusEditor status, boolean coloured) {
         StatusDocument document = status.document();
-        return new ShortView(document, StatusProblems.of(document), coloured).text() + "\n";
+        return new ShortView(document, StatusProblems.of(document), coloured).render() + "\n";
     }
 
     private static String screen(StatusEditor status) {
@@ -180,6 +180,6 @@ class ShortViewTest {
     @ParameterizedTest
     @CsvSource({"999, 0 s", "119999, 119 s", "120000, 2 min", "7200000, 2 h", "172800000, 2 d"})
     void agesAreShort(long millis, String text) {
-        assertEquals(text, GroupTable.age(OptionalLong.of(millis)));
+        assertEquals(text, GroupTable.formatAge(OptionalLong.of(millis)));
     }
 }

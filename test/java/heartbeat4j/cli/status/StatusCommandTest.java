@@ -29,20 +29,20 @@ import java.util.List;
 import java.util.Optional;
 
 class StatusCommandTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private Optional<String> group = Optional.empty();
 
     private ExitCode show(StatusDocument document, boolean json) throws IOException {
-        try (FakeDaemon _ = FakeDaemon.showing(folder.resolve("control"), document)) {
+        try (FakeDaemon _ = FakeDaemon.showing(directory.resolve("control"), document)) {
             return show(json);
         }
     }
 
     private ExitCode show(boolean json) {
         return StatusQuery.show(
-                ControlClient.at(folder.resolve("control")),
+                ControlClient.at(directory.resolve("control")),
                 new PrintWriter(out),
                 new PrintWriter(err),
                 new StatusOptions(json ? Format.JSON : Format.VERBOSE, group, false));
@@ -141,7 +141,7 @@ class StatusCommandTest {
     }
 
     @Test
-    void transitionIsSaidAndIsNoFault() throws IOException {
+    void transitionIsShownAndIsNotAProblem() throws IOException {
         assertEquals(ExitCode.OK, show(StatusFixture.handOver(), false));
 
         assertTrue(out.toString().contains("in transition (standby)"), out.toString());
@@ -212,9 +212,9 @@ class StatusCommandTest {
     }
 
     @Test
-    void coloursStandOnlyWhereWanted() {
-        String plain = new StatusView(StatusFixture.peerDead(), false).text();
-        String coloured = new StatusView(StatusFixture.peerDead(), true).text();
+    void coloursAppearOnlyWhenEnabled() {
+        String plain = new StatusView(StatusFixture.peerDead(), false).render();
+        String coloured = new StatusView(StatusFixture.peerDead(), true).render();
 
         assertFalse(plain.contains("\033"));
         assertTrue(coloured.contains("\033[31mdead\033[0m"));
@@ -232,7 +232,7 @@ class StatusCommandTest {
         "7200000, 2 h ago"
     })
     void agesAreReadable(long millis, String text) {
-        assertEquals(text, StatusView.ago(millis));
+        assertEquals(text, StatusView.formatAgo(millis));
     }
 
     @Test

@@ -3,17 +3,17 @@ package heartbeat4j.config.explain;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.TestConfig;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 
-/** What ha check says about lines that are good. */
+/** Tests how ha check explains valid health directives. */
 class HealthExplanationTest {
-    private static List<String> said(String line) {
-        return HealthExplanation.of(Judged.accepted(Judged.haCfWith(line + "\n")));
+    private static List<String> explain(String line) {
+        return HealthExplanation.of(TestConfig.assertAccepted(TestConfig.haCfWith(line + "\n")));
     }
 
     @ParameterizedTest
@@ -30,8 +30,8 @@ class HealthExplanationTest {
                         + " failures in a row (500 ms to 1 s, 7 s if the check hangs) it is"
                         + " restarted, 3 times at most, then group 198.51.100.50 moves"
             })
-    void aMonitorIsToldWithTheTimeUntilItActs(String line, String words) {
-        assertEquals(List.of(words), said(line));
+    void monitorIsExplainedWithItsReactionTime(String line, String expected) {
+        assertEquals(List.of(expected), explain(line));
     }
 
     @ParameterizedTest
@@ -54,13 +54,13 @@ class HealthExplanationTest {
                 "notify user=nobody /bin/true | when this node's role changes for a group, user"
                         + " nobody runs /bin/true"
             })
-    void whatIsWatchedIsToldBelowTheAdviceToMonitor(String line, String words) {
+    void checksAndNotifyCommandsAreExplainedAfterTheMonitorHint(String line, String expected) {
         assertEquals(
                 List.of(
                         "no monitor: a service that crashes stays down; add \"monitor"
                                 + " 198.51.100.50\" to check that group",
-                        words),
-                said(line));
+                        expected),
+                explain(line));
     }
 
     @ParameterizedTest
@@ -73,9 +73,10 @@ class HealthExplanationTest {
                 "auto_failback legacy | legacy: a group fails back by the Heartbeat 1 protocol;"
                         + " between two heartbeat4j nodes as soon as its preferred node is back"
             })
-    void theWayHomeIsToldWithItsTimes(String line, String words) {
-        List<String> said = Explanation.of(Judged.accepted(Judged.haCfWith(line + "\n")));
+    void failbackIsExplainedWithItsDelayAndWindow(String line, String expected) {
+        List<String> explanation =
+                Explanation.of(TestConfig.assertAccepted(TestConfig.haCfWith(line + "\n")));
 
-        assertTrue(said.contains("auto_failback: " + words), said.toString());
+        assertTrue(explanation.contains("auto_failback: " + expected), explanation.toString());
     }
 }

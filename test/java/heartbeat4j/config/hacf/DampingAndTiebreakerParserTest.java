@@ -1,13 +1,13 @@
 package heartbeat4j.config.hacf;
 
-import static heartbeat4j.config.Judged.accepted;
-import static heartbeat4j.config.Judged.errors;
+import static heartbeat4j.config.TestConfig.assertAccepted;
+import static heartbeat4j.config.TestConfig.errors;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.core.policy.FlapLimit;
 import heartbeat4j.core.policy.Policy;
@@ -20,16 +20,17 @@ import java.time.Duration;
 import java.util.List;
 
 class DampingAndTiebreakerParserTest {
-    private static ConfigResult checked(String lines) {
-        return Judged.all(Judged.HA_CF + lines, Judged.AUTHKEYS, "primary httpd\n");
+    private static ConfigResult validate(String lines) {
+        return TestConfig.validate(
+                TestConfig.HA_CF + lines, TestConfig.AUTHKEYS, "primary httpd\n");
     }
 
     private static Policy policy(String lines) {
-        return accepted(checked(lines)).policy();
+        return assertAccepted(validate(lines)).policy();
     }
 
-    private static String explained(String lines) {
-        return String.join("\n", Explanation.of(accepted(checked(lines))));
+    private static String explain(String lines) {
+        return String.join("\n", Explanation.of(assertAccepted(validate(lines))));
     }
 
     @Test
@@ -44,8 +45,8 @@ class DampingAndTiebreakerParserTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "4", "1 5m", "17 5m", "4 0", "4 5w", "4 5m more", "four 5m"})
-    void aDampingThatMeansNothingIsRefused(String words) {
-        List<String> errors = errors(checked("flap_damping " + words + "\n"));
+    void invalidFlapDampingIsRejected(String arguments) {
+        List<String> errors = errors(validate("flap_damping " + arguments + "\n"));
 
         assertEquals(1, errors.size(), errors.toString());
         assertTrue(errors.getFirst().contains("flap_damping needs off, or a number of moves"));
@@ -53,20 +54,21 @@ class DampingAndTiebreakerParserTest {
 
     @Test
     void atLeastHalfOfTheTieBreakersAndAtLeastOneIsNeeded() {
-        assertEquals(1, policy("tiebreaker ping 192.0.2.1\n").tiebreaker().needed());
-        assertEquals(1, policy("tiebreaker ping 192.0.2.1 2001:db8::1\n").tiebreaker().needed());
+        assertEquals(1, policy("tiebreaker ping 192.0.2.1\n").tiebreaker().repliesNeeded());
+        assertEquals(
+                1, policy("tiebreaker ping 192.0.2.1 2001:db8::1\n").tiebreaker().repliesNeeded());
         assertEquals(
                 2,
                 policy("tiebreaker ping 192.0.2.1 192.0.2.2\ntiebreaker ping 192.0.2.3\n")
                         .tiebreaker()
-                        .needed());
+                        .repliesNeeded());
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "ping", "192.0.2.1", "ask 192.0.2.1", "ping router", "ping fe80::1%e"})
-    void aTieBreakerIsAnAddressToPing(String words) {
-        List<String> errors = errors(checked("tiebreaker " + words + "\n"));
+    void aTieBreakerIsAnAddressToPing(String arguments) {
+        List<String> errors = errors(validate("tiebreaker " + arguments + "\n"));
 
         assertEquals(1, errors.size(), errors.toString());
         assertTrue(errors.getFirst().contains("tiebreaker"), errors.getFirst());
@@ -79,17 +81,17 @@ class DampingAndTiebreakerParserTest {
         assertEquals(Duration.ofSeconds(10), policy.tiebreakWait());
         assertTrue(policy.tiebreakHold().compareTo(Duration.ofSeconds(5)) < 0);
         assertTrue(
-                explained("keepalive 1\ndeadtime 10\ntiebreaker ping 192.0.2.1\n")
+                explain("keepalive 1\ndeadtime 10\ntiebreaker ping 192.0.2.1\n")
                         .contains(
                                 "a silent node's groups are taken over 10 s after its last"
                                         + " heartbeat, if 1 of 1 reply"));
     }
 
     @Test
-    void whatTwoNodesCannotPromiseIsSaidWithAndWithoutATieBreaker() {
-        assertTrue(explained("").contains("lose contact, both run all groups"));
-        assertTrue(explained("").contains("a tiebreaker"));
-        String with = explained("tiebreaker ping 192.0.2.1\n");
+    void splitBrainRiskIsExplainedWithAndWithoutATiebreaker() {
+        assertTrue(explain("").contains("lose contact, both run all groups"));
+        assertTrue(explain("").contains("a tiebreaker"));
+        String with = explain("tiebreaker ping 192.0.2.1\n");
         assertTrue(with.contains("the tie-breaker decides"), with);
         assertTrue(with.contains("if both do, both run all groups"), with);
         assertTrue(with.contains("if neither does, nothing runs"), with);

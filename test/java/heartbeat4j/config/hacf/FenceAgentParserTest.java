@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.FakeSurroundings;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.Configuration;
@@ -27,16 +27,16 @@ class FenceAgentParserTest {
     private static final String AGENT = "/usr/sbin/fence_ipmilan";
     private static final String PRIMARY = "fence_agent primary fence_ipmilan ip=192.0.2.60\n";
 
-    private final FakeSurroundings host = new FakeSurroundings();
+    private final FakeHostFacts host = new FakeHostFacts();
 
     private ConfigResult withSecondLine(String rest) {
-        return Judged.all(Judged.HA_CF + PRIMARY + "fence_agent " + rest + "\n", host);
+        return TestConfig.validate(TestConfig.HA_CF + PRIMARY + "fence_agent " + rest + "\n", host);
     }
 
     @Test
     void eachNodeHasItsOwnOptionsAndTheLongestTimeoutApplies() {
         Configuration configuration =
-                Judged.accepted(
+                TestConfig.assertAccepted(
                         withSecondLine("timeout=90s Secondary " + AGENT + " password=s3=cret"));
 
         var agents = (FenceMethod.Agents) configuration.fencing().method().orElseThrow();
@@ -73,7 +73,7 @@ class FenceAgentParserTest {
                     timeout=2h secondary fence_ipmilan         | write a time of at most an hour
                     """)
     void aLineThatCouldNotFenceItsNodeIsAnError(String rest, String expected) {
-        String errors = Judged.errors(withSecondLine(rest)).toString();
+        String errors = TestConfig.errors(withSecondLine(rest)).toString();
 
         assertTrue(errors.contains(expected), errors);
         assertFalse(errors.contains("s3cret"), errors);
@@ -81,25 +81,25 @@ class FenceAgentParserTest {
 
     @Test
     void aWrappedLineDoesNotShowItsPassword() {
-        ConfigResult checked = withSecondLine("secondary fence_ipmilan\n  password=s3cret");
+        ConfigResult result = withSecondLine("secondary fence_ipmilan\n  password=s3cret");
 
         assertEquals(
-                List.of("ha.cf:9: unknown directive \"password=...\""), Judged.errors(checked));
+                List.of("ha.cf:9: unknown directive \"password=...\""), TestConfig.errors(result));
     }
 
     @Test
     void anotherKindOfDeviceIsRefused() {
-        ConfigResult checked = withSecondLine("secondary fence_ipmilan\nfence_command /bin/true");
+        ConfigResult result = withSecondLine("secondary fence_ipmilan\nfence_command /bin/true");
 
-        assertEquals(1, Judged.errors(checked).size());
-        assertTrue(Judged.errors(checked).getFirst().contains("are mutually exclusive"));
+        assertEquals(1, TestConfig.errors(result).size());
+        assertTrue(TestConfig.errors(result).getFirst().contains("are mutually exclusive"));
     }
 
     @Test
     void aWitnessNeedsNoLine() {
-        ConfigResult checked = withSecondLine("secondary fence_ipmilan\nwitness third");
+        ConfigResult result = withSecondLine("secondary fence_ipmilan\nwitness third");
 
-        assertEquals(List.of(), Judged.errors(checked));
+        assertEquals(List.of(), TestConfig.errors(result));
     }
 
     @ParameterizedTest
@@ -110,7 +110,7 @@ class FenceAgentParserTest {
         "password=s3cret, chmod 600 ha.cf",
         "pasword_script=/bin/true, did you mean \"password_script\""
     })
-    void aRiskyOptionIsWarnedOf(String option, String expected) {
+    void aRiskyOptionCausesAWarning(String option, String expected) {
         List<AgentInterface.Parameter> parameters =
                 Stream.of("action", "delay", "ip", "method", "password", "password_script")
                         .map(name -> new AgentInterface.Parameter(name, false))
@@ -118,7 +118,7 @@ class FenceAgentParserTest {
         host.metadata.put(AGENT, new AgentInterface(parameters, List.of("reboot", "monitor")));
 
         List<String> warnings =
-                Judged.warnings(withSecondLine("secondary fence_ipmilan " + option));
+                TestConfig.warnings(withSecondLine("secondary fence_ipmilan " + option));
 
         assertEquals(1, warnings.size(), warnings.toString());
         assertTrue(warnings.getFirst().contains(expected), warnings.toString());
@@ -128,7 +128,8 @@ class FenceAgentParserTest {
     void aDelayWithinARaisedTimeoutIsAccepted() {
         assertEquals(
                 List.of(),
-                Judged.warnings(withSecondLine("timeout=90s secondary fence_ipmilan delay=60")));
+                TestConfig.warnings(
+                        withSecondLine("timeout=90s secondary fence_ipmilan delay=60")));
     }
 
     @Test
@@ -143,12 +144,12 @@ class FenceAgentParserTest {
 
         assertEquals(
                 List.of(),
-                Judged.warnings(withSecondLine("secondary fence_ipmilan ipaddr=192.0.2.61")));
+                TestConfig.warnings(withSecondLine("secondary fence_ipmilan ipaddr=192.0.2.61")));
         assertEquals(
                 List.of(
                         "ha.cf:8: warning: fence_agent: "
                                 + AGENT
                                 + " requires the option \"ip\"; add it"),
-                Judged.warnings(withSecondLine("secondary fence_ipmilan")));
+                TestConfig.warnings(withSecondLine("secondary fence_ipmilan")));
     }
 }

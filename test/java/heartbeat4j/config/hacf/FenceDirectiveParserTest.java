@@ -1,9 +1,9 @@
 package heartbeat4j.config.hacf;
 
-import static heartbeat4j.config.Judged.accepted;
-import static heartbeat4j.config.Judged.errors;
-import static heartbeat4j.config.Judged.haCfWith;
-import static heartbeat4j.config.Judged.warnings;
+import static heartbeat4j.config.TestConfig.assertAccepted;
+import static heartbeat4j.config.TestConfig.errors;
+import static heartbeat4j.config.TestConfig.haCfWith;
+import static heartbeat4j.config.TestConfig.warnings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,8 +23,8 @@ import java.util.Optional;
 class FenceDirectiveParserTest {
     private static final String COMMAND = "fence_command /usr/local/sbin/fence\n";
 
-    private static FenceConfig orders(String lines) {
-        return accepted(haCfWith(lines)).fencing();
+    private static FenceConfig fenceConfig(String lines) {
+        return assertAccepted(haCfWith(lines)).fencing();
     }
 
     private static void assertError(String lines, String expected) {
@@ -36,45 +36,46 @@ class FenceDirectiveParserTest {
 
     @Test
     void parametersOfTheStonithDeviceAreKeptAndNotPrinted() {
-        FenceConfig orders = orders("stonith_host * ipmilan 198.51.100.9 admin s3cret\n");
+        FenceConfig config = fenceConfig("stonith_host * ipmilan 198.51.100.9 admin s3cret\n");
 
         assertEquals(
                 new FenceMethod.Stonith("ipmilan", Optional.empty(), "198.51.100.9 admin s3cret"),
-                orders.method().orElseThrow());
-        assertEquals("Optional[Stonith[ipmilan]]", orders.method().toString());
+                config.method().orElseThrow());
+        assertEquals("Optional[Stonith[ipmilan]]", config.method().toString());
     }
 
     @Test
-    void aScriptOfAPluginIsAStonithDeviceToo() {
-        ConfigResult checked =
+    void externalPluginIsAcceptedAsAStonithDevice() {
+        ConfigResult result =
                 haCfWith("stonith_host * external/ipmi b 198.51.100.9 admin s3cret\n");
 
-        assertEquals("stonith external/ipmi", accepted(checked).fencing().method().get().name());
-        assertEquals(List.of(), warnings(checked));
+        assertEquals(
+                "stonith external/ipmi", assertAccepted(result).fencing().method().get().name());
+        assertEquals(List.of(), warnings(result));
     }
 
     @Test
-    void aPersonMayTakeLongerToResetANodeThanADevice() {
-        Duration person = orders("stonith_host * meatware secondary\n").method().get().limit();
-        Duration device = orders("stonith_host * null secondary\n").method().get().limit();
+    void manualFencingHasALongerTimeoutThanADevice() {
+        Duration manual = fenceConfig("stonith_host * meatware secondary\n").method().get().limit();
+        Duration device = fenceConfig("stonith_host * null secondary\n").method().get().limit();
 
-        assertTrue(person.compareTo(Duration.ofMinutes(30)) > 0);
+        assertTrue(manual.compareTo(Duration.ofMinutes(30)) > 0);
         assertTrue(device.compareTo(Duration.ofMinutes(5)) < 0);
     }
 
     @Test
-    void anOwnCommandHasAMinuteUnlessItsLineSaysOtherwise() {
+    void fenceCommandTimeoutDefaultsToOneMinute() {
         String path = "/usr/local/sbin/fence";
 
         assertEquals(
                 Optional.of(new FenceMethod.Command(path, Duration.ofSeconds(60))),
-                orders(COMMAND).method());
+                fenceConfig(COMMAND).method());
         assertEquals(
                 Duration.ofSeconds(90),
-                orders("fence_command timeout=90s " + path + "\n").method().get().limit());
+                fenceConfig("fence_command timeout=90s " + path + "\n").method().get().limit());
         assertEquals(
                 Duration.ofMillis(1500),
-                orders("fence_command timeout=1.5 " + path + "\n").method().get().limit());
+                fenceConfig("fence_command timeout=1.5 " + path + "\n").method().get().limit());
     }
 
     @Test
@@ -97,26 +98,28 @@ class FenceDirectiveParserTest {
     }
 
     @Test
-    void onlyAnOwnCommandHasADelayByItself() {
-        assertEquals(Duration.ofSeconds(5), orders(COMMAND).delay());
-        assertEquals(Duration.ZERO, orders("stonith_host * null secondary\n").delay());
-        assertEquals(Duration.ZERO, orders(COMMAND + "fence_delay 0\n").delay());
+    void fenceCommandHasADefaultDelayAndStonithHasNone() {
+        assertEquals(Duration.ofSeconds(5), fenceConfig(COMMAND).delay());
+        assertEquals(Duration.ZERO, fenceConfig("stonith_host * null secondary\n").delay());
+        assertEquals(Duration.ZERO, fenceConfig(COMMAND + "fence_delay 0\n").delay());
         assertEquals(
                 Duration.ofSeconds(8),
-                orders("stonith_host * null secondary\nfence_delay 8\n").delay());
+                fenceConfig("stonith_host * null secondary\nfence_delay 8\n").delay());
         assertError(COMMAND + "fence_delay 601\n", "is more than 600 s");
         assertTrue(
                 warnings(haCfWith("fence_delay 3\n")).toString().contains("has no effect without"));
     }
 
     @Test
-    void aStopThatFailsRebootsWhereSomethingMakesSureOfIt() {
-        assertEquals(StopFailure.BLOCK, orders("").stopFailure());
-        assertEquals(StopFailure.REBOOT, orders(COMMAND).stopFailure());
-        assertEquals(StopFailure.REBOOT, orders("watchdog /dev/null\n").stopFailure());
-        assertEquals(StopFailure.BLOCK, orders(COMMAND + "on_stop_failure block\n").stopFailure());
+    void failedStopRebootsByDefaultWithAFenceDeviceOrWatchdog() {
+        assertEquals(StopFailure.BLOCK, fenceConfig("").stopFailure());
+        assertEquals(StopFailure.REBOOT, fenceConfig(COMMAND).stopFailure());
+        assertEquals(StopFailure.REBOOT, fenceConfig("watchdog /dev/null\n").stopFailure());
         assertEquals(
-                StopFailure.FENCE_ME, orders(COMMAND + "on_stop_failure fence-me\n").stopFailure());
+                StopFailure.BLOCK, fenceConfig(COMMAND + "on_stop_failure block\n").stopFailure());
+        assertEquals(
+                StopFailure.FENCE_ME,
+                fenceConfig(COMMAND + "on_stop_failure fence-me\n").stopFailure());
         assertError("on_stop_failure panic\n", "write one of reboot, fence-me, block");
         assertTrue(
                 warnings(haCfWith("on_stop_failure fence-me\n"))
@@ -128,7 +131,8 @@ class FenceDirectiveParserTest {
     void selfFencingNeedsQuorumAndADevice() {
         String lines = "watchdog /dev/watchdog\nself_fence watchdog\n";
 
-        assertTrue(accepted(haCfWith(lines + "witness third\n")).policy().quorum().selfFence());
+        assertTrue(
+                assertAccepted(haCfWith(lines + "witness third\n")).policy().quorum().selfFence());
         assertError(lines, "add a third node");
         assertError(lines + "node third\nquorum off\n", "remove \"quorum off\"");
         assertError("witness third\nself_fence watchdog\n", "needs a device");
@@ -138,11 +142,17 @@ class FenceDirectiveParserTest {
     }
 
     @Test
-    void whatIsDoneIsSaid() {
-        String said = Explanation.of(accepted(haCfWith(COMMAND))).toString();
+    void fencingIsExplained() {
+        String explanation = Explanation.of(assertAccepted(haCfWith(COMMAND))).toString();
 
-        assertTrue(said.contains("fenced with fence_command /usr/local/sbin/fence before"), said);
-        assertTrue(said.contains("the node that runs fewer groups waits 5 s first"), said);
-        assertTrue(said.contains("if a stop fails: this node reboots immediately"), said);
+        assertTrue(
+                explanation.contains("fenced with fence_command /usr/local/sbin/fence before"),
+                explanation);
+        assertTrue(
+                explanation.contains("the node that runs fewer groups waits 5 s first"),
+                explanation);
+        assertTrue(
+                explanation.contains("if a stop fails: this node reboots immediately"),
+                explanation);
     }
 }

@@ -1,17 +1,17 @@
 package heartbeat4j.config.hacf;
 
-import static heartbeat4j.config.Judged.accepted;
-import static heartbeat4j.config.Judged.errors;
-import static heartbeat4j.config.Judged.haCfWith;
-import static heartbeat4j.config.Judged.notes;
-import static heartbeat4j.config.Judged.warnings;
+import static heartbeat4j.config.TestConfig.assertAccepted;
+import static heartbeat4j.config.TestConfig.errors;
+import static heartbeat4j.config.TestConfig.haCfWith;
+import static heartbeat4j.config.TestConfig.notes;
+import static heartbeat4j.config.TestConfig.warnings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.AddressRules;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.MediumConfig;
@@ -34,7 +34,8 @@ import java.util.Optional;
 class HaCfTest {
     @Test
     void allProblemsOfAllFilesComeOutInOneRunSortedByFileAndLine() {
-        ConfigResult checked = Judged.all("deadtme 3\nnode\nfoo 1\n", "garbage\n", "other a\n");
+        ConfigResult result =
+                TestConfig.validate("deadtme 3\nnode\nfoo 1\n", "garbage\n", "other a\n");
 
         assertEquals(
                 List.of(
@@ -45,14 +46,14 @@ class HaCfTest {
                         "ha.cf: no nodes are configured; add \"node primary OTHER\"",
                         "ha.cf:1: unknown directive \"deadtme\", did you mean \"deadtime\"?",
                         "ha.cf:3: unknown directive \"foo\""),
-                errors(checked));
+                errors(result));
     }
 
     @Test
     void policyHasTheNodesLinksAndTimesOfTheFile() {
-        ConfigResult checked = haCfWith("bcast eth1\nucast eth0 198.51.100.6\nhopfudge 3\n");
+        ConfigResult result = haCfWith("bcast eth1\nucast eth0 198.51.100.6\nhopfudge 3\n");
 
-        Policy policy = accepted(checked).policy();
+        Policy policy = assertAccepted(result).policy();
 
         assertEquals(List.of(NodeName.of("primary"), NodeName.of("secondary")), policy.nodes());
         assertEquals(List.of(new LinkName("eth0"), new LinkName("eth1")), policy.links());
@@ -66,7 +67,7 @@ class HaCfTest {
     @ParameterizedTest
     @CsvSource({"5,12000", "5999ms,12000", "6,12000", "10,20000", "10001ms,10001", "12,12000"})
     void initdeadIsDerivedFromDeadtime(String deadtime, long initdeadMillis) {
-        Configuration configuration = accepted(haCfWith("deadtime " + deadtime + "\n"));
+        Configuration configuration = assertAccepted(haCfWith("deadtime " + deadtime + "\n"));
 
         assertEquals(initdeadMillis, configuration.timing().initdead().toMillis());
         assertEquals(initdeadMillis + "ms", configuration.parameters().get("initdead"));
@@ -87,7 +88,7 @@ class HaCfTest {
                 keepalive 3 2
                 """;
         Map<String, String> parameters =
-                accepted(Judged.all(text, Judged.AUTHKEYS, "")).parameters();
+                assertAccepted(TestConfig.validate(text, TestConfig.AUTHKEYS, "")).parameters();
 
         assertEquals("2", parameters.get("keepalive"));
         assertEquals("5000ms", parameters.get("deadping"));
@@ -114,23 +115,25 @@ class HaCfTest {
     }
 
     @Test
-    void anUnsetLogMeansLogdForCallersAndANoteForPeople() {
-        ConfigResult checked =
-                Judged.all("node primary\nucast eth0 198.51.100.6\n", Judged.AUTHKEYS, "");
+    void missingLogDestinationImpliesUseLogdAndIsNoted() {
+        ConfigResult result =
+                TestConfig.validate(
+                        "node primary\nucast eth0 198.51.100.6\n", TestConfig.AUTHKEYS, "");
 
-        assertEquals("yes", accepted(checked).parameters().get("use_logd"));
-        assertTrue(notes(checked).toString().contains("no log destination is set"));
+        assertEquals("yes", assertAccepted(result).parameters().get("use_logd"));
+        assertTrue(notes(result).toString().contains("no log destination is set"));
     }
 
     @ParameterizedTest
     @CsvSource({"on,ON", "YES,ON", "1,ON", "off,OFF", "n,OFF", "legacy,LEGACY", "Legacy,LEGACY"})
     void autoFailbackIsReadInAllSpellings(String value, Failback failback) {
-        assertEquals(failback, accepted(haCfWith("auto_failback " + value + "\n")).failback());
+        assertEquals(
+                failback, assertAccepted(haCfWith("auto_failback " + value + "\n")).failback());
     }
 
     @Test
-    void niceFailbackBehindAutoFailbackSwitchesOffWhateverItSays() {
-        Configuration configuration = accepted(haCfWith("nice_failback on\n"));
+    void niceFailbackAfterAutoFailbackDisablesFailback() {
+        Configuration configuration = assertAccepted(haCfWith("nice_failback on\n"));
 
         assertEquals(Failback.OFF, configuration.failback());
         assertEquals("on", configuration.parameters().get("auto_failback"));
@@ -149,29 +152,29 @@ class HaCfTest {
                 node primary
                 auto_failback on
                 """;
-        ConfigResult checked = Judged.all(text, Judged.AUTHKEYS, "");
+        ConfigResult result = TestConfig.validate(text, TestConfig.AUTHKEYS, "");
 
-        List<MediumConfig> media = accepted(checked).media();
+        List<MediumConfig> media = assertAccepted(result).media();
 
         assertEquals(new MediumConfig.Bcast("eth0", 700), media.get(0));
         assertEquals(new MediumConfig.Bcast("eth1", 700), media.get(1));
         assertEquals(800, assertInstanceOf(MediumConfig.Ucast.class, media.get(2)).port());
-        assertTrue(warnings(checked).toString().contains("ha.cf:4: warning: udpport must precede"));
+        assertTrue(warnings(result).toString().contains("ha.cf:4: warning: udpport must precede"));
     }
 
-    /** A second name may be longer than a main one. */
+    /** An alternative interface name (altname) may be longer than a primary name. */
     @ParameterizedTest
     @ValueSource(strings = {"eth9", "enP2p1s0f1npf0vf12"})
-    void anInterfaceThatIsNotThereIsOnlyWarnedOf(String name) {
-        ConfigResult checked = haCfWith("bcast " + name + "\n");
+    void anInterfaceThatIsNotThereIsOnlyAWarning(String name) {
+        ConfigResult result = haCfWith("bcast " + name + "\n");
 
-        assertTrue(accepted(checked).media().contains(new MediumConfig.Bcast(name, 694)));
+        assertTrue(assertAccepted(result).media().contains(new MediumConfig.Bcast(name, 694)));
         assertEquals(
                 List.of(
                         "ha.cf:7: warning: bcast: there is no interface \""
                                 + name
                                 + "\" now; the link works as soon as it appears"),
-                warnings(checked));
+                warnings(result));
     }
 
     @Test
@@ -181,7 +184,7 @@ class HaCfTest {
             lines.append("ucast eth0 198.51.100.").append(100 + i).append('\n');
         }
 
-        assertEquals(63, accepted(haCfWith(lines.toString())).media().size());
+        assertEquals(63, assertAccepted(haCfWith(lines.toString())).media().size());
         assertEquals(
                 List.of("ha.cf:69: more than 63 media"), errors(haCfWith(lines + "bcast eth1\n")));
     }
@@ -218,21 +221,21 @@ class HaCfTest {
     }
 
     @Test
-    void scriptTimeoutLimitsStartAndStopAndIsOurs() {
-        ConfigResult checked = haCfWith("script_timeout 90\n");
+    void scriptTimeoutLimitsStartAndStopAndIsNotedAsAnExtension() {
+        ConfigResult result = haCfWith("script_timeout 90\n");
 
-        assertEquals(Duration.ofSeconds(90), accepted(checked).limits().start());
-        assertEquals(Duration.ofSeconds(90), accepted(checked).limits().stop());
+        assertEquals(Duration.ofSeconds(90), assertAccepted(result).limits().start());
+        assertEquals(Duration.ofSeconds(90), assertAccepted(result).limits().stop());
         assertEquals(
                 List.of(
                         "ha.cf:7: note: Heartbeat 3 does not support script_timeout and would"
                                 + " not start"),
-                notes(checked));
+                notes(result));
     }
 
     @Test
-    void neighboursAreAskedBeforeAnAddressIsTakenAndToldAfterwards() {
-        AddressRules usual = accepted(haCfWith("")).addressRules();
+    void addressProbeAndAnnouncementDirectivesAreParsed() {
+        AddressRules usual = assertAccepted(haCfWith("")).addressRules();
         String lines =
                 """
                 address_probe 0.5
@@ -240,7 +243,7 @@ class HaCfTest {
                 announce_refresh off
                 dual_stack any
                 """;
-        AddressRules changed = accepted(haCfWith(lines)).addressRules();
+        AddressRules changed = assertAccepted(haCfWith(lines)).addressRules();
 
         assertEquals(
                 "probed for conflicts for 200 ms; one that a non-cluster host uses is not taken;"
@@ -255,48 +258,48 @@ class HaCfTest {
                 changed);
         assertEquals(
                 "added without a conflict probe; announced every 60 s",
-                accepted(haCfWith("address_probe off\n")).addressRules().toString());
+                assertAccepted(haCfWith("address_probe off\n")).addressRules().toString());
     }
 
     @ParameterizedTest
     @CsvSource({"2,2", "0,1000000", "-1,1000000", "99999999,1000000"})
     void stopretrymaxBoundsTheRetriesOfAFailedStop(String value, int retries) {
-        ConfigResult checked = haCfWith("env STOPRETRYMAX=" + value + "\n");
+        ConfigResult result = haCfWith("env STOPRETRYMAX=" + value + "\n");
 
-        assertEquals(retries, accepted(checked).limits().stopRetries());
+        assertEquals(retries, assertAccepted(result).limits().stopRetries());
     }
 
     @Test
     void duplicateNodeIsWarnedOfAndCountedOnce() {
-        ConfigResult checked = haCfWith("node SECONDARY\n");
+        ConfigResult result = haCfWith("node SECONDARY\n");
 
-        assertEquals(2, accepted(checked).nodes().size());
+        assertEquals(2, assertAccepted(result).nodes().size());
         assertEquals(
-                List.of("ha.cf:7: warning: node \"secondary\" is listed twice"), warnings(checked));
+                List.of("ha.cf:7: warning: node \"secondary\" is listed twice"), warnings(result));
     }
 
     @Test
     void anEqualsSignAloneIsNoNode() {
-        String haCf = Judged.HA_CF.replace("node primary secondary", "node =");
+        String haCf = TestConfig.HA_CF.replace("node primary secondary", "node =");
 
         assertEquals(
                 List.of("ha.cf:6: no nodes are configured; add \"node primary OTHER\""),
-                errors(Judged.all(haCf, Judged.AUTHKEYS, "")));
+                errors(TestConfig.validate(haCf, TestConfig.AUTHKEYS, "")));
     }
 
     @Test
     void bytesOfAUtf8NodeNameAreNotFolded() {
-        ConfigResult checked = haCfWith("node GR\u00c3\u009cN\n");
+        ConfigResult result = haCfWith("node GR\u00c3\u009cN\n");
 
-        assertEquals("gr\u00c3\u009cn", accepted(checked).nodes().get(2).text());
+        assertEquals("gr\u00c3\u009cn", assertAccepted(result).nodes().get(2).text());
     }
 
     @Test
     void ipfailIsBuiltInWhereverItsProgramIs() {
         String ipfail = "respawn hacluster /usr/lib64/heartbeat/ipfail\nauto_failback off\n";
-        ConfigResult checked = haCfWith(ipfail + "respawn root /bin/true a\n");
+        ConfigResult result = haCfWith(ipfail + "respawn root /bin/true a\n");
 
-        Configuration configuration = accepted(checked);
+        Configuration configuration = assertAccepted(result);
 
         assertEquals(
                 List.of(new Configuration.Client("root", "/bin/true a", false)),
@@ -307,16 +310,17 @@ class HaCfTest {
     @Test
     void ipfailIsOffInLegacyMode() {
         String ipfail = "respawn hacluster /usr/libexec/heartbeat/ipfail\n";
-        ConfigResult checked = haCfWith("auto_failback legacy\n" + ipfail);
+        ConfigResult result = haCfWith("auto_failback legacy\n" + ipfail);
 
-        assertEquals(Configuration.Ipfail.OFF_IN_LEGACY, accepted(checked).ipfail());
-        assertTrue(warnings(checked).getLast().contains("ipfail has no effect"), checked::toString);
+        assertEquals(Configuration.Ipfail.OFF_IN_LEGACY, assertAccepted(result).ipfail());
+        assertTrue(warnings(result).getLast().contains("ipfail has no effect"), result::toString);
     }
 
     @Test
     void pingNodesKeepTheirPlaceAmongTheNodes() {
         Configuration configuration =
-                accepted(haCfWith("ping 198.51.100.254\nnode third\nping_group g 192.0.2.1\n"));
+                assertAccepted(
+                        haCfWith("ping 198.51.100.254\nnode third\nping_group g 192.0.2.1\n"));
 
         assertEquals(
                 List.of(
@@ -327,15 +331,15 @@ class HaCfTest {
 
     @Test
     void clusterNodeIsNoPingNode() {
-        ConfigResult checked = haCfWith("ping_group primary 198.51.100.5\n");
+        ConfigResult result = haCfWith("ping_group primary 198.51.100.5\n");
 
-        assertEquals(List.of(), accepted(checked).pings().nodes());
-        assertTrue(warnings(checked).getFirst().contains("not pinged"), checked::toString);
+        assertEquals(List.of(), assertAccepted(result).pings().nodes());
+        assertTrue(warnings(result).getFirst().contains("not pinged"), result::toString);
     }
 
     @Test
     void apiauthReplacesBuiltInPermissions() {
-        Configuration configuration = accepted(haCfWith("apiauth ipfail uid=root,0\n"));
+        Configuration configuration = assertAccepted(haCfWith("apiauth ipfail uid=root,0\n"));
 
         assertEquals(List.of("root", "0"), configuration.apiauth().get("ipfail").users());
         assertEquals(List.of("haclient"), configuration.apiauth().get("ping").groups());
@@ -344,29 +348,30 @@ class HaCfTest {
     @ParameterizedTest
     @ValueSource(strings = {"ucast eth0", "ping"})
     void anUnresolvedNameIsAWarningButAMistypedAddressIsAnError(String directive) {
-        ConfigResult checked = haCfWith(directive + " peer.invalid\n");
+        ConfigResult result = haCfWith(directive + " peer.invalid\n");
 
-        assertEquals(2, accepted(checked).media().size());
-        assertTrue(warnings(checked).toString().contains("does not resolve now"));
+        assertEquals(2, assertAccepted(result).media().size());
+        assertTrue(warnings(result).toString().contains("does not resolve now"));
         assertEquals(1, errors(haCfWith(directive + " 198.51.100.6x\n")).size());
     }
 
     @ParameterizedTest
     @CsvSource({"2,9600,false", "1,19200,false", "200ms,19200,true", "200ms,115200,false"})
     void heartbeatsThatExceedTheBaudRateAreAWarning(String keepalive, int baud, boolean warns) {
-        ConfigResult checked =
+        ConfigResult result =
                 haCfWith("keepalive %s\nbaud %d\nserial /dev/ttyUSB0\n".formatted(keepalive, baud));
 
-        assertTrue(accepted(checked).policy().links().contains(new LinkName("/dev/ttyUSB0")));
-        assertEquals(warns, warnings(checked).toString().contains("do not fit"));
+        assertTrue(assertAccepted(result).policy().links().contains(new LinkName("/dev/ttyUSB0")));
+        assertEquals(warns, warnings(result).toString().contains("do not fit"));
     }
 
     @Test
     void theFirstSerialLineFixesTheBaudRate() {
-        ConfigResult checked = haCfWith("serial /dev/ttyS0\nbaud 9600\nserial /dev/ttyS1\n");
+        ConfigResult result = haCfWith("serial /dev/ttyS0\nbaud 9600\nserial /dev/ttyS1\n");
 
         assertEquals(
-                new MediumConfig.Serial("/dev/ttyS1", 19200), accepted(checked).media().getLast());
-        assertTrue(warnings(checked).toString().contains("baud has no effect"));
+                new MediumConfig.Serial("/dev/ttyS1", 19200),
+                assertAccepted(result).media().getLast());
+        assertTrue(warnings(result).toString().contains("baud has no effect"));
     }
 }

@@ -1,7 +1,7 @@
 package heartbeat4j.config.hacf;
 
-import static heartbeat4j.config.Judged.accepted;
-import static heartbeat4j.config.Judged.haCfWith;
+import static heartbeat4j.config.TestConfig.assertAccepted;
+import static heartbeat4j.config.TestConfig.haCfWith;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,12 +24,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** The lines about health that are good, on a host with the group "198.51.100.50 httpd". */
+/** Tests valid health directives, on a host with the group "198.51.100.50 httpd". */
 class HealthDirectiveParserTest {
     private static final GroupName WEB = new GroupName("198.51.100.50");
 
-    private static HealthConfig orders(String lines) {
-        return accepted(haCfWith(lines)).health();
+    private static HealthConfig healthConfig(String lines) {
+        return assertAccepted(haCfWith(lines)).health();
     }
 
     private static Duration seconds(int seconds) {
@@ -37,8 +37,8 @@ class HealthDirectiveParserTest {
     }
 
     @Test
-    void withoutALineNothingIsWatched() {
-        assertEquals(HealthConfig.NONE, orders(""));
+    void nothingIsMonitoredByDefault() {
+        assertEquals(HealthConfig.NONE, healthConfig(""));
     }
 
     @Test
@@ -56,16 +56,18 @@ class HealthDirectiveParserTest {
 
         assertEquals(
                 List.of(group, resource),
-                orders(
+                healthConfig(
                                 "monitor 198.51.100.50\nmonitor httpd interval=10 timeout=500ms"
                                         + " fall=3 rise=2 restart=0\n")
                         .monitors());
     }
 
     @Test
-    void aCheckIsAnyCommand() {
+    void trackScriptAcceptsAnyCommand() {
         HealthConfig.Watch watch =
-                orders("track_script chk_web interval=1 weight=-20 groups=httpd /bin/true a b\n")
+                healthConfig(
+                                "track_script chk_web interval=1 weight=-20 groups=httpd"
+                                        + " /bin/true a b\n")
                         .watches()
                         .getFirst();
 
@@ -91,21 +93,21 @@ class HealthDirectiveParserTest {
                         new Probe.Interface("eth1"),
                         new Probe.Program("nginx", 2, seconds(1)),
                         new Probe.File("/run/unfit", Duration.ofMillis(500))),
-                orders(lines).watches().stream().map(HealthConfig.Watch::probe).toList());
+                healthConfig(lines).watches().stream().map(HealthConfig.Watch::probe).toList());
     }
 
     @Test
-    void theInterfacesOfAddressesAreWatchedUntilALineEndsThat() {
-        assertTrue(orders("track_interface eth0\n").addressInterfaces());
+    void addressInterfacesAreTrackedUnlessDisabled() {
+        assertTrue(healthConfig("track_interface eth0\n").trackAddressInterfaces());
 
-        HealthConfig off = orders("track_interface eth0\ntrack_interface off\n");
+        HealthConfig off = healthConfig("track_interface eth0\ntrack_interface off\n");
 
-        assertFalse(off.addressInterfaces());
+        assertFalse(off.trackAddressInterfaces());
         assertEquals(1, off.watches().size());
     }
 
     @Test
-    void commandsAreToldOfChanges() {
+    void notifyDirectivesAreParsed() {
         String lines =
                 """
                 notify /bin/true
@@ -126,21 +128,23 @@ class HealthDirectiveParserTest {
                                 "/bin/true web",
                                 "nobody",
                                 seconds(5))),
-                orders(lines).notifies());
+                healthConfig(lines).notifies());
     }
 
     @Test
-    void groupsGoHomeAfterADelayOrAtNight() {
+    void failbackDelayAndWindowAreParsed() {
         HealthConfig.Window night =
                 new HealthConfig.Window(LocalTime.of(22, 30), LocalTime.of(4, 0));
 
-        HealthConfig both = orders("auto_failback after 60s window 22:30-04:00\n");
+        HealthConfig both = healthConfig("auto_failback after 60s window 22:30-04:00\n");
 
         assertEquals(seconds(60), both.preemptDelay());
         assertEquals(Optional.of(night), both.failbackWindow());
-        assertEquals(seconds(300), orders("preempt_delay 5m\n").preemptDelay());
+        assertEquals(seconds(300), healthConfig("preempt_delay 5m\n").preemptDelay());
         assertEquals(
                 "on",
-                accepted(haCfWith("auto_failback after 60s\n")).parameters().get("auto_failback"));
+                assertAccepted(haCfWith("auto_failback after 60s\n"))
+                        .parameters()
+                        .get("auto_failback"));
     }
 }

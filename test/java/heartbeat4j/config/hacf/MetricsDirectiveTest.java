@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.explain.ConfigSummary;
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.Configuration;
@@ -20,7 +20,7 @@ import java.util.Optional;
 
 class MetricsDirectiveTest {
     private static Optional<ListenAddress> listener(String lines) {
-        return Judged.accepted(Judged.haCfWith(lines)).daemon().metrics();
+        return TestConfig.assertAccepted(TestConfig.haCfWith(lines)).daemon().metrics();
     }
 
     @Test
@@ -37,13 +37,13 @@ class MetricsDirectiveTest {
         "[::]:9694, ::, 9694, true"
     })
     void addressBeyondLoopbackIsNoted(String value, String address, int port, boolean noted) {
-        ConfigResult checked = Judged.haCfWith("metrics " + value + "\n");
+        ConfigResult result = TestConfig.haCfWith("metrics " + value + "\n");
 
         assertEquals(
                 Optional.of(new ListenAddress(value, InetAddress.ofLiteral(address), port)),
-                Judged.accepted(checked).daemon().metrics());
-        assertEquals(List.of(), Judged.warnings(checked));
-        assertEquals(noted, Judged.notes(checked).toString().contains("not a loopback address"));
+                TestConfig.assertAccepted(result).daemon().metrics());
+        assertEquals(List.of(), TestConfig.warnings(result));
+        assertEquals(noted, TestConfig.notes(result).toString().contains("not a loopback address"));
     }
 
     @ParameterizedTest
@@ -62,7 +62,7 @@ class MetricsDirectiveTest {
         "127.0.0.1:http, no valid port"
     })
     void errorNamesTheLineAndTheCause(String value, String cause) {
-        List<String> errors = Judged.errors(Judged.haCfWith("metrics " + value + "\n"));
+        List<String> errors = TestConfig.errors(TestConfig.haCfWith("metrics " + value + "\n"));
 
         assertEquals(1, errors.size(), errors::toString);
         assertTrue(errors.getFirst().startsWith("ha.cf:7: metrics "), errors::toString);
@@ -71,12 +71,12 @@ class MetricsDirectiveTest {
 
     @Test
     void checkShowsTheListenerAndThePublicNames() {
-        ConfigResult checked =
-                Judged.all(
-                        Judged.HA_CF + "metrics [::1]:9694\n",
-                        Judged.AUTHKEYS,
+        ConfigResult result =
+                TestConfig.validate(
+                        TestConfig.HA_CF + "metrics [::1]:9694\n",
+                        TestConfig.AUTHKEYS,
                         "primary httpd::a\nprimary httpd::b\n");
-        Configuration configuration = Judged.accepted(checked);
+        Configuration configuration = TestConfig.assertAccepted(result);
 
         assertEquals(
                 "Metrics        http://[::1]:9694/metrics",
@@ -84,6 +84,6 @@ class MetricsDirectiveTest {
         assertEquals(
                 "metrics: /owner/httpd-2 is group httpd::b",
                 Explanation.of(configuration).getLast());
-        assertTrue(Judged.notes(checked).toString().contains("numbered in haresources order"));
+        assertTrue(TestConfig.notes(result).toString().contains("numbered in haresources order"));
     }
 }

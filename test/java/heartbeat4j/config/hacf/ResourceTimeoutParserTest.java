@@ -1,12 +1,12 @@
 package heartbeat4j.config.hacf;
 
-import static heartbeat4j.config.Judged.accepted;
+import static heartbeat4j.config.TestConfig.assertAccepted;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.syntax.ValueParser;
@@ -28,18 +28,18 @@ class ResourceTimeoutParserTest {
             "primary 198.51.100.50 Delay::1 httpd\nprimary 198.51.100.51 httpd\n";
 
     private static ConfigResult check(String lines) {
-        return Judged.all(Judged.HA_CF + lines + "\n", Judged.AUTHKEYS, GROUPS);
+        return TestConfig.validate(TestConfig.HA_CF + lines + "\n", TestConfig.AUTHKEYS, GROUPS);
     }
 
     private static String limits(String lines, String resource) {
-        ScriptLimits limits = accepted(check(lines)).policy().limits();
-        return ValueParser.written(limits.of(Resource.parse(resource), Verb.START))
+        ScriptLimits limits = assertAccepted(check(lines)).policy().limits();
+        return ValueParser.formatDuration(limits.of(Resource.parse(resource), Verb.START))
                 + " "
-                + ValueParser.written(limits.of(Resource.parse(resource), Verb.STOP));
+                + ValueParser.formatDuration(limits.of(Resource.parse(resource), Verb.STOP));
     }
 
     @Test
-    void whatALineDoesNotSetKeepsTheGeneralLimit() {
+    void unsetTimeoutsDefaultToTheGeneralLimit() {
         assertEquals("5m 5m", limits("", "Delay::1"));
         assertEquals("20m 5m", limits("resource_timeout Delay start=20m", "Delay::1"));
         String lines = "resource_timeout Delay::1 stop=10\nscript_timeout 90";
@@ -82,7 +82,7 @@ class ResourceTimeoutParserTest {
             httpd start=1m         | "httpd" occurs 2 times in haresources; name one of its groups
             """)
     void aWrongLineIsRejectedWithCauseAndFix(String arguments, String expected) {
-        List<String> errors = Judged.errors(check("resource_timeout " + arguments));
+        List<String> errors = TestConfig.errors(check("resource_timeout " + arguments));
 
         assertEquals(1, errors.size(), errors::toString);
         assertTrue(errors.getFirst().startsWith("ha.cf:7: "), errors::toString);
@@ -95,13 +95,13 @@ class ResourceTimeoutParserTest {
                 List.of(
                         "ha.cf:8: resource_timeout Delay::1: line 7 sets its timeouts too; write"
                                 + " start= and stop= in one line"),
-                Judged.errors(
+                TestConfig.errors(
                         check("resource_timeout Delay start=1\nresource_timeout Delay::1 stop=1")));
     }
 
     @Test
     void haCheckShowsTheTimeouts() {
-        Configuration configuration = accepted(check("resource_timeout Delay start=20m"));
+        Configuration configuration = assertAccepted(check("resource_timeout Delay start=20m"));
 
         assertTrue(
                 Explanation.of(configuration).contains("timeouts of Delay::1: start 20m, stop 5m"));
@@ -114,12 +114,12 @@ class ResourceTimeoutParserTest {
                                 1_200_000L,
                                 "stop_ms",
                                 300_000L)),
-                Explanation.values(configuration).get("resource_timeouts"));
+                Explanation.jsonValues(configuration).get("resource_timeouts"));
     }
 
     @Test
     void haCheckShowsTheGracePeriod() {
-        Configuration configuration = accepted(check("monitor 198.51.100.51 grace=10m"));
+        Configuration configuration = assertAccepted(check("monitor 198.51.100.51 grace=10m"));
 
         assertEquals(Duration.ofMinutes(10), configuration.health().monitors().getFirst().grace());
         String text = String.join("\n", Explanation.of(configuration));

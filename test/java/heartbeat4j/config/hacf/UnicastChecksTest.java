@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.FakeSurroundings;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,10 +15,10 @@ import java.util.List;
 /** This node has the addresses 198.51.100.5 and 192.0.2.5. */
 class UnicastChecksTest {
     private static List<String> warnings(String lines) {
-        String haCf = Judged.HA_CF.replace("bcast eth0", lines.replace(';', '\n'));
-        ConfigResult checked = Judged.all(haCf, FakeSurroundings.withAddresses());
-        Judged.accepted(checked);
-        return Judged.warnings(checked);
+        String haCf = TestConfig.HA_CF.replace("bcast eth0", lines.replace(';', '\n'));
+        ConfigResult result = TestConfig.validate(haCf, FakeHostFacts.withAddresses());
+        TestConfig.assertAccepted(result);
+        return TestConfig.warnings(result);
     }
 
     @ParameterizedTest

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.FakeSurroundings;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -17,21 +17,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** An address that cannot be added, or reaches nobody, is named before the night it is needed. */
+/** Tests that an address that cannot be added or reached is reported before a failover needs it. */
 class AddressLinesTest {
     private static final Path LINES = Path.of("test/config/address-lines.txt");
 
     private static List<String> warnings(String haresources) {
-        FakeSurroundings host = FakeSurroundings.withAddresses();
+        FakeHostFacts host = FakeHostFacts.withAddresses();
         host.scripts.add("IPv6addr");
-        ConfigResult checked = Judged.all(Judged.HA_CF, host, haresources);
-        // Only what cannot work at all stops the daemon: the other groups are needed.
-        assertEquals(List.of(), Judged.errors(checked));
-        return Judged.warnings(checked);
+        ConfigResult result = TestConfig.validate(TestConfig.HA_CF, host, haresources);
+        // These problems are warnings: an error would keep the daemon from running the other
+        // groups.
+        assertEquals(List.of(), TestConfig.errors(result));
+        return TestConfig.warnings(result);
     }
 
     @TestFactory
-    Stream<DynamicTest> eachLineIsJudgedAsListed() throws IOException {
+    Stream<DynamicTest> eachLineYieldsTheListedWarning() throws IOException {
         List<String[]> rows =
                 Files.readAllLines(LINES).stream()
                         .filter(line -> !line.startsWith("#"))
@@ -39,10 +40,10 @@ class AddressLinesTest {
                         .toList();
         assertTrue(rows.size() > 30, "lines are missing");
         return rows.stream()
-                .map(row -> DynamicTest.dynamicTest(row[0], () -> judge(row[0], row[1])));
+                .map(row -> DynamicTest.dynamicTest(row[0], () -> assertWarning(row[0], row[1])));
     }
 
-    private static void judge(String resource, String expected) {
+    private static void assertWarning(String resource, String expected) {
         List<String> warnings = warnings("primary " + resource + "\n");
 
         assertEquals(expected.equals("-") ? 0 : 1, warnings.size(), warnings.toString());
@@ -50,7 +51,7 @@ class AddressLinesTest {
     }
 
     @Test
-    void oneAddressInTwoLinesIsNamedHoweverItIsWritten() {
+    void duplicateAddressIsReportedInAnyNotation() {
         String text =
                 """
                 primary 198.51.100.50/24/eth0

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.FakeSurroundings;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.core.policy.Policy;
 
 import org.junit.jupiter.api.Test;
@@ -14,11 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** This host has the interfaces eth0 and eth1, but not eth7. */
 class AddressReloadTest {
-    private final FakeSurroundings host = FakeSurroundings.withAddresses();
+    private final FakeHostFacts host = FakeHostFacts.withAddresses();
 
     private boolean isRefused(String haCf, String before, String after) {
-        Policy running = Judged.accepted(Judged.all(haCf, host, before + "\n")).policy();
-        var files = (ConfigResult.Accepted) Judged.all(haCf, host, after + "\n");
+        Policy running =
+                TestConfig.assertAccepted(TestConfig.validate(haCf, host, before + "\n")).policy();
+        var files = (ConfigResult.Accepted) TestConfig.validate(haCf, host, after + "\n");
         return AddressReload.refusal(
                         running, files.configuration().policy(), files.addressFaults(), host)
                 .isPresent();
@@ -42,19 +43,20 @@ class AddressReloadTest {
         "false, 192.0.2.1000 192.0.2.9, 192.0.2.1000 httpd"
     })
     void reloadIsRefusedIfItBreaksAnAddress(boolean refused, String before, String after) {
-        assertEquals(refused, isRefused(Judged.HA_CF, "secondary " + before, "secondary " + after));
+        assertEquals(
+                refused, isRefused(TestConfig.HA_CF, "secondary " + before, "secondary " + after));
     }
 
     @Test
     void missingScriptDoesNotMakeAnAddressMalformed() {
         host.scripts.remove("IPaddr");
 
-        assertFalse(isRefused(Judged.HA_CF, "primary httpd", "primary httpd 192.0.2.9"));
+        assertFalse(isRefused(TestConfig.HA_CF, "primary httpd", "primary httpd 192.0.2.9"));
     }
 
     @Test
     void witnessNeedsNoInterfaceForAnAddress() {
-        String haCf = Judged.HA_CF.replace("node primary", "witness primary\nnode third");
+        String haCf = TestConfig.HA_CF.replace("node primary", "witness primary\nnode third");
 
         assertFalse(isRefused(haCf, "third 192.0.2.9/24/eth1", "third 192.0.2.9/24/eth7"));
     }

@@ -1,17 +1,17 @@
 package heartbeat4j.config.haresources;
 
-import static heartbeat4j.config.Judged.accepted;
-import static heartbeat4j.config.Judged.errors;
-import static heartbeat4j.config.Judged.haresources;
-import static heartbeat4j.config.Judged.notes;
-import static heartbeat4j.config.Judged.warnings;
+import static heartbeat4j.config.TestConfig.assertAccepted;
+import static heartbeat4j.config.TestConfig.errors;
+import static heartbeat4j.config.TestConfig.haresources;
+import static heartbeat4j.config.TestConfig.notes;
+import static heartbeat4j.config.TestConfig.warnings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.FakeSurroundings;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
 
@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 class HaResourcesTest {
-    private static List<String> groups(ConfigResult checked) {
-        return accepted(checked).groups().stream().map(HaResourcesTest::shown).toList();
+    private static List<String> groups(ConfigResult result) {
+        return assertAccepted(result).groups().stream().map(HaResourcesTest::format).toList();
     }
 
-    private static String shown(Group group) {
+    private static String format(Group group) {
         return group.preferred() + ":" + group.resources().stream().map(Resource::text).toList();
     }
 
     @Test
-    void linesAreJoinedWithNothingBetween() {
+    void continuationLinesAreJoinedWithoutASeparator() {
         String text =
                 "  PRIMARY  198.51.100.50\t ht\\\ntpd \\\n Delay::3 # note\nsecondary IPaddr::1\n";
 
@@ -39,7 +39,7 @@ class HaResourcesTest {
     }
 
     @Test
-    void hashNeedsNoBlankAndCommentLinesAreNotContinued() {
+    void hashNeedsNoSpaceAndCommentLinesAreNotContinued() {
         assertEquals(
                 List.of("primary:[httpd]", "secondary:[IPaddr::1]"),
                 groups(haresources("# x \\\nprimary httpd#note\nsecondary IPaddr::1\n")));
@@ -47,18 +47,18 @@ class HaResourcesTest {
 
     @Test
     void carriageReturnIsNotPartOfAResource() {
-        ConfigResult checked = haresources("primary 198.51.100.50 httpd\r\n");
+        ConfigResult result = haresources("primary 198.51.100.50 httpd\r\n");
 
-        assertEquals(List.of("primary:[198.51.100.50, httpd]"), groups(checked));
-        assertTrue(notes(checked).getFirst().startsWith("haresources:1: note: DOS line end"));
+        assertEquals(List.of("primary:[198.51.100.50, httpd]"), groups(result));
+        assertTrue(notes(result).getFirst().startsWith("haresources:1: note: DOS line end"));
     }
 
     @Test
     void commentOnAContinuedLineIsACommentAndWarnedOf() {
-        ConfigResult checked = haresources("primary httpd \\\n Delay # why\n");
+        ConfigResult result = haresources("primary httpd \\\n Delay # why\n");
 
-        assertEquals(List.of("primary:[httpd, Delay]"), groups(checked));
-        assertTrue(warnings(checked).getFirst().startsWith("haresources:2: warning: Heartbeat"));
+        assertEquals(List.of("primary:[httpd, Delay]"), groups(result));
+        assertTrue(warnings(result).getFirst().startsWith("haresources:2: warning: Heartbeat"));
     }
 
     @Test
@@ -78,26 +78,26 @@ class HaResourcesTest {
     }
 
     @Test
-    void keyThatOccursInAnotherGroupIsWarnedOf() {
-        ConfigResult checked = haresources("primary httpd\nsecondary Delay httpd\n");
+    void keyThatOccursInAnotherGroupCausesAWarning() {
+        ConfigResult result = haresources("primary httpd\nsecondary Delay httpd\n");
 
         assertTrue(
-                warnings(checked)
+                warnings(result)
                         .getFirst()
                         .startsWith("haresources:1: warning: \"httpd\" also occurs in the group"));
     }
 
     @Test
     void keyThatIsAPatternIsWarnedOfAndKept() {
-        ConfigResult checked = haresources("primary Delay::a+b\n");
+        ConfigResult result = haresources("primary Delay::a+b\n");
 
-        assertEquals(List.of("primary:[Delay::a+b]"), groups(checked));
-        assertTrue(warnings(checked).getFirst().contains("as a pattern"));
+        assertEquals(List.of("primary:[Delay::a+b]"), groups(result));
+        assertTrue(warnings(result).getFirst().contains("as a pattern"));
     }
 
     @Test
-    void missingScriptAndBadAddressAreWarnedOf() {
-        ConfigResult checked =
+    void missingScriptAndBadAddressCauseAWarning() {
+        ConfigResult result =
                 haresources("primary 999.1.1.1/24 httpdd\nsecondary IPaddr::10.0.0.1/33\n");
 
         assertEquals(
@@ -108,14 +108,14 @@ class HaResourcesTest {
                                 + " resource.d or /etc/init.d; starting this resource fails",
                         "haresources:2: warning: \"IPaddr::10.0.0.1/33\": a netmask has 1 to 32"
                                 + " bits"),
-                warnings(checked));
+                warnings(result));
     }
 
     @Test
-    void anAddressScriptThatKnowsNoLeaseIsNamedOnceUnlessNoneIsWanted() {
-        FakeSurroundings host = new FakeSurroundings();
+    void scriptWithoutLeaseSupportIsReportedOnceUnlessLeasesAreOff() {
+        FakeHostFacts host = new FakeHostFacts();
         String path = host.resourceScriptPath("IPaddr").orElseThrow();
-        host.texts.put(path, "ifconfig eth0:0 $1");
+        host.fileContents.put(path, "ifconfig eth0:0 $1");
         String lines = "primary 198.51.100.50 httpd\nsecondary 198.51.100.51\n";
 
         assertEquals(
@@ -124,9 +124,12 @@ class HaResourcesTest {
                                         .formatted(path)
                                 + " if this daemon hangs or is killed, its virtual IPs stay here"
                                 + " while the peer takes them over"),
-                warnings(Judged.all(Judged.HA_CF, host, lines)));
+                warnings(TestConfig.validate(TestConfig.HA_CF, host, lines)));
         assertEquals(
-                List.of(), warnings(Judged.all(Judged.HA_CF + "address_lease off\n", host, lines)));
+                List.of(),
+                warnings(
+                        TestConfig.validate(
+                                TestConfig.HA_CF + "address_lease off\n", host, lines)));
     }
 
     @Test
@@ -140,7 +143,7 @@ class HaResourcesTest {
     }
 
     @Test
-    void anOrderOfNodesIsForMoreThanTwo() {
+    void nodeListRequiresMoreThanTwoNodes() {
         List<String> errors = errors(haresources("primary,secondary httpd\n"));
 
         assertEquals(1, errors.size(), errors.toString());

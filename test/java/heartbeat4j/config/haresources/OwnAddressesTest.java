@@ -3,16 +3,17 @@ package heartbeat4j.config.haresources;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.config.FakeSurroundings;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 /**
- * A node's own address is no floating one; a floating one that a stopped daemon has left on the
- * interface is. The host is primary, 198.51.100.5; the other node is 198.51.100.6.
+ * Tests that a node's own address is rejected as a virtual IP, while a virtual IP that a stopped
+ * daemon left on the interface is accepted. This host is primary (198.51.100.5), and its peer is
+ * 198.51.100.6.
  */
 class OwnAddressesTest {
     private static final String NODES = "logfile /l\nauto_failback on\nnode primary secondary\n";
@@ -20,15 +21,15 @@ class OwnAddressesTest {
     private static final String UNICAST =
             NODES + "ucast eth0 198.51.100.5\nucast eth0 198.51.100.6\n";
 
-    private final FakeSurroundings host = FakeSurroundings.withAddresses();
+    private final FakeHostFacts host = FakeHostFacts.withAddresses();
 
     private List<String> errors(String haCf, String address) {
-        return Judged.errors(Judged.all(haCf, host, "primary " + address + "\n"));
+        return TestConfig.errors(TestConfig.validate(haCf, host, "primary " + address + "\n"));
     }
 
     private List<String> warnings(String haCf, String address) {
         assertEquals(List.of(), errors(haCf, address));
-        return Judged.warnings(Judged.all(haCf, host, "primary " + address + "\n"));
+        return TestConfig.warnings(TestConfig.validate(haCf, host, "primary " + address + "\n"));
     }
 
     private static void assertOne(String part, List<String> texts) {
@@ -45,7 +46,7 @@ class OwnAddressesTest {
     @Test
     void anotherNameOfTheInterfaceChangesNothing() {
         host.interfaces.put("enp3s0", host.interfaces.get("eth0"));
-        host.texts.put("/etc/network/interfaces", " address 198.51.100.5/24\n");
+        host.fileContents.put("/etc/network/interfaces", " address 198.51.100.5/24\n");
         String unicast = UNICAST.replace("eth0", "enp3s0");
 
         assertOne("is this host's own address", errors(unicast, "198.51.100.5/24/eth0"));
@@ -70,7 +71,7 @@ class OwnAddressesTest {
 
     @Test
     void leftOverFloatingAddressIsFine() {
-        host.has("eth0", "198.51.100.100", 24);
+        host.addAddress("eth0", "198.51.100.100", 24);
 
         assertEquals(List.of(), warnings(UNICAST, "198.51.100.100/24/eth0"));
         assertEquals(List.of(), warnings(BROADCAST, "198.51.100.100/24/eth0"));
@@ -79,18 +80,18 @@ class OwnAddressesTest {
     @Test
     void leftOverFloatingAddressThatHasAnInterfaceForItselfIsFine() {
         host.addresses.removeIf(a -> a.networkInterface().equals("eth1"));
-        host.has("eth1", "192.0.2.100", 24);
+        host.addAddress("eth1", "192.0.2.100", 24);
 
         assertEquals(List.of(), warnings(UNICAST, "192.0.2.100/24/eth1"));
     }
 
-    /** Such a line does no harm beside those of the nodes, and the cluster has worked with it. */
+    /** This is only a warning, because the other ucast lines still reach the nodes. */
     @Test
-    void heartbeatsToAFloatingAddressAreWarnedOf() {
+    void heartbeatsToAFloatingAddressCauseAWarning() {
         String lines = UNICAST + "ucast eth0 198.51.100.100\n";
 
         assertOne("appears in the unicast line", warnings(lines, "198.51.100.100/24/eth0"));
-        host.has("eth0", "198.51.100.100", 24);
+        host.addAddress("eth0", "198.51.100.100", 24);
         assertOne("appears in the unicast line", warnings(lines, "198.51.100.100/24/eth0"));
     }
 
@@ -113,55 +114,59 @@ class OwnAddressesTest {
                     {"/etc/sysconfig/network-scripts/ifcfg-eth0", "IPADDR='198.51.100.5'"},
                     {"/etc/dhcpcd.conf", "static ip_address=198.51.100.5/24"}
                 }) {
-            host.texts.clear();
-            host.texts.put(file[0], file[1]);
+            host.fileContents.clear();
+            host.fileContents.put(file[0], file[1]);
             assertOne(file[0] + " assigns it to eth0", errors(BROADCAST, "198.51.100.5/24/eth0"));
         }
     }
 
     @Test
     void gatewayAndNameServerOfTheNetworkSettingsAreNotTheHostsOwn() {
-        host.has("eth0", "198.51.100.100", 24);
-        host.texts.put("/etc/network/interfaces", " address 198.51.100.5\n gateway 198.51.100.100");
-        host.texts.put("/etc/netplan/1.yaml", "nameservers:\n  addresses: [198.51.100.100]\n");
-        host.texts.put("/etc/systemd/network/a.network", "Gateway=198.51.100.100\n");
+        host.addAddress("eth0", "198.51.100.100", 24);
+        host.fileContents.put(
+                "/etc/network/interfaces", " address 198.51.100.5\n gateway 198.51.100.100");
+        host.fileContents.put(
+                "/etc/netplan/1.yaml", "nameservers:\n  addresses: [198.51.100.100]\n");
+        host.fileContents.put("/etc/systemd/network/a.network", "Gateway=198.51.100.100\n");
 
         assertEquals(List.of(), warnings(BROADCAST, "198.51.100.100/24/eth0"));
     }
 
-    /** The second address of an interface: a cluster has run so, until the host was booted. */
+    /**
+     * This is only a warning: with a secondary address, the cluster works until the host reboots.
+     */
     @Test
-    void floatingAddressThatIsAlsoSetAtBootIsWarnedOf() {
-        host.texts.put("/etc/network/interfaces", "iface eth0:0\n address 198.51.100.100\n");
+    void floatingAddressThatIsAlsoSetAtBootCausesAWarning() {
+        host.fileContents.put("/etc/network/interfaces", "iface eth0:0\n address 198.51.100.100\n");
         assertOne("to this host at boot", warnings(BROADCAST, "198.51.100.100/24/eth0"));
 
-        host.has("eth0", "198.51.100.100", 24);
+        host.addAddress("eth0", "198.51.100.100", 24);
         assertOne("to this host at boot", warnings(BROADCAST, "198.51.100.100/24/eth0"));
     }
 
     @Test
     void realServerOfABalancerKeepsTheAddressOnLoopback() {
-        host.has("lo", "198.51.100.100", 32);
-        host.texts.put("/etc/network/interfaces", "iface lo:0\n address 198.51.100.100\n");
+        host.addAddress("lo", "198.51.100.100", 32);
+        host.fileContents.put("/etc/network/interfaces", "iface lo:0\n address 198.51.100.100\n");
 
         assertEquals(List.of(), warnings(BROADCAST, "198.51.100.100/24/eth0"));
     }
 
     @Test
-    void onlyAddressOfALinkIsWarnedOf() {
+    void onlyAddressOfALinkCausesAWarning() {
         assertOne("is the only address of eth0", warnings(BROADCAST, "198.51.100.5/24/eth0"));
     }
 
     @Test
-    void addressThatTheHostsFileGivesToANodeIsWarnedOf() {
-        host.texts.put(
+    void addressThatTheHostsFileGivesToANodeCausesAWarning() {
+        host.fileContents.put(
                 "/etc/hosts", "127.0.0.1 localhost\n198.51.100.6\tSecondary.example secondary");
 
         assertOne("of node \"secondary\" in /etc/hosts", warnings(BROADCAST, "198.51.100.6"));
     }
 
     @Test
-    void hostThatTellsWhetherTheNetworkWorksMustNotFloat() {
+    void virtualIpAsPingNodeOrTiebreakerIsAWarning() {
         String expected = "its owner always reaches it";
         String ping = BROADCAST + "ping 198.51.100.100\n";
         String tiebreaker = BROADCAST + "tiebreaker ping 198.51.100.100\n";

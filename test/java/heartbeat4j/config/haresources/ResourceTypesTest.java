@@ -3,8 +3,8 @@ package heartbeat4j.config.haresources;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.config.FakeSurroundings;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.AgentInterface.Parameter;
@@ -25,7 +25,7 @@ class ResourceTypesTest {
     private static final String UNITS = "/lib/systemd/system/";
     private static final String PARAMETERS = "/etc/ha.d/conf/OCF/pgsql/main";
 
-    private final FakeSurroundings host = new FakeSurroundings();
+    private final FakeHostFacts host = new FakeHostFacts();
 
     @BeforeEach
     void install() {
@@ -37,9 +37,9 @@ class ResourceTypesTest {
         host.files.put(UNITS + "postgresql@.service", FileKind.PLAIN);
         host.entries.put(
                 UNITS + "nfs-kernel-server.service",
-                FakeSurroundings.link("root", "nfs-server.service"));
+                FakeHostFacts.link("root", "nfs-server.service"));
         host.entries.put(
-                "/etc/systemd/system/old.service", FakeSurroundings.link("root", "/dev/null"));
+                "/etc/systemd/system/old.service", FakeHostFacts.link("root", "/dev/null"));
         host.metadata.put(
                 AGENTS + "pgsql",
                 new AgentInterface(
@@ -48,7 +48,8 @@ class ResourceTypesTest {
     }
 
     private List<String> warnings(String resource) {
-        return Judged.warnings(Judged.all(Judged.HA_CF, host, "primary " + resource + "\n"));
+        return TestConfig.warnings(
+                TestConfig.validate(TestConfig.HA_CF, host, "primary " + resource + "\n"));
     }
 
     private void assertWarning(String resource, String expected) {
@@ -60,7 +61,7 @@ class ResourceTypesTest {
 
     private void parameters(String text) {
         host.files.put(PARAMETERS, FileKind.PLAIN);
-        host.texts.put(PARAMETERS, text);
+        host.fileContents.put(PARAMETERS, text);
     }
 
     @ParameterizedTest
@@ -89,7 +90,7 @@ class ResourceTypesTest {
         "nfs-server::v4, there is no executable script",
         "old, systemctl unmask old.service"
     })
-    void aResourceThatCannotStartIsWarnedOf(String resource, String expected) {
+    void aResourceThatCannotStartCausesAWarning(String resource, String expected) {
         assertWarning(resource, expected);
     }
 
@@ -102,7 +103,7 @@ class ResourceTypesTest {
 
     @Test
     void aUnitThatIsEnabledUnderAnotherNameIsFound() {
-        host.texts.put("/etc/systemd/system/multi-user.target.wants/nfs-server.service", "");
+        host.fileContents.put("/etc/systemd/system/multi-user.target.wants/nfs-server.service", "");
         assertWarning("nfs-kernel-server", "is also started at boot");
 
         host.scripts.add("nfs-kernel-server");
@@ -112,16 +113,16 @@ class ResourceTypesTest {
     @Test
     void aGeneratedDependencyCountsOnlyIfItsOwnerStartsAtBoot() {
         String unit = "postgresql@15-main.service";
-        host.texts.put("/run/systemd/generator/postgresql.service.wants/" + unit, "");
+        host.fileContents.put("/run/systemd/generator/postgresql.service.wants/" + unit, "");
         assertEquals(List.of(), warnings(unit));
 
-        host.texts.put("/etc/systemd/system/multi-user.target.wants/postgresql.service", "");
+        host.fileContents.put("/etc/systemd/system/multi-user.target.wants/postgresql.service", "");
         assertWarning(unit, "systemctl disable postgresql.service");
     }
 
     @Test
     void anEnabledSocketStartsItsService() {
-        host.texts.put("/etc/systemd/system/sockets.target.wants/nfs-server.socket", "");
+        host.fileContents.put("/etc/systemd/system/sockets.target.wants/nfs-server.socket", "");
 
         assertWarning("nfs-server", "systemctl disable nfs-server.socket");
     }
@@ -130,7 +131,8 @@ class ResourceTypesTest {
     @ValueSource(strings = {"srv-a\\x2db.mount", "Filesystem::/dev/sdb1::/srv/a-b/"})
     void aFileSystemThatFstabMountsIsFound(String resource) {
         host.files.put("/run/systemd/generator/srv-a\\x2db.mount", FileKind.PLAIN);
-        host.texts.put("/run/systemd/generator/local-fs.target.requires/srv-a\\x2db.mount", "");
+        host.fileContents.put(
+                "/run/systemd/generator/local-fs.target.requires/srv-a\\x2db.mount", "");
 
         String warnings = warnings(resource).toString();
 
@@ -147,11 +149,11 @@ class ResourceTypesTest {
     @Test
     void portblockIsReportedOnlyWithTheIptablesThatBreaksIt() {
         String status = "Package: iptables\nStatus: install ok installed\nVersion: ";
-        host.texts.put(AGENTS + "portblock", "^DROP${w}${1}${w}");
-        host.texts.put("/var/lib/dpkg/status", status + "1.8.9-2\n");
+        host.fileContents.put(AGENTS + "portblock", "^DROP${w}${1}${w}");
+        host.fileContents.put("/var/lib/dpkg/status", status + "1.8.9-2\n");
         assertWarning("portblock::tcp::80::block", "cannot find its own rule");
 
-        host.texts.put("/var/lib/dpkg/status", status + "1.8.11-2\n\nVersion: 1.8.9\n");
+        host.fileContents.put("/var/lib/dpkg/status", status + "1.8.11-2\n\nVersion: 1.8.9\n");
         assertEquals(List.of(), warnings("portblock::tcp::80::block"));
     }
 
@@ -160,11 +162,11 @@ class ResourceTypesTest {
         host.scripts.add("floatip");
         host.files.put("/etc/ha.d/floatip.conf", FileKind.PLAIN);
         host.files.put("/etc/mail.conf", FileKind.PLAIN);
-        host.texts.put("/etc/ha.d/floatip.conf", "ip_address=203.0.113.10\n");
-        host.texts.put("/etc/mail.conf", "#provider=hetzner\nip_address = '203.0.113.11'\n");
+        host.fileContents.put("/etc/ha.d/floatip.conf", "ip_address=203.0.113.10\n");
+        host.fileContents.put("/etc/mail.conf", "#provider=hetzner\nip_address = '203.0.113.11'\n");
         assertWarning("floatip floatip::/etc/mail.conf", "only one reserved IP");
 
-        host.texts.put("/etc/mail.conf", "provider=hetzner\nip_address=203.0.113.11\n");
+        host.fileContents.put("/etc/mail.conf", "provider=hetzner\nip_address=203.0.113.11\n");
         assertEquals(List.of(), warnings("floatip floatip::/etc/mail.conf"));
     }
 

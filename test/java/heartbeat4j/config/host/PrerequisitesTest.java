@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.FakeSurroundings;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.Capability;
 import heartbeat4j.config.model.HostFacts.FileKind;
 import heartbeat4j.core.resource.GroupName;
@@ -21,16 +21,16 @@ import java.util.Set;
 
 /** What the node "primary" lacks to take groups over. */
 class PrerequisitesTest {
-    private final FakeSurroundings host = new FakeSurroundings();
-    private String haCf = Judged.HA_CF;
+    private final FakeHostFacts host = new FakeHostFacts();
+    private String haCf = TestConfig.HA_CF;
 
     private ConfigResult check(String haresources) {
-        return Judged.all(haCf, host, haresources + "\n");
+        return TestConfig.validate(haCf, host, haresources + "\n");
     }
 
     private Map<String, Set<GroupName>> missing(String haresources) {
-        return Prerequisites.missing(
-                Judged.accepted(check(haresources)).policy(), host, host::lacks);
+        return Prerequisites.findMissing(
+                TestConfig.assertAccepted(check(haresources)).policy(), host, host::lacks);
     }
 
     @Test
@@ -49,7 +49,7 @@ class PrerequisitesTest {
             OCF::pgsql::main | create /etc/ha.d/conf/OCF/pgsql/main
             redis.service    | there is no systemd unit "redis.service"
             """)
-    void aMissingFileIsFoundAsHaCheckWordsIt(String resource, String expected) {
+    void missingFileIsReportedWithTheTextOfHaCheck(String resource, String expected) {
         host.scripts.add("OCF");
         host.files.put("/usr/lib/ocf/resource.d/heartbeat/pgsql", FileKind.EXECUTABLE);
         String line = "secondary httpd " + resource;
@@ -60,7 +60,7 @@ class PrerequisitesTest {
         assertTrue(findings.getFirst().contains(expected), findings::toString);
         assertEquals(
                 List.of("haresources:1: warning: " + findings.getFirst()),
-                Judged.warnings(check(line)));
+                TestConfig.warnings(check(line)));
     }
 
     @ParameterizedTest
@@ -72,16 +72,16 @@ class PrerequisitesTest {
     })
     void aMissingCapabilityAffectsOnlyTheGroupsThatNeedIt(Capability capability, String resource) {
         host.scripts.add("Filesystem");
-        host.lacking.add(capability);
+        host.missingCapabilities.add(capability);
 
         assertEquals(
-                Map.of(capability.whenMissing(), Set.of(new GroupName(resource))),
+                Map.of(capability.missingMessage(), Set.of(new GroupName(resource))),
                 missing("secondary httpd\nsecondary " + resource));
     }
 
     @Test
     void haCheckWarnsOnceOfEachCapability() {
-        host.lacking.addAll(List.of(Capability.NET_ADMIN, Capability.SYS_ADMIN));
+        host.missingCapabilities.addAll(List.of(Capability.NET_ADMIN, Capability.SYS_ADMIN));
 
         assertEquals(
                 List.of(
@@ -89,7 +89,7 @@ class PrerequisitesTest {
                                 + " node cannot change addresses,"
                                 + " routes or firewall rules;"
                                 + " grant it to the container or service"),
-                Judged.warnings(
+                TestConfig.warnings(
                         check("primary httpd\nprimary 198.51.100.50\nsecondary 198.51.100.51")));
     }
 
@@ -97,15 +97,15 @@ class PrerequisitesTest {
     @CsvSource(
             delimiter = '|',
             value = {"quorum on|secondary,third", "witness primary|secondary"})
-    void aNodeNeedsNothingForAGroupThatItCannotOwn(String lines, String order) {
+    void aNodeNeedsNothingForAGroupThatItCannotOwn(String lines, String nodeList) {
         haCf += "node third\n" + lines + "\n";
-        host.lacking.add(Capability.NET_ADMIN);
-        String line = order + " 198.51.100.50 nginx";
+        host.missingCapabilities.add(Capability.NET_ADMIN);
+        String line = nodeList + " 198.51.100.50 nginx";
 
         assertEquals(Map.of(), missing(line));
         assertEquals(
                 List.of(),
-                Judged.warnings(check(line)).stream()
+                TestConfig.warnings(check(line)).stream()
                         .filter(it -> it.contains(ProductText.CAPABILITY_MISSING.text()))
                         .toList());
     }
@@ -113,7 +113,7 @@ class PrerequisitesTest {
     @Test
     void aScriptMayBeALinkToTheDiskOfItsGroup() {
         host.scripts.add("Filesystem");
-        host.entries.put("/etc/init.d/app", FakeSurroundings.link("root", "/srv/app/init"));
+        host.entries.put("/etc/init.d/app", FakeHostFacts.link("root", "/srv/app/init"));
 
         assertEquals(Map.of(), missing("secondary Filesystem::/dev/sdb1::/srv app"));
         assertEquals(1, missing("secondary app Filesystem::/dev/sdb1::/srv").size());

@@ -1,10 +1,10 @@
 package heartbeat4j.config.model;
 
-import static heartbeat4j.config.Judged.accepted;
-import static heartbeat4j.config.Judged.authkeys;
-import static heartbeat4j.config.Judged.errors;
-import static heartbeat4j.config.Judged.notes;
-import static heartbeat4j.config.Judged.warnings;
+import static heartbeat4j.config.TestConfig.assertAccepted;
+import static heartbeat4j.config.TestConfig.authkeys;
+import static heartbeat4j.config.TestConfig.errors;
+import static heartbeat4j.config.TestConfig.notes;
+import static heartbeat4j.config.TestConfig.warnings;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.FakeSurroundings;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.explain.Explanation;
 
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 
 class AuthKeysTest {
-    private static final String KEY = Judged.SECRET;
+    private static final String KEY = TestConfig.SECRET;
 
     @ParameterizedTest
     @CsvSource({
@@ -36,10 +36,10 @@ class AuthKeysTest {
         "auth2|1sha1 K|2 md5 L, 2",
         "auth 4294967297|+1 sha1 K, 1"
     })
-    void lastKeyBehindAnAuthLineThatNamesItSigns(String lines, int signing) {
+    void lastKeyDefinedAfterItsAuthLineSigns(String lines, int signing) {
         String text = lines.replace("|", "\n").replace("K", KEY).replace("L", KEY);
 
-        assertEquals(signing, accepted(authkeys(text)).keys().signing());
+        assertEquals(signing, assertAccepted(authkeys(text)).keys().signingKeyNumber());
     }
 
     @Test
@@ -50,42 +50,42 @@ class AuthKeysTest {
     }
 
     @Test
-    void tutorialFormWithoutBlankWorksWithAHint() {
-        ConfigResult checked = authkeys("auth1\n1 sha1 " + KEY + "\n");
+    void tutorialFormWithoutSpaceWorksWithAHint() {
+        ConfigResult result = authkeys("auth1\n1 sha1 " + KEY + "\n");
 
-        assertEquals(1, accepted(checked).keys().signing());
+        assertEquals(1, assertAccepted(result).keys().signingKeyNumber());
         assertEquals(
                 "[authkeys:1: note: \"auth1\" is read as \"auth 1\"; add the space]",
-                notes(checked).toString());
+                notes(result).toString());
     }
 
     @Test
     void repeatedKeyIsReplacedByTheLaterLine() {
-        ConfigResult checked =
+        ConfigResult result =
                 authkeys("auth 1\n1 sha1 " + KEY + "\n1 md5 other-key-of-some-length\n");
 
-        assertEquals("other-key-of-some-length", accepted(checked).keys().signingKey().text());
-        assertTrue(warnings(checked).getFirst().startsWith("authkeys:3: warning: key 1"));
+        assertEquals("other-key-of-some-length", assertAccepted(result).keys().signingKey().text());
+        assertTrue(warnings(result).getFirst().startsWith("authkeys:3: warning: key 1"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"sha256", "sha512"})
-    void ownMethodsAreAcceptedAndSaidToBeOurs(String method) {
-        ConfigResult checked = authkeys("auth 1\n1 " + method + " " + KEY + "\n");
+    void sha2MethodsAreAcceptedAndNotedAsAnExtension(String method) {
+        ConfigResult result = authkeys("auth 1\n1 " + method + " " + KEY + "\n");
 
-        assertEquals(method, accepted(checked).keys().signingKey().method().word());
-        assertTrue(notes(checked).getFirst().contains("Heartbeat 3 does not support " + method));
+        assertEquals(method, assertAccepted(result).keys().signingKey().method().word());
+        assertTrue(notes(result).getFirst().contains("Heartbeat 3 does not support " + method));
     }
 
     @Test
     void keyIsTheBytesOfItsFirstWord() {
-        ConfigResult checked =
+        ConfigResult result =
                 authkeys("auth 1\n1 sha1 gr\u00c3\u00bc\u00c3\u009fe-und-mehr more\n");
 
         assertArrayEquals(
                 "gr\u00fc\u00dfe-und-mehr".getBytes(StandardCharsets.UTF_8),
-                accepted(checked).keys().signingKey().bytes());
-        assertTrue(warnings(checked).getFirst().contains("several words"));
+                assertAccepted(result).keys().signingKey().bytes());
+        assertTrue(warnings(result).getFirst().contains("several words"));
     }
 
     @ParameterizedTest
@@ -101,20 +101,20 @@ class AuthKeysTest {
                 "auth 1\n1 sha1 SECRETWORD SECRETWORD\n"
             })
     void noMessageRepeatsAWordThatMayBeAKey(String text) {
-        ConfigResult checked = authkeys(text);
+        ConfigResult result = authkeys(text);
 
-        assertFalse(checked.problems().isEmpty());
-        assertFalse(checked.toString().contains("SECRETWORD"), checked.toString());
+        assertFalse(result.problems().isEmpty());
+        assertFalse(result.toString().contains("SECRETWORD"), result.toString());
     }
 
     @Test
     void keysAndConfigurationShowNoSecret() {
-        Configuration configuration = accepted(authkeys(Judged.AUTHKEYS));
+        Configuration configuration = assertAccepted(authkeys(TestConfig.AUTHKEYS));
 
         assertEquals("[Key[1 sha1]]", configuration.keys().keys().toString());
         assertFalse(configuration.toString().contains(KEY));
         assertFalse(Explanation.of(configuration).toString().contains(KEY));
-        assertFalse(Explanation.values(configuration).toString().contains(KEY));
+        assertFalse(Explanation.jsonValues(configuration).toString().contains(KEY));
     }
 
     @ParameterizedTest
@@ -130,11 +130,11 @@ class AuthKeysTest {
                 + " \"chown root authkeys\"'"
     })
     void onlyRootMayHaveTheKeys(String octal, String owner, String error) {
-        FakeSurroundings host = new FakeSurroundings();
+        FakeHostFacts host = new FakeHostFacts();
         int mode = Integer.parseInt(octal, 8);
-        host.authkeys = Optional.of(FakeSurroundings.entry(0100000 | mode, owner, "root"));
+        host.authkeys = Optional.of(FakeHostFacts.entry(0100000 | mode, owner, "root"));
 
         List<String> expected = error.isEmpty() ? List.of() : List.of("authkeys: " + error);
-        assertEquals(expected, Judged.errors(Judged.all(Judged.HA_CF, host)));
+        assertEquals(expected, TestConfig.errors(TestConfig.validate(TestConfig.HA_CF, host)));
     }
 }

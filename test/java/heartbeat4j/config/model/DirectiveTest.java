@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.TestConfig;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -28,10 +28,10 @@ class DirectiveTest {
     }
 
     private static void assertIsKnown(String line) {
-        ConfigResult checked = Judged.haCfWith(line + "\n");
+        ConfigResult result = TestConfig.haCfWith(line + "\n");
 
         assertFalse(
-                checked.problems().toString().contains(ProductText.UNKNOWN_DIRECTIVE.text()), line);
+                result.problems().toString().contains(ProductText.UNKNOWN_DIRECTIVE.text()), line);
     }
 
     @Test
@@ -46,7 +46,7 @@ class DirectiveTest {
 
     @Test
     void aliasReadsTheValueOfItsCanonicalDirective() {
-        Configuration configuration = Judged.accepted(Judged.haCfWith("crm no\n"));
+        Configuration configuration = TestConfig.assertAccepted(TestConfig.haCfWith("crm no\n"));
 
         assertEquals(Optional.of("no"), configuration.parameter(Directive.CRM));
         assertEquals(Optional.of("no"), configuration.parameter(Directive.PACEMAKER));
@@ -62,6 +62,6 @@ class DirectiveTest {
             }
         }
 
-        assertEquals(List.of(), Judged.errors(Judged.haCfWith(lines.toString())));
+        assertEquals(List.of(), TestConfig.errors(TestConfig.haCfWith(lines.toString())));
     }
 }

@@ -1,13 +1,13 @@
 package heartbeat4j.config.model;
 
-import static heartbeat4j.config.Judged.accepted;
+import static heartbeat4j.config.TestConfig.assertAccepted;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.explain.Explanation;
 
 import org.junit.jupiter.api.Test;
@@ -36,12 +36,12 @@ class GuaranteeTest {
         "stonith_host primary null x;stonith_host Secondary null x, fencing device, 0",
         "node third;quorum off;stonith_host * null x, fencing device, 0",
     })
-    void storageNeedsOneOfTheFirstTwoRows(String haCf, String row, int warnings) {
-        ConfigResult checked = check(haCf, "primary Filesystem::/dev/sdb1::/srv");
+    void storageIsAWarningWithoutFencingOrSelfFencing(String haCf, String row, int warnings) {
+        ConfigResult result = check(haCf, "primary Filesystem::/dev/sdb1::/srv");
 
-        String text = String.join("\n", Explanation.of(accepted(checked)));
+        String text = String.join("\n", Explanation.of(assertAccepted(result)));
         assertTrue(text.contains("guarantee: " + row + ":"), text);
-        assertEquals(warnings, warnings(checked, "storage resource").size());
+        assertEquals(warnings, warnings(result, "storage resource").size());
     }
 
     @ParameterizedTest
@@ -59,9 +59,9 @@ class GuaranteeTest {
 
     @Test
     void nodeWithoutADeviceIsNamed() {
-        ConfigResult checked = check("stonith_host primary null x", "primary drbddisk");
+        ConfigResult result = check("stonith_host primary null x", "primary drbddisk");
 
-        assertEquals(1, warnings(checked, "(stonith_host) for secondary").size());
+        assertEquals(1, warnings(result, "(stonith_host) for secondary").size());
     }
 
     @Test
@@ -83,19 +83,19 @@ class GuaranteeTest {
 
     @Test
     void sharedResourceIsReportedWhereLinesListDifferentNodes() {
-        ConfigResult checked = check("node third", SHARED.replaceFirst(" ", ",third "));
+        ConfigResult result = check("node third", SHARED.replaceFirst(" ", ",third "));
 
-        assertEquals(1, warnings(checked, "lists other nodes").size());
+        assertEquals(1, warnings(result, "lists other nodes").size());
     }
 
     private static ConfigResult check(String haCf, String lines) {
-        return Judged.all(
-                Judged.HA_CF + haCf.replace(';', '\n') + "\n",
-                Judged.AUTHKEYS,
+        return TestConfig.validate(
+                TestConfig.HA_CF + haCf.replace(';', '\n') + "\n",
+                TestConfig.AUTHKEYS,
                 lines.replace(';', '\n') + "\n");
     }
 
-    private static List<String> warnings(ConfigResult checked, String part) {
-        return Judged.warnings(checked).stream().filter(it -> it.contains(part)).toList();
+    private static List<String> warnings(ConfigResult result, String part) {
+        return TestConfig.warnings(result).stream().filter(it -> it.contains(part)).toList();
     }
 }

@@ -22,14 +22,14 @@ class ValueParserTest {
         "500MSEC,500", "500msx,500", "499us,0", "501us,1", "500us,1", "1500usec,2", "0,0"
     })
     void timesAreReadAsHeartbeatReadsThem(String text, long millis) {
-        assertEquals(OptionalLong.of(millis), ValueParser.millis(text));
+        assertEquals(OptionalLong.of(millis), ValueParser.parseMillis(text));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "x", "-1", "+1", "1s", "1m", "1e3", "ms", "1 s", "99999999999999999999"})
     void otherTextIsNoTime(String text) {
-        assertEquals(OptionalLong.empty(), ValueParser.millis(text));
+        assertEquals(OptionalLong.empty(), ValueParser.parseMillis(text));
     }
 
     @ParameterizedTest
@@ -44,14 +44,14 @@ class ValueParserTest {
         "99999999999999999999,-1"
     })
     void integersWrapLikeThoseOfC(String text, int value) {
-        assertEquals(value, ValueParser.integer(text).value());
-        assertTrue(ValueParser.integer(text).present());
+        assertEquals(value, ValueParser.parseInt(text).value());
+        assertTrue(ValueParser.parseInt(text).present());
     }
 
     @Test
     void wordIsNoInteger() {
-        assertEquals(new ValueParser.Int(0, "x1", false), ValueParser.integer("x1"));
-        assertEquals(new ValueParser.Int(0, "-", false), ValueParser.integer("-"));
+        assertEquals(new ValueParser.Int(0, "x1", false), ValueParser.parseInt("x1"));
+        assertEquals(new ValueParser.Int(0, "-", false), ValueParser.parseInt("-"));
     }
 
     @ParameterizedTest
@@ -64,7 +64,7 @@ class ValueParserTest {
         "1,0.0.0.1"
     })
     void classicAddressesAreUnderstood(String text, String address) {
-        assertEquals(address, IpParser.classic(text).orElseThrow().getHostAddress());
+        assertEquals(address, IpParser.parseInetAton(text).orElseThrow().getHostAddress());
     }
 
     @ParameterizedTest
@@ -83,14 +83,14 @@ class ValueParserTest {
                 "0000000000001"
             })
     void otherTextIsNoAddress(String text) {
-        assertEquals(Optional.empty(), IpParser.classic(text));
+        assertEquals(Optional.empty(), IpParser.parseInetAton(text));
     }
 
     @Test
     void longLineIsCutIntoPiecesThatKeepItsNumber() {
         String text = "x".repeat(5119) + "yz\nnext";
 
-        List<ConfigText.Piece> pieces = ConfigText.pieces(text);
+        List<ConfigText.Piece> pieces = ConfigText.splitLines(text);
 
         assertEquals(3, pieces.size());
         assertEquals(new ConfigText.Piece(1, "yz\n", true), pieces.get(1));
@@ -104,7 +104,7 @@ class ValueParserTest {
     }
 
     @Test
-    void whatATerminalMustNotGetIsMadeVisible() {
+    void controlCharactersAreEscaped() {
         assertEquals("\"a\\x1b[2Jb\"", ConfigText.quoted("a\u001b[2Jb"));
         assertEquals("\"gr\u00fcn\"", ConfigText.quoted("gr\u00c3\u00bcn"));
     }

@@ -24,17 +24,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** A client that is broken, slow or hostile ends itself, and nobody else. */
+/** Tests that a broken, slow or hostile client is disconnected without affecting other clients. */
 @Timeout(60)
 class ClientSocketMisuseTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private Path socket;
     private FakeClientDaemon daemon;
 
     @BeforeEach
     void open() throws IOException {
-        socket = folder.resolve("register");
-        daemon = FakeClientDaemon.servingMe(socket);
+        socket = directory.resolve("register");
+        daemon = FakeClientDaemon.forCurrentUser(socket);
     }
 
     @AfterEach
@@ -54,31 +54,31 @@ class ClientSocketMisuseTest {
         daemon.user = OptionalInt.of(uid);
         daemon.permit("tester", new ApiPermissions.Permission(List.of("" + uid), List.of()));
         try (TestClient program = TestClient.connect(socket)) {
-            program.say(program.signOn().with("from_id", "tester").with("uid", "" + uid));
-            program.say(ClientMessage.of("t", type));
-            program.say(ClientMessage.of("t", "last"));
-            program.hearUntil("t=last");
+            program.send(program.signOnRequest().with("from_id", "tester").with("uid", "" + uid));
+            program.send(ClientMessage.of("t", type));
+            program.send(ClientMessage.of("t", "last"));
+            program.receiveUntil("t=last");
 
-            assertTrue(daemon.sentSoFar().toString().contains("last"));
-            assertEquals(sent, daemon.sentSoFar().toString().contains(type));
+            assertTrue(daemon.sentMessages().toString().contains("last"));
+            assertEquals(sent, daemon.sentMessages().toString().contains(type));
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"http", "magic", "huge", "negative", "empty", "garbage", "half"})
-    void brokenFrameEndsThatOneClient(String kind) throws Exception {
+    void malformedFrameDisconnectsOnlyItsSender(String kind) throws Exception {
         try (TestClient broken = TestClient.connect(socket);
                 TestClient other = TestClient.signedOn(socket, "")) {
             broken.write(brokenFrame(kind));
             if (kind.equals("half")) {
-                broken.hangUp();
+                broken.disconnect();
             } else {
-                assertEquals("EOF", broken.hear());
+                assertEquals("EOF", broken.receive());
             }
             daemon.await(
-                    "it is said", () -> daemon.logged().toString().contains("was disconnected"));
-            other.say(other.request("getrsc"));
-            assertTrue(other.hear().contains("rsc_hold=local"));
+                    "it is said", () -> daemon.logLines().toString().contains("was disconnected"));
+            other.send(other.request("getrsc"));
+            assertTrue(other.receive().contains("rsc_hold=local"));
         }
     }
 
@@ -106,53 +106,55 @@ class ClientSocketMisuseTest {
         try (TestClient slow = TestClient.signedOn(socket, "tester");
                 TestClient other = TestClient.signedOn(socket, "")) {
             String text = "x".repeat(60_000);
-            for (int i = 0; i < 200 && !daemon.namesNow().isEmpty(); i++) {
-                daemon.tell(true, "t", "long", "to_id", "tester", "text", text);
+            for (int i = 0; i < 200 && !daemon.clientNames().isEmpty(); i++) {
+                daemon.publish(true, "t", "long", "to_id", "tester", "text", text);
             }
-            daemon.await("it has gone", () -> daemon.namesNow().isEmpty());
+            daemon.await("it has gone", () -> daemon.clientNames().isEmpty());
             assertTrue(
-                    daemon.logged().toString().contains("it is not reading its messages"),
-                    () -> daemon.logged().toString());
-            other.say(other.request("getrsc"));
-            assertTrue(other.hearUntil("t=hbapi-resp").contains("rsc_hold=local"));
-            assertEquals("EOF", slow.hearUntil("none"));
+                    daemon.logLines().toString().contains("it is not reading its messages"),
+                    () -> daemon.logLines().toString());
+            other.send(other.request("getrsc"));
+            assertTrue(other.receiveUntil("t=hbapi-resp").contains("rsc_hold=local"));
+            assertEquals("EOF", slow.receiveUntil("none"));
         }
     }
 
     @Test
-    void whoDoesNotSignOnIsDisconnected() throws IOException {
+    void clientThatDoesNotSignOnIsDisconnected() throws IOException {
         daemon.close();
-        try (FakeClientDaemon _ = FakeClientDaemon.patientFor(socket, Duration.ofMillis(50));
+        try (FakeClientDaemon _ =
+                        FakeClientDaemon.withSignOnTimeout(socket, Duration.ofMillis(50));
                 TestClient client = TestClient.connect(socket)) {
-            assertEquals("EOF", client.hear());
+            assertEquals("EOF", client.receive());
         }
     }
 
     @Test
     void firstMessageMustBeASignOn() throws IOException {
         try (TestClient client = TestClient.connect(socket)) {
-            client.say(client.request("getrsc"));
-            assertEquals("EOF", client.hear());
+            client.send(client.request("getrsc"));
+            assertEquals("EOF", client.receive());
         }
     }
 
     @Test
-    void nobodyCanKeepOthersOutBySilentConnections() throws Exception {
+    void idleConnectionsCannotLockOutOtherUsers() throws Exception {
         daemon.close();
-        daemon = FakeClientDaemon.patientFor(socket, Duration.ofMinutes(5));
+        daemon = FakeClientDaemon.withSignOnTimeout(socket, Duration.ofMinutes(5));
         List<TestClient> all = new ArrayList<>();
         try {
             daemon.user = OptionalInt.of(1001);
             for (int i = 0; i <= ClientSocket.CLIENTS_MAX; i++) {
                 all.add(TestClient.connect(socket));
             }
-            // It had to make room for the last one, so that all have been let in.
-            assertEquals("EOF", all.getFirst().hear());
+            // The first client is evicted for the last one, which shows that all have been
+            // accepted.
+            assertEquals("EOF", all.getFirst().receive());
             daemon.user = OptionalInt.empty();
 
             try (TestClient client = TestClient.signedOn(socket, "")) {
-                client.say(client.request("getrsc"));
-                assertTrue(client.hear().contains("rsc_hold=local"));
+                client.send(client.request("getrsc"));
+                assertTrue(client.receive().contains("rsc_hold=local"));
             }
         } finally {
             for (TestClient client : all) {
@@ -162,7 +164,7 @@ class ClientSocketMisuseTest {
     }
 
     @Test
-    void oneClientMoreThanTheBoundIsTurnedAwayWhereAllAreRoots() throws Exception {
+    void clientBeyondTheLimitIsRefusedIfAllClientsAreRoot() throws Exception {
         daemon.user = OptionalInt.of(ConnectionSlot.ROOT);
         List<TestClient> all = new ArrayList<>();
         try {
@@ -170,11 +172,11 @@ class ClientSocketMisuseTest {
                 all.add(TestClient.connect(socket));
             }
             try (TestClient client = TestClient.connect(socket)) {
-                assertEquals("EOF", client.hear());
+                assertEquals("EOF", client.receive());
             }
             daemon.await(
                     "it is said",
-                    () -> daemon.logged().toString().contains("more than 128 client"));
+                    () -> daemon.logLines().toString().contains("more than 128 client"));
         } finally {
             for (TestClient client : all) {
                 client.close();

@@ -19,21 +19,21 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What Heartbeat 3.0.6 answered to the same bytes, where nothing else is said. */
+/** Unless noted otherwise, the expected replies are those of Heartbeat 3.0.6 to the same bytes. */
 @Timeout(60)
 class ClientSocketTest {
     private static final String GREETING =
             "|deadtime=1770|keepalive=3e8|node=primary|hbversion=4.0.0 (heartbeat4j)"
                     + "|pacemaker=false|logfacility=-1";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private Path socket;
     private FakeClientDaemon daemon;
 
     @BeforeEach
     void open() throws IOException {
-        socket = folder.resolve("register");
-        daemon = FakeClientDaemon.servingMe(socket);
+        socket = directory.resolve("register");
+        daemon = FakeClientDaemon.forCurrentUser(socket);
     }
 
     @AfterEach
@@ -54,9 +54,9 @@ class ClientSocketTest {
     }
 
     @Test
-    void greetingTellsTimingsAndVersion() throws IOException {
+    void greetingContainsTimingsAndVersion() throws IOException {
         try (TestClient client = TestClient.signingOn(socket, "")) {
-            assertEquals("t=hbapi-resp|reqtype=signon|result=OK" + GREETING, client.hear());
+            assertEquals("t=hbapi-resp|reqtype=signon|result=OK" + GREETING, client.receive());
         }
     }
 
@@ -107,8 +107,8 @@ class ClientSocketTest {
                 String[] nameAndValue = argument.split("=");
                 request = request.with(nameAndValue[0], nameAndValue[1]);
             }
-            client.say(request);
-            assertEquals("t=hbapi-resp|reqtype=" + kind + "|" + answer, client.hear());
+            client.send(request);
+            assertEquals("t=hbapi-resp|reqtype=" + kind + "|" + answer, client.receive());
         }
     }
 
@@ -117,22 +117,22 @@ class ClientSocketTest {
         daemon.weights.put("secondary", 37);
         daemon.sites.put("secondary", "berlin");
         try (TestClient client = TestClient.signedOn(socket, "")) {
-            client.say(client.request("nodeweight").with("node", "secondary"));
-            client.say(client.request("nodesite").with("node", "Secondary"));
+            client.send(client.request("nodeweight").with("node", "secondary"));
+            client.send(client.request("nodesite").with("node", "Secondary"));
 
-            assertEquals("t=hbapi-resp|reqtype=nodeweight|weight=37|result=OK", client.hear());
-            assertEquals("t=hbapi-resp|reqtype=nodesite|site=berlin|result=OK", client.hear());
+            assertEquals("t=hbapi-resp|reqtype=nodeweight|weight=37|result=OK", client.receive());
+            assertEquals("t=hbapi-resp|reqtype=nodesite|site=berlin|result=OK", client.receive());
         }
     }
 
     @Test
-    void nodesComeInTheirOrderAndTheLastOneSaysSo() throws IOException {
+    void nodeListIsOrderedAndMarksItsLastEntry() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "")) {
-            client.say(client.request("nodelist"));
+            client.send(client.request("nodelist"));
             List<String> nodes = new ArrayList<>();
             String line;
             do {
-                line = client.hear();
+                line = client.receive();
                 nodes.add(line);
             } while (line.endsWith("|result=ok/more"));
             assertEquals(3, nodes.size());
@@ -155,24 +155,25 @@ class ClientSocketTest {
         "from_id, guarded, client failed authorization",
         "from_id, a-name-of-more-than-31-characters, invalid id info",
     })
-    void refusalHasHeartbeatsWord(String field, String value, String reason) throws IOException {
+    void refusalReasonMatchesHeartbeat3(String field, String value, String reason)
+            throws IOException {
         daemon.permit("guarded", new ApiPermissions.Permission(List.of("4711"), List.of("4711")));
         try (TestClient client = TestClient.connect(socket)) {
-            client.say(client.signOn().with(field, value));
+            client.send(client.signOnRequest().with(field, value));
             assertEquals(
                     "t=hbapi-resp|reqtype=signon|info=" + reason + "|result=badreq" + GREETING,
-                    client.hear());
+                    client.receive());
             assertEquals(
                     field.equals("from_id") && !reason.startsWith("invalid"),
-                    client.hearUntil("t=hbapi-clstat|st=leave").contains("info=" + reason));
+                    client.receiveUntil("t=hbapi-clstat|st=leave").contains("info=" + reason));
         }
     }
 
     @Test
     void pidOfAnotherProcessIsRefused() throws IOException {
         try (TestClient client = TestClient.connect(socket)) {
-            client.say(client.signOn().with("pid", "1").with("from_id", "1"));
-            assertTrue(client.hear().contains("|info=pid mismatch|"));
+            client.send(client.signOnRequest().with("pid", "1").with("from_id", "1"));
+            assertTrue(client.receive().contains("|info=pid mismatch|"));
         }
     }
 
@@ -180,8 +181,8 @@ class ClientSocketTest {
     void nameIsTakenOnceOnly() throws IOException {
         try (TestClient _ = TestClient.signedOn(socket, "tester");
                 TestClient second = TestClient.signingOn(socket, "tester")) {
-            assertTrue(second.hear().contains("|info=duplicate add request|"));
-            assertEquals("EOF", second.hear());
+            assertTrue(second.receive().contains("|info=duplicate add request|"));
+            assertEquals("EOF", second.receive());
         }
     }
 
@@ -190,75 +191,76 @@ class ClientSocketTest {
         daemon.builtIn = List.of("tester");
         try (TestClient other = TestClient.signedOn(socket, "");
                 TestClient program = TestClient.signingOn(socket, "tester")) {
-            assertTrue(program.hear().contains("|info=duplicate add request|"));
-            assertEquals("EOF", program.hear());
-            String said = daemon.logged().toString();
-            assertTrue(said.contains("tester is built into heartbeat"), said);
+            assertTrue(program.receive().contains("|info=duplicate add request|"));
+            assertEquals("EOF", program.receive());
+            String log = daemon.logLines().toString();
+            assertTrue(log.contains("tester is built into heartbeat"), log);
 
-            other.say(other.request("clientstatus").with("node", "primary").with("cn", "tester"));
-            assertTrue(other.hear().contains("|cs=online|"));
+            other.send(other.request("clientstatus").with("node", "primary").with("cn", "tester"));
+            assertTrue(other.receive().contains("|cs=online|"));
         }
     }
 
     @Test
-    void programThatIsBuiltInByAReloadIsNotHeardAnyMore() throws Exception {
+    void clientIsDisconnectedWhenAReloadMakesItBuiltIn() throws Exception {
         try (TestClient program = TestClient.signedOn(socket, "tester")) {
             daemon.builtIn = List.of("tester");
 
-            program.say(ClientMessage.of("t", "custom"));
+            program.send(ClientMessage.of("t", "custom"));
 
-            assertTrue(program.hearUntil("t=hbapi-clstat|st=leave").contains("info=duplicate"));
-            assertEquals("EOF", program.hearUntil("EOF"));
-            daemon.await("the name is free", () -> daemon.namesNow().isEmpty());
-            assertFalse(daemon.sentSoFar().toString().contains("custom"));
+            assertTrue(program.receiveUntil("t=hbapi-clstat|st=leave").contains("info=duplicate"));
+            assertEquals("EOF", program.receiveUntil("EOF"));
+            daemon.await("the name is free", () -> daemon.clientNames().isEmpty());
+            assertFalse(daemon.sentMessages().toString().contains("custom"));
         }
     }
 
     @Test
     void nameIsFreeAgainWhenItsClientHasGone() throws Exception {
         TestClient.signedOn(socket, "tester").close();
-        daemon.await("the name is free", () -> daemon.namesNow().isEmpty());
+        daemon.await("the name is free", () -> daemon.clientNames().isEmpty());
 
         try (TestClient _ = TestClient.signedOn(socket, "tester")) {
-            daemon.await("it is taken again", () -> daemon.namesNow().equals(List.of("tester")));
+            daemon.await("it is taken again", () -> daemon.clientNames().equals(List.of("tester")));
         }
     }
 
     @Test
-    void comingAndGoingOfNamedClientsIsToldToTheCluster() throws Exception {
+    void joinAndLeaveOfNamedClientsAreBroadcast() throws Exception {
         try (TestClient client = TestClient.signingOn(socket, "tester")) {
-            String joined = client.hear();
+            String joined = client.receive();
             assertTrue(
                     joined.startsWith(
                             "t=hbapi-clstat|st=join|from_id=tester|to_id=tester|src=primary"
                                     + "|info=signon|client_gen="),
                     joined);
-            assertTrue(client.hear().startsWith("t=hbapi-resp|reqtype=signon|result=OK"));
-            client.say(client.request("signoff"));
-            assertTrue(client.hear().contains("st=leave|from_id=tester"));
-            assertEquals("EOF", client.hear());
+            assertTrue(client.receive().startsWith("t=hbapi-resp|reqtype=signon|result=OK"));
+            client.send(client.request("signoff"));
+            assertTrue(client.receive().contains("st=leave|from_id=tester"));
+            assertEquals("EOF", client.receive());
         }
-        daemon.await("it left", () -> daemon.sentSoFar().size() == 2);
-        assertTrue(daemon.sentSoFar().getLast().toString().contains("signoff"));
+        daemon.await("it left", () -> daemon.sentMessages().size() == 2);
+        assertTrue(daemon.sentMessages().getLast().toString().contains("signoff"));
     }
 
     @Test
     void namedClientSendsUnderItsOwnNameOnly() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "tester")) {
-            client.say(ClientMessage.of("t", "custom", "a", "b", "from_id", "x", "to_id", "y"));
+            client.send(ClientMessage.of("t", "custom", "a", "b", "from_id", "x", "to_id", "y"));
             assertTrue(
-                    client.hear().startsWith("t=custom|a=b|from_id=tester|to_id=tester|client_gen"),
-                    () -> daemon.logged().toString());
+                    client.receive()
+                            .startsWith("t=custom|a=b|from_id=tester|to_id=tester|client_gen"),
+                    () -> daemon.logLines().toString());
         }
     }
 
     @Test
     void casualClientThatSendsIsDisconnected() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "")) {
-            client.say(ClientMessage.of("t", "custom"));
-            assertEquals("EOF", client.hear());
+            client.send(ClientMessage.of("t", "custom"));
+            assertEquals("EOF", client.receive());
         }
-        assertEquals(List.of(), daemon.sentSoFar());
+        assertEquals(List.of(), daemon.sentMessages());
     }
 
     @Test
@@ -266,63 +268,64 @@ class ClientSocketTest {
         try (TestClient client = TestClient.signedOn(socket, "tester");
                 TestClient other = TestClient.signedOn(socket, "")) {
             daemon.congested = true;
-            client.say(ClientMessage.of("t", "custom"));
-            client.say(client.request("getrsc"));
-            other.say(other.request("getrsc"));
-            assertTrue(other.hear().contains("rsc_hold=local"), "others are served meanwhile");
+            client.send(ClientMessage.of("t", "custom"));
+            client.send(client.request("getrsc"));
+            other.send(other.request("getrsc"));
+            assertTrue(other.receive().contains("rsc_hold=local"), "others are served meanwhile");
 
-            daemon.caughtUp();
+            daemon.endCongestion();
 
-            assertTrue(client.hear().startsWith("t=custom"));
-            assertTrue(client.hear().contains("rsc_hold=local"));
+            assertTrue(client.receive().startsWith("t=custom"));
+            assertTrue(client.receive().contains("rsc_hold=local"));
         }
     }
 
     @Test
-    void newsReachEverybodyAndAddressedOnesTheirClient() throws IOException {
+    void eventsReachAllClientsAndAddressedMessagesOnlyTheirTarget() throws IOException {
         try (TestClient named = TestClient.signedOn(socket, "tester");
                 TestClient casual = TestClient.signedOn(socket, "")) {
-            daemon.tell(true, "t", "first", "to_id", "tester");
-            daemon.tell(false, "t", "unchanged");
-            daemon.tell(true, "t", "last");
+            daemon.publish(true, "t", "first", "to_id", "tester");
+            daemon.publish(false, "t", "unchanged");
+            daemon.publish(true, "t", "last");
 
-            assertEquals("t=first|to_id=tester", named.hear());
-            assertEquals("t=last", named.hear());
-            assertEquals("t=last", casual.hear());
+            assertEquals("t=first|to_id=tester", named.receive());
+            assertEquals("t=last", named.receive());
+            assertEquals("t=last", casual.receive());
         }
     }
 
     @Test
-    void rootMayOverhearWhatIsNoNews() throws IOException {
+    void onlyRootMaySubscribeToUnfilteredMessages() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "")) {
-            client.say(client.request("setfilter").with("fmask", "3f"));
-            String answer = client.hear();
-            daemon.tell(false, "t", "unchanged");
-            daemon.tell(true, "t", "news");
+            client.send(client.request("setfilter").with("fmask", "3f"));
+            String answer = client.receive();
+            daemon.publish(false, "t", "unchanged");
+            daemon.publish(true, "t", "news");
             assertEquals(
-                    TestClient.own("uid").equals("0") ? "t=unchanged" : "t=news", client.hear());
+                    TestClient.processAttribute("uid").equals("0") ? "t=unchanged" : "t=news",
+                    client.receive());
             assertTrue(answer.contains("reqtype=setfilter|result="), answer);
         }
     }
 
     @Test
-    void clientThatOnlyAsksHearsNoNews() throws IOException {
+    void queryOnlyClientReceivesNoEvents() throws IOException {
         try (TestClient client = TestClient.connect(socket)) {
-            client.say(client.signOn().with(ClientSignOn.QUERY_ONLY, "1"));
-            client.hear();
-            daemon.tell(true, "t", "news");
-            client.say(client.request("getrsc"));
-            assertTrue(client.hear().contains("rsc_hold=local"));
+            client.send(client.signOnRequest().with(ClientSignOn.QUERY_ONLY, "1"));
+            client.receive();
+            daemon.publish(true, "t", "news");
+            client.send(client.request("getrsc"));
+            assertTrue(client.receive().contains("rsc_hold=local"));
         }
     }
 
     @Test
     void clientIsSignalledWithEachMessage() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "")) {
-            client.say(client.request("setsignal").with("signal", "12"));
-            client.hear();
-            daemon.tell(true, "t", "news");
-            assertEquals("t=news", client.hear());
+            client.send(client.request("setsignal").with("signal", "12"));
+            client.receive();
+            daemon.publish(true, "t", "news");
+            assertEquals("t=news", client.receive());
             assertEquals(ProcessHandle.current().pid() + " 12", daemon.signals.getLast());
         }
     }
@@ -330,11 +333,11 @@ class ClientSocketTest {
     @Test
     void requestInAnotherNameIsNotAnswered() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "")) {
-            client.say(
+            client.send(
                     ClientMessage.of(
                             "t", "hbapi-req", "reqtype", "getrsc", "pid", "1", "from_id", "x"));
-            client.say(client.request("numnodes"));
-            assertTrue(client.hear().contains("reqtype=numnodes"));
+            client.send(client.request("numnodes"));
+            assertTrue(client.receive().contains("reqtype=numnodes"));
         }
     }
 }

@@ -26,24 +26,24 @@ import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 
 /**
- * The real client socket and desk above a status that a test gives; it hears what clients send, and
- * its own lock stands for the event loop.
+ * Runs the real client socket and API service on a status document from the test. It records the
+ * messages that clients send, and its monitor takes the place of the event loop.
  */
 public final class FakeClientDaemon implements ClientListener, ClientApiContext, AutoCloseable {
     private static final Duration AWAIT_LIMIT = Duration.ofSeconds(30);
 
     private final StatusDocument document;
     private final ClientSocket socket;
-    private final ClientApiService desk = new ClientApiService(this);
+    private final ClientApiService service = new ClientApiService(this);
     private final Map<String, ApiPermissions.Permission> permissions = new LinkedHashMap<>();
     public final List<List<Message.Text>> sent = new ArrayList<>();
     public final List<String> log = new ArrayList<>();
     public final List<String> signals = new ArrayList<>();
-    public final List<String> wanted = new ArrayList<>();
+    public final List<String> queriedClients = new ArrayList<>();
     public List<String> names = List.of();
     public boolean hung;
 
-    /** Whose the next connections are, if not this process's user's. */
+    /** The user ID of the next connections; if empty, that of this process. */
     volatile OptionalInt user = OptionalInt.empty();
 
     public boolean congested;
@@ -68,19 +68,22 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     }
 
     public static FakeClientDaemon showing(Path socket, StatusDocument document) {
-        return new FakeClientDaemon(socket, document, ClientSocket.SIGN_ON_LIMIT);
+        return new FakeClientDaemon(socket, document, ClientSocket.SIGN_ON_TIMEOUT);
     }
 
     /** A healthy cluster, whose clients "anon" and "tester" may be programs of this user. */
-    static FakeClientDaemon servingMe(Path socket) throws IOException {
-        return patientFor(socket, ClientSocket.SIGN_ON_LIMIT);
+    static FakeClientDaemon forCurrentUser(Path socket) throws IOException {
+        return withSignOnTimeout(socket, ClientSocket.SIGN_ON_TIMEOUT);
     }
 
-    /** As {@link #servingMe}, with another limit for signing on. */
-    static FakeClientDaemon patientFor(Path socket, Duration signOnLimit) throws IOException {
+    /** Like {@link #forCurrentUser}, with another timeout for signing on. */
+    static FakeClientDaemon withSignOnTimeout(Path socket, Duration signOnLimit)
+            throws IOException {
         FakeClientDaemon daemon =
                 new FakeClientDaemon(socket, StatusFixture.healthy(), signOnLimit);
-        var me = new ApiPermissions.Permission(List.of(TestClient.own("uid")), List.of());
+        var me =
+                new ApiPermissions.Permission(
+                        List.of(TestClient.processAttribute("uid")), List.of());
         daemon.permit("anon", me);
         daemon.permit("tester", me);
         return daemon;
@@ -94,20 +97,20 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
         permissions.remove(client);
     }
 
-    public synchronized void tell(boolean news, String... namesAndValues) {
-        desk.publish(() -> ClientMessage.of(namesAndValues).fields(), news);
+    public synchronized void publish(boolean news, String... namesAndValues) {
+        service.publish(() -> ClientMessage.of(namesAndValues).fields(), news);
     }
 
-    public synchronized void caughtUp() {
+    public synchronized void endCongestion() {
         congested = false;
-        desk.resume();
+        service.resume();
     }
 
-    /** Not under its lock: what is waited for happens there. */
-    void await(String fact, BooleanSupplier holds) throws InterruptedException {
+    /** Polls without holding the monitor, because the awaited change needs it. */
+    void await(String description, BooleanSupplier condition) throws InterruptedException {
         long end = System.nanoTime() + AWAIT_LIMIT.toNanos();
-        while (!holds.getAsBoolean()) {
-            assertTrue(System.nanoTime() - end < 0, () -> fact + "; log: " + logged());
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - end < 0, () -> description + "; log: " + logLines());
             Thread.sleep(10);
         }
     }
@@ -115,24 +118,25 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     private ClientCredentials credentials(SocketChannel client) throws IOException {
         PeerCredentials peer = PeerCredentials.of(client);
         int uid = user.orElse(peer.uid());
-        return ClientCredentials.named(client, peer.pid(), uid, peer.gid());
+        return ClientCredentials.withNames(client, peer.pid(), uid, peer.gid());
     }
 
     @Override
-    public synchronized void connected(ClientChannel line) {
-        desk.connected(line);
+    public synchronized void onConnected(ClientChannel channel) {
+        service.onConnected(channel);
     }
 
     @Override
-    public synchronized void received(ClientChannel line, ClientMessage message, Runnable heard) {
+    public synchronized void onMessage(
+            ClientChannel channel, ClientMessage message, Runnable onProcessed) {
         if (!hung) {
-            desk.received(line, message, heard);
+            service.onMessage(channel, message, onProcessed);
         }
     }
 
     @Override
-    public synchronized void disconnected(ClientChannel line, String why) {
-        desk.disconnected(line, why);
+    public synchronized void onDisconnected(ClientChannel channel, String reason) {
+        service.onDisconnected(channel, reason);
     }
 
     @Override
@@ -140,15 +144,15 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
         log.add(text);
     }
 
-    public synchronized List<String> logged() {
+    public synchronized List<String> logLines() {
         return List.copyOf(log);
     }
 
-    public synchronized List<List<Message.Text>> sentSoFar() {
+    public synchronized List<List<Message.Text>> sentMessages() {
         return List.copyOf(sent);
     }
 
-    public synchronized List<String> namesNow() {
+    public synchronized List<String> clientNames() {
         return names;
     }
 
@@ -193,7 +197,7 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     }
 
     @Override
-    public List<String> builtIn() {
+    public List<String> builtInClients() {
         return builtIn;
     }
 
@@ -203,33 +207,40 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     }
 
     @Override
-    public boolean congested() {
+    public boolean isCongested() {
         return congested;
     }
 
-    /** What this node sends, its own clients hear too. */
+    /** Local clients also receive the messages that this node sends. */
     @Override
     public void send(List<Message.Text> texts) {
         sent.add(List.copyOf(texts));
-        desk.publish(() -> texts.stream().map(t -> Field.text(t.name(), t.value())).toList(), true);
+        service.publish(
+                () -> texts.stream().map(t -> Field.text(t.name(), t.value())).toList(), true);
     }
 
     /** The other node's answer, as it would come over the wire. */
     @Override
-    public void queryClientStatus(NodeName node, String client, String asker) {
-        wanted.add(client);
+    public void queryClientStatus(NodeName node, String client, String requester) {
+        queriedClients.add(client);
         if (clientsOnOtherNode) {
-            desk.publish(
+            service.publish(
                     () ->
-                            ClientMessage.of("t", "respond-cstatus", "to_id", asker, "cs", "online")
+                            ClientMessage.of(
+                                            "t",
+                                            "respond-cstatus",
+                                            "to_id",
+                                            requester,
+                                            "cs",
+                                            "online")
                                     .fields(),
                     true);
         }
     }
 
     @Override
-    public void signedOn(List<String> now) {
-        names = now;
+    public void publishClientNames(List<String> clientNames) {
+        names = clientNames;
     }
 
     @Override
@@ -238,11 +249,11 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     }
 
     @Override
-    public void later(Runnable work) {
-        Thread.startVirtualThread(() -> locked(work));
+    public void enqueue(Runnable work) {
+        Thread.startVirtualThread(() -> runLocked(work));
     }
 
-    private synchronized void locked(Runnable work) {
+    private synchronized void runLocked(Runnable work) {
         work.run();
     }
 

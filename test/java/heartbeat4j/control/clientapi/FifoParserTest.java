@@ -15,9 +15,9 @@ class FifoParserTest {
     private final FifoParser parser = new FifoParser();
     private final List<FifoParser.Parsed> results = new ArrayList<>();
 
-    private void lines(String... lines) {
+    private void feedLines(String... lines) {
         for (String line : lines) {
-            parser.line(line, results::add);
+            parser.parseLine(line, results::add);
         }
     }
 
@@ -35,8 +35,8 @@ class FifoParserTest {
     }
 
     @Test
-    void messageIsWhatStandsBetweenTheMarkers() {
-        lines(
+    void onlyLinesBetweenTheMarkersFormAMessage() {
+        feedLines(
                 "noise",
                 "",
                 "a=b",
@@ -53,21 +53,21 @@ class FifoParserTest {
 
     @Test
     void valuesMayBeEmptyOrHoldEqualsSigns() {
-        lines(">>>", "t=x", "a=", "b=1=2", "\tc=tab", "<<<");
+        feedLines(">>>", "t=x", "a=", "b=1=2", "\tc=tab", "<<<");
 
         assertEquals(List.of(taken("t", "x", "a", "", "b", "1=2", "\tc", "tab")), results);
     }
 
     @Test
     void repeatedNamesAreKeptInOrder() {
-        lines(">>>", "t=x", "a=1", "a=2", "<<<");
+        feedLines(">>>", "t=x", "a=1", "a=2", "<<<");
 
         assertEquals(List.of(taken("t", "x", "a", "1", "a", "2")), results);
     }
 
     @Test
     void lineWithoutEqualsSignDiscardsTheMessageOnly() {
-        lines(">>>", "t=x", "broken", "a=1", "<<<", ">>>", "t=y", "<<<");
+        feedLines(">>>", "t=x", "broken", "a=1", "<<<", ">>>", "t=y", "<<<");
 
         assertEquals(2, results.size());
         assertEquals(taken("t", "y"), results.get(1));
@@ -76,56 +76,56 @@ class FifoParserTest {
 
     @Test
     void emptyLineDiscardsTheMessage() {
-        lines(">>>", "t=x", "", "<<<");
+        feedLines(">>>", "t=x", "", "<<<");
 
         assertTrue(onlyReason().startsWith("NV failure"));
     }
 
     @Test
     void messageWithoutTypeIsDiscarded() {
-        lines(">>>", "type=x", "<<<");
+        feedLines(">>>", "type=x", "<<<");
 
         assertEquals("invalid message: it has no type (t=...)", onlyReason());
     }
 
     @Test
-    void markersWithCarriageReturnsAreNone() {
-        lines(">>>\r", "t=x\r", "<<<\r");
+    void markersWithCarriageReturnsAreIgnored() {
+        feedLines(">>>\r", "t=x\r", "<<<\r");
 
         assertEquals(List.of(), results);
     }
 
     @Test
-    void messageWithoutItsEndIsTakenAsItIsWhenAnotherFollows() {
-        lines(">>>", "t=x", ">>>", "t=y", "<<<");
+    void unterminatedMessageIsAcceptedWhenAnotherFollows() {
+        feedLines(">>>", "t=x", ">>>", "t=y", "<<<");
         assertEquals(List.of(taken("t", "x"), taken("t", "y")), results);
 
-        assertTrue(parser.unfinished());
-        assertTrue(parser.end().isEmpty());
-        lines("stray=line", "<<<", ">>>", "t=z", "<<<");
+        assertTrue(parser.isInMessage());
+        assertTrue(parser.flush().isEmpty());
+        feedLines("stray=line", "<<<", ">>>", "t=z", "<<<");
         assertEquals(taken("t", "z"), results.getLast());
         assertEquals(3, results.size());
     }
 
     /** All orders in which the three writes of each of two scripts can arrive. */
     @Test
-    void messagesOfTwoScriptsAreTakenHoweverTheirWritesMix() {
+    void interleavedWritesOfTwoScriptsYieldBothMessages() {
         int orders = 0;
         for (int order = 0; order < 1 << 6; order++) {
             if (Integer.bitCount(order) == 3) {
                 orders++;
                 results.clear();
-                mix(order);
+                feedInterleaved(order);
                 assertEquals(2, results.size(), () -> results.toString());
                 assertTrue(results.contains(taken("t", "x", "info", "me")), results.toString());
                 assertTrue(results.contains(taken("t", "y", "info", "you")), results.toString());
-                assertFalse(parser.unfinished());
+                assertFalse(parser.isInMessage());
             }
         }
         assertEquals(20, orders);
     }
 
-    private void mix(int order) {
+    private void feedInterleaved(int order) {
         List<List<String>> one = List.of(List.of(">>>"), List.of("t=x", "info=me"), List.of("<<<"));
         List<List<String>> two =
                 List.of(List.of(">>>"), List.of("t=y", "info=you"), List.of("<<<"));
@@ -133,24 +133,24 @@ class FifoParserTest {
             boolean second = (order >> i & 1) == 1;
             List<String> write = second ? two.get(ofTwo) : one.get(i - ofTwo);
             ofTwo += second ? 1 : 0;
-            lines(write.toArray(String[]::new));
+            feedLines(write.toArray(String[]::new));
         }
     }
 
     @Test
     void unfinishedMessageCanBeTakenAsItIs() {
-        lines(">>>", "t=x");
+        feedLines(">>>", "t=x");
 
-        assertTrue(parser.unfinished());
-        assertEquals(taken("t", "x"), parser.end().orElseThrow());
-        assertTrue(parser.end().isEmpty());
+        assertTrue(parser.isInMessage());
+        assertEquals(taken("t", "x"), parser.flush().orElseThrow());
+        assertTrue(parser.flush().isEmpty());
     }
 
     @Test
     void messageOfTooManyFieldsIsDiscarded() {
-        lines(">>>", "t=x");
+        feedLines(">>>", "t=x");
         for (int i = 0; i < FifoParser.FIELDS_MAX; i++) {
-            lines("f" + i + "=v");
+            feedLines("f" + i + "=v");
         }
 
         assertEquals("more than 256 fields", onlyReason());
@@ -158,9 +158,9 @@ class FifoParserTest {
 
     @Test
     void messageOfTooManyCharactersIsDiscarded() {
-        lines(">>>", "t=x");
+        feedLines(">>>", "t=x");
         for (int i = 0; i < 10; i++) {
-            lines("a=" + "v".repeat(FifoParser.CHARACTERS_MAX / 10));
+            feedLines("a=" + "v".repeat(FifoParser.CHARACTERS_MAX / 10));
         }
 
         assertEquals("more than 65536 characters", onlyReason());

@@ -29,9 +29,9 @@ import java.util.concurrent.TimeUnit;
 class FifoTest {
     private static final int GENEROUS_SECONDS = 30;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final BlockingQueue<List<Message.Text>> messages = new LinkedBlockingQueue<>();
-    private final BlockingQueue<String> complaints = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
     private Fifo fifo;
 
     @AfterEach
@@ -42,11 +42,11 @@ class FifoTest {
     }
 
     private Path path() {
-        return folder.resolve("lib/fifo");
+        return directory.resolve("lib/fifo");
     }
 
     private void open() {
-        switch (Fifo.open(path(), messages::add, complaints::add)) {
+        switch (Fifo.open(path(), messages::add, warnings::add)) {
             case OpenResult.Ready<Fifo>(Fifo ready) -> fifo = ready;
             case OpenResult.Failed<Fifo>(String reason) -> throw new AssertionError(reason);
         }
@@ -69,11 +69,11 @@ class FifoTest {
 
     private List<Message.Text> nextMessage() throws InterruptedException {
         List<Message.Text> message = messages.poll(GENEROUS_SECONDS, TimeUnit.SECONDS);
-        assertNotNull(message, () -> "no message; complaints: " + complaints);
+        assertNotNull(message, () -> "no message; complaints: " + warnings);
         return message;
     }
 
-    private static List<Message.Text> ask(String holdings) {
+    private static List<Message.Text> standbyRequest(String holdings) {
         return List.of(
                 new Message.Text("t", "ask_resources"),
                 new Message.Text("rsc_hold", holdings),
@@ -90,16 +90,16 @@ class FifoTest {
     }
 
     @Test
-    void shellWriterIsHeard() throws Exception {
+    void messageFromAShellScriptIsReceived() throws Exception {
         open();
 
         shell("printf 't=ask_resources\\nrsc_hold=all\\ninfo=me\\n' | clustermsg");
 
-        assertEquals(ask("all"), nextMessage());
+        assertEquals(standbyRequest("all"), nextMessage());
     }
 
     @Test
-    void writersOneAfterTheOtherAreAllHeard() throws Exception {
+    void messagesOfSequentialWritersAreAllReceived() throws Exception {
         open();
 
         shell("for i in 1 2 3 4 5; do echo t=$i | clustermsg; done");
@@ -107,11 +107,11 @@ class FifoTest {
         for (int i = 1; i <= 5; i++) {
             assertEquals(List.of(new Message.Text("t", "" + i)), nextMessage());
         }
-        assertEquals(0, complaints.size());
+        assertEquals(0, warnings.size());
     }
 
     @Test
-    void writersAtTheSameMomentAreAllHeard() throws Exception {
+    void messagesOfConcurrentWritersAreAllReceived() throws Exception {
         open();
 
         shell(
@@ -126,11 +126,11 @@ class FifoTest {
             types.add(message.getFirst().value());
         }
         assertEquals(40, types.size());
-        assertEquals(List.of(), List.copyOf(complaints));
+        assertEquals(List.of(), List.copyOf(warnings));
     }
 
     @Test
-    void messageWithoutItsEndIsTakenAfterASilence() throws Exception {
+    void unterminatedMessageIsAcceptedAfterATimeout() throws Exception {
         open();
 
         shell("printf '>>>\\nt=half\\nlast=line' >>\"$HA_FIFO\"");
@@ -141,17 +141,17 @@ class FifoTest {
     }
 
     @Test
-    void brokenMessageIsComplainedOfAndTheNextHeard() throws Exception {
+    void malformedMessageIsReportedAndTheNextIsReceived() throws Exception {
         open();
 
         shell("echo broken | clustermsg; echo t=good | clustermsg");
 
         assertEquals(List.of(new Message.Text("t", "good")), nextMessage());
-        assertTrue(complaints.take().contains("NV failure"));
+        assertTrue(warnings.take().contains("NV failure"));
     }
 
     @Test
-    void endlessLineIsDiscardedAndTheNextMessageHeard() throws Exception {
+    void overlongLineIsDiscardedAndTheNextMessageIsReceived() throws Exception {
         open();
 
         shell(
@@ -159,7 +159,7 @@ class FifoTest {
                         + "echo t=good | clustermsg");
 
         assertEquals(List.of(new Message.Text("t", "good")), nextMessage());
-        assertTrue(complaints.take().contains("8192"));
+        assertTrue(warnings.take().contains("8192"));
     }
 
     @Test
@@ -186,12 +186,12 @@ class FifoTest {
     }
 
     @Test
-    void folderInThePlaceOfThePipeIsNamed() throws IOException {
+    void directoryInThePlaceOfThePipeIsNamed() throws IOException {
         Files.createDirectories(path());
 
         var failed =
                 assertInstanceOf(
-                        OpenResult.Failed.class, Fifo.open(path(), messages::add, complaints::add));
+                        OpenResult.Failed.class, Fifo.open(path(), messages::add, warnings::add));
 
         assertTrue(failed.reason().contains("it is a directory"), failed.reason());
         assertFalse(Files.isRegularFile(path()));
@@ -216,13 +216,13 @@ class FifoTest {
 
     /** Debian's script itself, where its package is installed. */
     @Test
-    void heartbeatsOwnStandbyScriptIsHeard() throws Exception {
+    void requestOfHeartbeat3sStandbyScriptIsReceived() throws Exception {
         Path script = Path.of("/usr/share/heartbeat/hb_standby");
         assumeTrue(Files.isExecutable(script) && Files.exists(Path.of("/etc/ha.d/shellfuncs")));
         open();
 
         assertEquals(0, shell(script + " local"));
 
-        assertEquals(ask("local"), nextMessage());
+        assertEquals(standbyRequest("local"), nextMessage());
     }
 }

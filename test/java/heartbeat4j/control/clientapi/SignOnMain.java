@@ -10,7 +10,7 @@ public final class SignOnMain {
     public static void main(String[] names) throws IOException {
         try (TestClient client =
                 TestClient.signingOn(Path.of("/run/heartbeat/register"), names[0])) {
-            System.out.println(client.hearUntil("t=hbapi-resp|reqtype=signon"));
+            System.out.println(client.receiveUntil("t=hbapi-resp|reqtype=signon"));
         }
     }
 }

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A client program that says what a test wants, and shows answers as one line. */
+/** An API client that sends the test's messages and formats each reply as one line. */
 final class TestClient implements AutoCloseable {
     private static final String PID = Long.toString(ProcessHandle.current().pid());
 
@@ -32,21 +32,23 @@ final class TestClient implements AutoCloseable {
     static TestClient signingOn(Path socket, String name) throws IOException {
         SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
         TestClient client = new TestClient(channel, name.isEmpty() ? PID : name);
-        client.say(client.signOn());
+        client.send(client.signOnRequest());
         return client;
     }
 
     static TestClient signedOn(Path socket, String name) throws IOException {
         TestClient client = signingOn(socket, name);
-        client.hearUntil("t=hbapi-resp|reqtype=signon|result=OK");
+        client.receiveUntil("t=hbapi-resp|reqtype=signon|result=OK");
         return client;
     }
 
-    ClientMessage signOn() throws IOException {
-        return request("signon").with("uid", own("uid")).with("gid", own("gid"));
+    ClientMessage signOnRequest() throws IOException {
+        return request("signon")
+                .with("uid", processAttribute("uid"))
+                .with("gid", processAttribute("gid"));
     }
 
-    static String own(String which) throws IOException {
+    static String processAttribute(String which) throws IOException {
         return Files.getAttribute(Path.of("/proc/self"), "unix:" + which).toString();
     }
 
@@ -54,7 +56,7 @@ final class TestClient implements AutoCloseable {
         return ClientMessage.of("t", "hbapi-req", "reqtype", kind, "pid", PID, "from_id", id);
     }
 
-    void say(ClientMessage message) throws IOException {
+    void send(ClientMessage message) throws IOException {
         write(ClientFrames.frame(message.body(Encoding.CLASSIC).orElseThrow()));
     }
 
@@ -65,7 +67,7 @@ final class TestClient implements AutoCloseable {
     }
 
     /** The next message with its fields joined by "|"; "EOF" at the end, however it comes. */
-    String hear() {
+    String receive() {
         Optional<byte[]> body;
         try {
             body = ClientFrames.read(channel);
@@ -92,15 +94,15 @@ final class TestClient implements AutoCloseable {
         return line.toString();
     }
 
-    String hearUntil(String start) {
-        String line = hear();
+    String receiveUntil(String start) {
+        String line = receive();
         while (!line.startsWith(start) && !line.equals("EOF")) {
-            line = hear();
+            line = receive();
         }
         return line;
     }
 
-    void hangUp() throws IOException {
+    void disconnect() throws IOException {
         channel.close();
     }
 

@@ -13,12 +13,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 class DuplicateAddressRiskTest {
-    private static final Status.Overlap OURS =
+    private static final Status.Overlap LOCAL_HANG =
             new Status.Overlap(
                     "this node stands still or its daemon dies",
                     Optional.of(Duration.ZERO),
                     "its addresses are gone in time");
-    private static final Status.Overlap THEIRS =
+    private static final Status.Overlap PEER_HANG =
             new Status.Overlap("bob stands still", Optional.of(Duration.ZERO), "the same");
 
     private static StatusDocument.Address address(
@@ -27,12 +27,12 @@ class DuplicateAddressRiskTest {
                 text, text, "eth0", OpenEnum.of(VipStatus.ANNOUNCED), "", false, lease);
     }
 
-    private static List<StatusDocument.Overlap> told(StatusDocument.Address... addresses) {
-        return DuplicateAddressRisk.of(List.of(OURS, THEIRS), List.of(addresses));
+    private static List<StatusDocument.Overlap> risks(StatusDocument.Address... addresses) {
+        return DuplicateAddressRisk.of(List.of(LOCAL_HANG, PEER_HANG), List.of(addresses));
     }
 
     @Test
-    void anAddressWithoutALeaseStaysForAsLongAsTheDaemonIsAway() {
+    void addressWithoutALeaseHasAnUnboundedOverlap() {
         StatusDocument.Address leased =
                 address(
                         "192.0.2.1",
@@ -40,13 +40,13 @@ class DuplicateAddressRiskTest {
                                 new StatusDocument.Lease(OptionalInt.of(6), Optional.of(1L), 0)));
         StatusDocument.Address unleased = address("192.0.2.2", Optional.empty());
 
-        assertEquals(OptionalLong.of(0), told(leased).getFirst().atMostMillis());
+        assertEquals(OptionalLong.of(0), risks(leased).getFirst().atMostMillis());
         assertEquals(
                 new StatusDocument.Overlap(
-                        OURS.when(),
+                        LOCAL_HANG.failure(),
                         OptionalLong.empty(),
                         "the resource script of 192.0.2.2 does not set a lease"),
-                told(leased, unleased).getFirst());
-        assertEquals(OptionalLong.of(0), told(unleased).getLast().atMostMillis());
+                risks(leased, unleased).getFirst());
+        assertEquals(OptionalLong.of(0), risks(unleased).getLast().atMostMillis());
     }
 }

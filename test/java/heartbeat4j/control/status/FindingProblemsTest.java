@@ -61,7 +61,8 @@ class FindingProblemsTest {
 
         assertEquals(List.of(Code.NODE_DEAD), codes(all));
         assertEquals(
-                List.of(Code.NO_STANDBY), codes(all.about(document, document.groups().getFirst())));
+                List.of(Code.NO_STANDBY),
+                codes(all.forGroup(document, document.groups().getFirst())));
     }
 
     @Test
@@ -80,7 +81,7 @@ class FindingProblemsTest {
                 GroupSummary.of(status.finding("partial", "web").document()).getFirst();
 
         assertEquals("partial", group.state().text());
-        assertFalse(group.started());
+        assertFalse(group.isStarted());
     }
 
     @Test

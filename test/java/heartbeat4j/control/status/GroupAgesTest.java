@@ -36,13 +36,13 @@ class GroupAgesTest {
     void ageRestartsWhenTheOwnerOrTheStateChanges() {
         sample(1, "alice", GroupState.RUNNING);
         sample(5, "alice", GroupState.RUNNING);
-        assertEquals(OptionalLong.of(9000), ages.millis(at(10), WEB));
+        assertEquals(OptionalLong.of(9000), ages.ageMillis(at(10), WEB));
 
         sample(20, "bob", GroupState.RUNNING);
-        assertEquals(OptionalLong.of(1000), ages.millis(at(21), WEB));
+        assertEquals(OptionalLong.of(1000), ages.ageMillis(at(21), WEB));
 
         sample(30, "bob", GroupState.STOPPING);
-        assertEquals(OptionalLong.of(2000), ages.millis(at(32), WEB));
+        assertEquals(OptionalLong.of(2000), ages.ageMillis(at(32), WEB));
     }
 
     @Test
@@ -51,7 +51,7 @@ class GroupAgesTest {
 
         ages.update(at(2), List.of());
 
-        assertEquals(OptionalLong.empty(), ages.millis(at(3), WEB));
+        assertEquals(OptionalLong.empty(), ages.ageMillis(at(3), WEB));
     }
 
     @Test
@@ -60,6 +60,6 @@ class GroupAgesTest {
 
         ages.sample(at(1), _ -> List.of());
 
-        assertEquals(OptionalLong.of(0), ages.millis(at(1), WEB));
+        assertEquals(OptionalLong.of(0), ages.ageMillis(at(1), WEB));
     }
 }

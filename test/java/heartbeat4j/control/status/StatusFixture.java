@@ -149,7 +149,7 @@ public final class StatusFixture {
                                 pingNode()),
                         List.of(
                                 group("192.0.2.10", PRIMARY, true),
-                                group("192.0.2.11", SECONDARY, mine.foreign())),
+                                group("192.0.2.11", SECONDARY, mine.includesForeign())),
                         "1 of 1 ping nodes answer here; secondary reaches 1",
                         Optional.empty(),
                         peer.equals("dead") ? List.of(FENCE) : List.of(),
@@ -177,7 +177,7 @@ public final class StatusFixture {
                                         new Moment(Duration.ofMinutes(29).toNanos()),
                                         "take over 192.0.2.10",
                                         "this node is preferred")));
-        return StatusDocument.of(status, NOW, surroundings());
+        return StatusDocument.of(status, NOW, daemonState());
     }
 
     private static Status.Node node(
@@ -220,7 +220,7 @@ public final class StatusFixture {
                 List.of(new Status.ResourceView(name, "status: OK")));
     }
 
-    private static StatusDocument.DaemonState surroundings() {
+    private static StatusDocument.DaemonState daemonState() {
         return new StatusDocument.DaemonState(
                 "4.0.0 (heartbeat4j)",
                 4711,

@@ -13,7 +13,7 @@ import java.util.List;
 
 class StatusJsonTest {
     @Test
-    void whatIsWrittenIsReadBack() {
+    void documentSurvivesARoundTrip() {
         for (StatusDocument document :
                 List.of(
                         StatusFixture.healthy(),
@@ -27,14 +27,14 @@ class StatusJsonTest {
     }
 
     @Test
-    void theFormatSaysItsVersion() {
+    void documentStartsWithTheSchemaVersion() {
         String text = StatusJson.write(StatusFixture.healthy());
 
         assertTrue(text.startsWith("{\"schema\":1,"), text);
     }
 
     @Test
-    void anotherSchemaIsNotGuessedAt() {
+    void unknownSchemaVersionIsRejected() {
         String text =
                 StatusJson.write(StatusFixture.healthy()).replace("\"schema\":1", "\"schema\":2");
 
@@ -45,17 +45,17 @@ class StatusJsonTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "[]", "{}", "{\"schema\":1}", "{\"schema\":\"x\"}", "gibberish {"})
-    void whatIsNoStatusIsSaidToBeNone(String text) {
+    void malformedDocumentIsInvalid(String text) {
         assertInstanceOf(StatusJson.Read.Invalid.class, StatusJson.read(text));
     }
 
     @Test
-    void decisionsSayHowLongAgo() {
+    void decisionsIncludeTheirAge() {
         assertEquals(60_000, StatusFixture.healthy().decisions().getFirst().agoMillis());
     }
 
     @Test
-    void aGroupRunsWhereItsScriptsSaySoOrThePeerReportsIt() {
+    void ownersComeFromTheLocalStateOrThePeersReport() {
         StatusDocument healthy = StatusFixture.healthy();
         StatusDocument alone = StatusFixture.peerDead();
 

@@ -132,10 +132,10 @@ class StatusProblemsTest {
 
         assertEquals(
                 List.of("warning check_failing disk"),
-                codes(all.about(document, document.groups().get(0))));
+                codes(all.forGroup(document, document.groups().get(0))));
         assertEquals(
                 List.of("critical takeover_pending secondary", "warning node_dead secondary"),
-                codes(all.about(document, document.groups().get(1))));
+                codes(all.forGroup(document, document.groups().get(1))));
     }
 
     @Test

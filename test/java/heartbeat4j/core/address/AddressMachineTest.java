@@ -4,7 +4,7 @@ import static heartbeat4j.core.Fixture.ALICE;
 import static heartbeat4j.core.Fixture.BOB;
 import static heartbeat4j.core.Fixture.ETH0;
 import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.THEIRS;
+import static heartbeat4j.core.Fixture.THEIR_GENERATION;
 import static heartbeat4j.core.Fixture.millis;
 import static heartbeat4j.core.Fixture.seconds;
 
@@ -75,7 +75,7 @@ class AddressMachineTest implements ClusterView {
                     START,
                     POLICY,
                     Fixture.OUR_UUID,
-                    Fixture.OURS,
+                    Fixture.OUR_GENERATION,
                     List.of(),
                     PreviousGeneration.NONE);
     private final AddressMachine machine =
@@ -92,56 +92,56 @@ class AddressMachineTest implements ClusterView {
     @Test
     void addressesOfAGroupAreProbedAndAddedInOneBatch() {
         start(FIRST, SECOND);
-        assertEquals(List.of(), added());
+        assertEquals(List.of(), addedAddresses());
 
-        pass(millis(200));
+        advance(millis(200));
 
-        assertEquals(1, all(AddressAction.Probe.class).size());
-        assertEquals(1, all(AddressAction.Add.class).size());
-        assertEquals(List.of(FIRST, SECOND), added());
+        assertEquals(1, actionsOfType(AddressAction.Probe.class).size());
+        assertEquals(1, actionsOfType(AddressAction.Add.class).size());
+        assertEquals(List.of(FIRST, SECOND), addedAddresses());
     }
 
     @Test
     void livePeerThatStillStopsTheGroupIsWaitedFor() {
-        heartbeat(THEIRS, 1, 20, BOBS_MAC);
+        receiveHeartbeat(THEIR_GENERATION, 1, 20, BOBS_MAC);
         network.put(FIRST, reply(BOBS_MAC));
         start(FIRST);
         onHold = true;
 
-        pass(seconds(4));
-        assertEquals(List.of(), added());
+        advance(seconds(4));
+        assertEquals(List.of(), addedAddresses());
 
         network.clear();
-        pass(seconds(1));
-        assertEquals(List.of(), added());
+        advance(seconds(1));
+        assertEquals(List.of(), addedAddresses());
 
         onHold = false;
-        settle();
-        pass(seconds(1));
-        assertEquals(List.of(FIRST), added());
+        evaluate();
+        advance(seconds(1));
+        assertEquals(List.of(FIRST), addedAddresses());
     }
 
     @Test
     void expectedTakeoverDoesNotWaitForAProbe() {
         machine.expectTakeover(List.of(GROUP.name()), now.plus(seconds(2)));
-        settle();
-        pass(seconds(2));
+        evaluate();
+        advance(seconds(2));
 
         start(FIRST);
 
-        assertEquals(List.of(FIRST), added());
+        assertEquals(List.of(FIRST), addedAddresses());
     }
 
     @Test
     void addressThatWasFreeWhileAnotherWasWaitedForIsProbedAgain() {
-        bobDies(20, BOBS_MAC);
+        killBob(20, BOBS_MAC);
         network.put(SECOND, reply(BOBS_MAC));
         start(FIRST, SECOND);
-        pass(seconds(3));
+        advance(seconds(3));
 
         network.clear();
         network.put(FIRST, reply(OTHER_MAC));
-        pass(seconds(1));
+        advance(seconds(1));
 
         assertRefused("is used by " + OTHER_MAC);
         assertRefused("it depends on " + FIRST);
@@ -150,17 +150,17 @@ class AddressMachineTest implements ClusterView {
     @ParameterizedTest
     @CsvSource({"200, 1", "199, 9"})
     void replayedHeartbeatDoesNotShortenTheWaitForALease(long generation, long sequence) {
-        heartbeat(THEIRS, 1, 0, BOBS_MAC);
-        bobDies(20, BOBS_MAC);
+        receiveHeartbeat(THEIR_GENERATION, 1, 0, BOBS_MAC);
+        killBob(20, BOBS_MAC);
         network.put(FIRST, reply(BOBS_MAC));
         start(FIRST);
 
-        heartbeat(new Generation(generation), sequence, 0, OTHER_MAC);
-        pass(seconds(15));
-        assertEquals(List.of(), added());
+        receiveHeartbeat(new Generation(generation), sequence, 0, OTHER_MAC);
+        advance(seconds(15));
+        assertEquals(List.of(), addedAddresses());
         assertEquals("", failures());
 
-        pass(seconds(5));
+        advance(seconds(5));
         assertRefused("the peer is probably running");
     }
 
@@ -169,7 +169,7 @@ class AddressMachineTest implements ClusterView {
     void groupGivenUpDuringTheStatusHookIsNotStarted(String resource) {
         host.hookStarted = Optional.of(now);
         start(resource);
-        pass(seconds(10));
+        advance(seconds(10));
 
         wanted = false;
         endHook();
@@ -180,10 +180,10 @@ class AddressMachineTest implements ClusterView {
     @ParameterizedTest
     @ValueSource(strings = {FIRST, "disk"})
     void conflictThatAppearsDuringTheStatusHookIsFound(String resource) {
-        bobDies(5, BOBS_MAC);
+        killBob(5, BOBS_MAC);
         host.hookStarted = Optional.of(now);
         start(resource);
-        pass(seconds(10));
+        advance(seconds(10));
 
         network.put(FIRST, reply(OTHER_MAC));
         endHook();
@@ -195,37 +195,37 @@ class AddressMachineTest implements ClusterView {
     void statusHookDelaysAStartForThirtySecondsAtMost() {
         host.hookStarted = Optional.of(now);
         start(FIRST);
-        pass(seconds(29));
-        assertEquals(List.of(), added());
+        advance(seconds(29));
+        assertEquals(List.of(), addedAddresses());
 
-        pass(seconds(2));
+        advance(seconds(2));
 
-        assertEquals(List.of(FIRST), added());
+        assertEquals(List.of(FIRST), addedAddresses());
         assertLogged("rc.d/status is still running after 30 s");
     }
 
     @Test
     void probeResultFromBeforeAStallIsDiscarded() {
-        bobDies(5, BOBS_MAC);
+        killBob(5, BOBS_MAC);
         start(FIRST);
         now = now.plus(seconds(3));
         network.put(FIRST, reply(OTHER_MAC));
 
-        pass(seconds(1));
+        advance(seconds(1));
 
         assertRefused("is used by " + OTHER_MAC);
     }
 
     @Test
     void addThatCameTooLateIsProbedAgain() {
-        bobDies(5, BOBS_MAC);
+        killBob(5, BOBS_MAC);
         start(FIRST);
-        pass(millis(200));
+        advance(millis(200));
         actions.clear();
         network.put(FIRST, reply(OTHER_MAC));
 
         endJob(AddressMachine.TOO_LATE);
-        pass(seconds(1));
+        advance(seconds(1));
 
         assertRefused("is used by " + OTHER_MAC);
     }
@@ -235,93 +235,94 @@ class AddressMachineTest implements ClusterView {
         start(FIRST);
 
         machine.abort(new JobId(jobs));
-        settle();
-        pass(seconds(1));
+        evaluate();
+        advance(seconds(1));
 
         assertRefused("released meanwhile");
-        assertEquals(1, all(AddressAction.Report.class).size());
+        assertEquals(1, actionsOfType(AddressAction.Report.class).size());
     }
 
     @Test
     void deadPeerWithoutALeaseOrAKnownMacIsPassedOverAfterTwoSeconds() {
-        bobDies(0);
+        killBob(0);
         network.put(FIRST, reply(OTHER_MAC));
         start(FIRST);
-        pass(seconds(2));
-        assertEquals(List.of(), added());
+        advance(seconds(2));
+        assertEquals(List.of(), addedAddresses());
 
-        pass(seconds(1));
+        advance(seconds(1));
 
-        assertEquals(List.of(FIRST), added());
+        assertEquals(List.of(FIRST), addedAddresses());
         assertLogged("possibly bob, which is dead");
     }
 
     @Test
     void peerThatShutDownCleanlyIsNotSuspected() {
-        heartbeat(THEIRS, 1, 0);
+        receiveHeartbeat(THEIR_GENERATION, 1, 0);
         node.step(
                 now,
                 new Event.MessageArrived(
-                        Fixture.fromBob(THEIRS, 2, new Body.ShutdownDone()), ETH0));
-        pass(seconds(5));
+                        Fixture.fromBob(THEIR_GENERATION, 2, new Body.ShutdownDone()), ETH0));
+        advance(seconds(5));
         network.put(FIRST, reply(OTHER_MAC));
 
         start(FIRST);
-        pass(seconds(1));
+        advance(seconds(1));
 
         assertRefused("is used by " + OTHER_MAC + " on eth0; not acquiring it");
     }
 
     @Test
     void peerThatAdvertisesNoMacIsIdentifiedByItsSourceAddress() {
-        heartbeat(THEIRS, 1, 0);
+        receiveHeartbeat(THEIR_GENERATION, 1, 0);
         network.put(
                 FIRST,
                 new ProbeResult.Conflict(Evidence.REPLY, BOBS_MAC, "eth0", Optional.of(BOBS_IP)));
 
         start(FIRST);
-        pass(seconds(1));
+        advance(seconds(1));
 
-        assertEquals(List.of(BOBS_IP), all(AddressAction.Probe.class).getFirst().sources());
+        assertEquals(
+                List.of(BOBS_IP), actionsOfType(AddressAction.Probe.class).getFirst().sources());
         assertLogged(BOBS_MAC + ", bob on eth0; waiting up to");
     }
 
     @Test
-    void addressOfAPeerThatWasNeverHeardIsRetriedOnceItIsFree() {
+    void addressOfANeverSeenPeerIsRetriedOnceItIsFree() {
         network.put(FIRST, reply(BOBS_MAC));
         start(FIRST);
-        beat(3, 5);
+        sendHeartbeats(3, 5);
         assertRefused("no heartbeat was ever received");
         assertEquals(List.of(), reports(Event.StartUnblocked.class));
 
         network.clear();
-        beat(1, 5);
+        sendHeartbeats(1, 5);
 
         assertEquals(1, reports(Event.StartUnblocked.class).size());
     }
 
     @Test
     void replyOfAProxyDelaysTheTakeoverOnlyUntilTheLeaseHasExpired() {
-        bobDies(20, BOBS_MAC);
+        killBob(20, BOBS_MAC);
         network.put(FIRST, new ProbeResult.Proxied(BOBS_MAC, "eth0"));
         start(FIRST);
-        pass(seconds(18));
-        assertEquals(List.of(), added());
+        advance(seconds(18));
+        assertEquals(List.of(), addedAddresses());
 
-        pass(seconds(1));
+        advance(seconds(1));
 
-        assertEquals(List.of(FIRST), added());
+        assertEquals(List.of(FIRST), addedAddresses());
     }
 
     @Test
     void silentPeerThatAnswersPingBehindAProxyKeepsItsAddress() {
-        bobDies(5, BOBS_MAC);
+        killBob(5, BOBS_MAC);
         network.put(
                 FIRST,
                 new ProbeResult.Conflict(Evidence.PING, OTHER_MAC, "eth0", Optional.empty()));
 
         start(FIRST);
-        pass(seconds(3));
+        advance(seconds(3));
 
         assertRefused("the peer is probably running");
     }
@@ -331,12 +332,12 @@ class AddressMachineTest implements ClusterView {
         machine.reconfigure(this, POLICY, new AddressPolicy(PROBE, false, true));
         network.put("2001:db8::10", reply(OTHER_MAC));
         start(V6, FIRST);
-        beat(15, 5);
-        assertEquals(List.of(FIRST), added());
+        sendHeartbeats(15, 5);
+        assertEquals(List.of(FIRST), addedAddresses());
         assertEquals(List.of(), reports(Event.AddressLost.class));
 
         network.clear();
-        beat(10, 5);
+        sendHeartbeats(10, 5);
 
         assertEquals("2001:db8::10", reports(Event.AddressLost.class).getFirst().address());
     }
@@ -344,43 +345,44 @@ class AddressMachineTest implements ClusterView {
     @ParameterizedTest
     @CsvSource({"3, 30", "10, 10", "60, 6"})
     void leaseIsRenewedAfterAThirdOfItOrFiveSeconds(int lease, int renewals) {
-        hold(lease);
+        acquireAddress(lease);
 
-        beat(30, lease);
+        sendHeartbeats(30, lease);
 
-        assertEquals(renewals, all(AddressAction.Renew.class).size());
+        assertEquals(renewals, actionsOfType(AddressAction.Renew.class).size());
     }
 
     @Test
     void unconfirmedRenewalIsRepeatedWithEachHeartbeat() {
-        hold(60);
+        acquireAddress(60);
         kernelRenews = false;
 
-        beat(4, 60);
+        sendHeartbeats(4, 60);
 
-        assertEquals(4, all(AddressAction.Renew.class).size());
+        assertEquals(4, actionsOfType(AddressAction.Renew.class).size());
     }
 
     @Test
     void shorterLeaseTakesEffectWithTheNextHeartbeat() {
-        hold(60);
-        beat(1, 60);
+        acquireAddress(60);
+        sendHeartbeats(1, 60);
 
-        beat(1, 30);
+        sendHeartbeats(1, 30);
 
-        assertEquals(OptionalInt.of(30), all(AddressAction.Renew.class).getLast().seconds());
+        assertEquals(
+                OptionalInt.of(30), actionsOfType(AddressAction.Renew.class).getLast().seconds());
     }
 
     @Test
     void nothingIsRenewedWithoutHeartbeatsOrAfterADrop() {
-        hold(5);
+        acquireAddress(5);
 
-        pass(seconds(10));
+        advance(seconds(10));
         machine.dropAll();
-        beat(10, 5);
+        sendHeartbeats(10, 5);
 
-        assertEquals(1, all(AddressAction.Drop.class).size());
-        assertEquals(List.of(), all(AddressAction.Renew.class));
+        assertEquals(1, actionsOfType(AddressAction.Drop.class).size());
+        assertEquals(List.of(), actionsOfType(AddressAction.Renew.class));
     }
 
     @Override
@@ -389,7 +391,7 @@ class AddressMachineTest implements ClusterView {
     }
 
     @Override
-    public boolean onHold(GroupName group) {
+    public boolean isOnHold(GroupName group) {
         return onHold;
     }
 
@@ -408,7 +410,7 @@ class AddressMachineTest implements ClusterView {
     }
 
     /** A lease of 0 stands for none. */
-    private void heartbeat(Generation generation, long sequence, int lease, String... macs) {
+    private void receiveHeartbeat(Generation generation, long sequence, int lease, String... macs) {
         OptionalInt seconds = lease == 0 ? OptionalInt.empty() : OptionalInt.of(lease);
         Message message =
                 new Message(
@@ -418,9 +420,9 @@ class AddressMachineTest implements ClusterView {
         node.step(now, new Event.MessageArrived(message, ETH0, Optional.of(BOBS_IP)));
     }
 
-    private void bobDies(int lease, String... macs) {
-        heartbeat(THEIRS, 2, lease, macs);
-        pass(Fixture.TIMING.deadtime());
+    private void killBob(int lease, String... macs) {
+        receiveHeartbeat(THEIR_GENERATION, 2, lease, macs);
+        advance(Fixture.TIMING.deadtime());
     }
 
     private void start(String... resources) {
@@ -434,17 +436,17 @@ class AddressMachineTest implements ClusterView {
                             Verb.START,
                             seconds(20)));
         }
-        settle();
+        evaluate();
     }
 
-    private void hold(int lease) {
+    private void acquireAddress(int lease) {
         start(FIRST);
-        beat(1, lease);
+        sendHeartbeats(1, lease);
         endJob(0);
     }
 
     private void endJob(int exitCode) {
-        machine.jobEnded(
+        machine.onJobEnded(
                 now,
                 new Event.ScriptFinished(
                         new JobId(jobs), new ScriptResult(exitCode, false, "", "")));
@@ -454,36 +456,38 @@ class AddressMachineTest implements ClusterView {
     private void endHook() {
         host.hookStarted = Optional.empty();
         machine.handle(now, new AddressEvent.StatusHookEnded());
-        pass(seconds(1));
+        advance(seconds(1));
     }
 
-    private void beat(int times, int lease) {
+    private void sendHeartbeats(int times, int lease) {
         for (int i = 0; i < times; i++) {
-            machine.heartbeatSent(now, OptionalInt.of(lease));
-            settle();
-            pass(Fixture.TIMING.keepalive());
+            machine.onHeartbeatSent(now, OptionalInt.of(lease));
+            evaluate();
+            advance(Fixture.TIMING.keepalive());
         }
     }
 
-    /** The machine is settled only when it asks for that. */
-    private void pass(Duration time) {
-        for (Moment end = now.plus(time); !now.reached(end); ) {
+    /**
+     * Advances time in steps of 10 ms, and evaluates the state machine only at its wake-up times.
+     */
+    private void advance(Duration time) {
+        for (Moment end = now.plus(time); !now.hasReached(end); ) {
             now = now.plus(millis(10));
-            if (now.reached(node.wakeAt())) {
+            if (now.hasReached(node.wakeAt())) {
                 node.step(now, new Event.TimePassed());
             }
-            while (!probes.isEmpty() && now.reached(probes.getFirst().at())) {
+            while (!probes.isEmpty() && now.hasReached(probes.getFirst().at())) {
                 machine.handle(now, probes.removeFirst());
                 drain();
             }
-            if (now.reached(machine.wakeAt())) {
-                settle();
+            if (now.hasReached(machine.wakeAt())) {
+                evaluate();
             }
         }
     }
 
-    private void settle() {
-        machine.settle(now);
+    private void evaluate() {
+        machine.evaluate(now);
         drain();
     }
 
@@ -503,20 +507,20 @@ class AddressMachineTest implements ClusterView {
         }
     }
 
-    private <T> List<T> all(Class<T> kind) {
+    private <T> List<T> actionsOfType(Class<T> kind) {
         return actions.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
     private <T> List<T> reports(Class<T> kind) {
-        return all(AddressAction.Report.class).stream()
+        return actionsOfType(AddressAction.Report.class).stream()
                 .map(AddressAction.Report::event)
                 .filter(kind::isInstance)
                 .map(kind::cast)
                 .toList();
     }
 
-    private List<String> added() {
-        return all(AddressAction.Add.class).stream()
+    private List<String> addedAddresses() {
+        return actionsOfType(AddressAction.Add.class).stream()
                 .flatMap(it -> it.jobs().stream())
                 .map(it -> it.resource().text())
                 .toList();
@@ -530,14 +534,14 @@ class AddressMachineTest implements ClusterView {
     }
 
     private void assertRefused(String reason) {
-        assertEquals(List.of(), added());
-        assertEquals(List.of(), all(AddressAction.Run.class));
+        assertEquals(List.of(), addedAddresses());
+        assertEquals(List.of(), actionsOfType(AddressAction.Run.class));
         assertTrue(failures().contains(reason), actions::toString);
     }
 
     private void assertLogged(String text) {
         assertTrue(
-                all(AddressAction.Log.class).stream()
+                actionsOfType(AddressAction.Log.class).stream()
                         .anyMatch(it -> it.notice().line().contains(text)),
                 actions::toString);
     }

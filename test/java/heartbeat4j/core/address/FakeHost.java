@@ -27,12 +27,12 @@ public final class FakeHost implements AddressEffects {
     }
 
     @Override
-    public Optional<String> interfaceDown(Vip vip) {
+    public Optional<String> interfaceDownReason(Vip vip) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Moment> statusHookStarted() {
+    public Optional<Moment> statusHookStartedAt() {
         return hookStarted;
     }
 }

@@ -39,7 +39,7 @@ class SettingStoreTest {
     }
 
     @Test
-    void aCommandOutranksWhatANodeWithAFastClockHasSet() {
+    void commandOverridesASettingFromANodeWithAFastClock() {
         store.merge(START, setting(BOB, true, 9_000_000_000L, "bob"));
 
         store.merge(START, setting(BOB, false, store.nextVersion(1_800_000_000L), "alice"));
@@ -55,7 +55,7 @@ class SettingStoreTest {
         store.merge(START.plus(Duration.ofSeconds(20)), timed);
         assertEquals(START.plus(time), store.wakeAt());
 
-        store.expired(START.plus(time)).forEach(it -> store.merge(START.plus(time), it));
+        store.expiredSettings(START.plus(time)).forEach(it -> store.merge(START.plus(time), it));
         store.merge(START.plus(time), timed);
 
         assertFalse(store.isOn(BOB));
@@ -64,8 +64,10 @@ class SettingStoreTest {
 
     /** Delivers a heartbeat in reply to one of the receiver. */
     private static void send(SettingStore from, SettingStore to) {
-        List<AdminSetting> outdated = to.all(START).stream().filter(from::isOutdated).toList();
-        to.corrected(from.advertised(START, outdated)).forEach(it -> to.merge(START, it));
+        List<AdminSetting> outdated =
+                to.allSettings(START).stream().filter(from::isOutdated).toList();
+        to.expireOutdated(from.settingsToAdvertise(START, outdated))
+                .forEach(it -> to.merge(START, it));
         to.merge(from.history());
     }
 
@@ -104,10 +106,10 @@ class SettingStoreTest {
         AdminSetting timed = setting(BOB, true, 7, "bob").withLeft(Optional.of(Duration.ZERO));
         store.merge(START, timed);
         endMany(store, "alice");
-        store.expired(START).forEach(it -> store.merge(START, it));
+        store.expiredSettings(START).forEach(it -> store.merge(START, it));
 
         assertEquals(Optional.empty(), store.find(BOB));
-        assertEquals(List.of(timed.expired()), store.corrected(List.of(timed)));
+        assertEquals(List.of(timed.asExpired()), store.expireOutdated(List.of(timed)));
     }
 
     @Test
@@ -140,11 +142,11 @@ class SettingStoreTest {
 
         assertEquals(
                 AdminSetting.RESOURCES_MAX,
-                peer.all(START).stream().mapToInt(it -> it.resources().size()).sum());
+                peer.allSettings(START).stream().mapToInt(it -> it.resources().size()).sum());
         assertEquals(store.detailsDigest(), peer.detailsDigest());
     }
 
-    /** With more keys than a store keeps. */
+    /** The test uses more keys than a store retains. */
     @Test
     void twoStoresConvergeByExchangingTheirSettings() {
         for (int seed = 0; seed < 20; seed++) {
@@ -163,9 +165,12 @@ class SettingStoreTest {
                 send(stores.get(1 - round % 2), receiver);
             }
 
-            assertEquals(stores.get(0).all(START), stores.get(1).all(START), "seed " + seed);
+            assertEquals(
+                    stores.get(0).allSettings(START),
+                    stores.get(1).allSettings(START),
+                    "seed " + seed);
             assertEquals(stores.get(0).digest(), stores.get(1).digest());
-            assertTrue(stores.get(0).all(START).size() > SettingStore.ON_MAX);
+            assertTrue(stores.get(0).allSettings(START).size() > SettingStore.ON_MAX);
         }
     }
 }

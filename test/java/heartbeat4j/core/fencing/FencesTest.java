@@ -1,10 +1,10 @@
 package heartbeat4j.core.fencing;
 
 import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.START;
 import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.Fixture.sent;
+import static heartbeat4j.core.Fixture.sentBodies;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,7 +28,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.voting.Chamber;
+import heartbeat4j.core.voting.VotingFixture;
 
 import org.junit.jupiter.api.Test;
 
@@ -37,23 +37,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** When a dead node is reset, and what counts as a confirmation. */
+/** Tests when a dead node is fenced, and what counts as a confirmation. */
 class FencesTest {
     private static final Optional<FenceDevice> DEVICE =
             Optional.of(new FenceDevice("null", seconds(60), Duration.ZERO));
-    private static final FenceResult RESET = new FenceResult(FenceResult.Verdict.OK, "");
-    private static final FenceResult BROKEN = new FenceResult(FenceResult.Verdict.BAD, "no answer");
+    private static final FenceResult SUCCESS = new FenceResult(FenceResult.Verdict.OK, "");
+    private static final FenceResult FAILURE =
+            new FenceResult(FenceResult.Verdict.BAD, "no answer");
 
-    private final Chamber chamber = new Chamber(policy(DEVICE));
-    private final Outbox outbox = chamber.outbox;
+    private final VotingFixture fixture = new VotingFixture(policy(DEVICE));
+    private final Outbox outbox = fixture.outbox;
     private boolean mayHold = true;
     private final Fences fences =
             new Fences(
                     policy(DEVICE),
-                    chamber.voting,
+                    fixture.voting,
                     _ -> 1,
-                    chamber.pulse.health(),
-                    chamber.transmitter,
+                    fixture.stallDetector.health(),
+                    fixture.transmitter,
                     outbox,
                     START);
 
@@ -66,39 +67,39 @@ class FencesTest {
                 new FenceRules(device, StopFailure.BLOCK));
     }
 
-    private void dies() {
+    private void killPeer() {
         Stance stance = mayHold ? Stance.ASKING : Stance.IDLE;
-        chamber.says(BOB, Chamber.word(new GroupName("@bob"), stance, BOB));
-        chamber.pass(seconds(5));
+        fixture.receiveReport(BOB, VotingFixture.entry(new GroupName("@bob"), stance, BOB));
+        fixture.advance(seconds(5));
         outbox.drain();
-        fences.beginStep(chamber.pulse);
-        fences.died(chamber.peer(BOB));
-        fences.settle(chamber.now, true);
+        fences.beginStep(fixture.stallDetector);
+        fences.onPeerDied(fixture.peer(BOB));
+        fences.evaluate(fixture.now, true);
     }
 
-    private void delay() {
-        fences.deadtimeAdvertised(chamber.now, seconds(5));
+    private void configureFenceDelay() {
+        fences.onDeadtimeAdvertised(fixture.now, seconds(5));
         fences.setPolicy(policy(Optional.of(new FenceDevice("null", seconds(60), seconds(5)))));
     }
 
-    private void heard() {
-        chamber.says(BOB);
-        fences.settle(chamber.now, false);
+    private void receiveHeartbeat() {
+        fixture.receiveReport(BOB);
+        fences.evaluate(fixture.now, false);
     }
 
-    private void late() {
-        chamber.pulse.expect(chamber.now);
-        chamber.pass(seconds(4));
-        chamber.pulse.observe(chamber.now, policy(DEVICE));
-        fences.beginStep(chamber.pulse);
+    private void stall() {
+        fixture.stallDetector.expectWakeAt(fixture.now);
+        fixture.advance(seconds(4));
+        fixture.stallDetector.observe(fixture.now, policy(DEVICE));
+        fences.beginStep(fixture.stallDetector);
     }
 
-    private boolean pending() {
-        return chamber.peer(BOB).awaitsFence();
+    private boolean isFencePending() {
+        return fixture.peer(BOB).awaitsFence();
     }
 
     private static FenceId attempt(long number) {
-        return new FenceId(OURS, number);
+        return new FenceId(OUR_GENERATION, number);
     }
 
     private static Action.Fence fence(long number) {
@@ -110,122 +111,122 @@ class FencesTest {
         return new Body.FenceReport("bob", result);
     }
 
-    private List<Action> settle() {
+    private List<Action> evaluate() {
         outbox.drain();
-        fences.settle(chamber.now, false);
+        fences.evaluate(fixture.now, false);
         return outbox.drain();
     }
 
     private List<Action> finish(long number, FenceResult result) {
         outbox.drain();
-        fences.finished(chamber.now, attempt(number), result);
+        fences.onAttemptEnded(fixture.now, attempt(number), result);
         return outbox.drain();
     }
 
     @Test
-    void aNodeThatHeldNothingNeedsNoReset() {
+    void nodeThatHeldNothingIsNotFenced() {
         mayHold = false;
-        fences.holds(chamber.now, List.of(Fixture.WEB, Fixture.MAIL), true);
+        fences.recordHeldGroups(fixture.now, List.of(Fixture.WEB, Fixture.MAIL), true);
 
-        dies();
+        killPeer();
 
-        assertEquals(List.of(report("unneeded")), sent(outbox.drain()));
-        assertFalse(pending());
-        assertEquals(List.of(), settle());
+        assertEquals(List.of(report("unneeded")), sentBodies(outbox.drain()));
+        assertFalse(isFencePending());
+        assertEquals(List.of(), evaluate());
     }
 
     @Test
-    void withoutADeviceThatIsSaidAndNothingWaits() {
+    void missingDeviceIsLoggedAndDoesNotBlockTheTakeover() {
         fences.setPolicy(policy(Optional.empty()));
 
-        dies();
+        killPeer();
 
         List<Action> actions = outbox.drain();
-        assertEquals(List.of(report("n_stnth")), sent(actions));
-        assertTrue(Fixture.lines(actions).contains("No STONITH device configured."));
-        assertFalse(pending());
+        assertEquals(List.of(report("n_stnth")), sentBodies(actions));
+        assertTrue(Fixture.logLines(actions).contains("No STONITH device configured."));
+        assertFalse(isFencePending());
     }
 
     @Test
     void theGroupsWaitForTheDevice() {
-        dies();
+        killPeer();
 
-        assertEquals(List.of(fence(1)), settle());
-        assertTrue(pending());
-        assertEquals(List.of(report("OK")), sent(finish(1, RESET)));
-        assertFalse(pending());
+        assertEquals(List.of(fence(1)), evaluate());
+        assertTrue(isFencePending());
+        assertEquals(List.of(report("OK")), sentBodies(finish(1, SUCCESS)));
+        assertFalse(isFencePending());
     }
 
     @Test
     void aFailureIsAnnouncedAndTriedAgainAfterFiveSeconds() {
-        dies();
-        settle();
+        killPeer();
+        evaluate();
 
-        assertEquals(List.of(report("bad")), sent(finish(1, BROKEN)));
+        assertEquals(List.of(report("bad")), sentBodies(finish(1, FAILURE)));
 
-        chamber.now = chamber.now.plus(seconds(5));
-        assertEquals(chamber.now, fences.wakeAt());
-        assertEquals(List.of(fence(2)), settle());
-        Status.Fence view = fences.view(chamber.now).getFirst();
+        fixture.now = fixture.now.plus(seconds(5));
+        assertEquals(fixture.now, fences.wakeAt());
+        assertEquals(List.of(fence(2)), evaluate());
+        Status.Fence view = fences.view(fixture.now).getFirst();
         assertEquals(2, view.attempt());
         assertEquals("no answer", view.lastFailure());
     }
 
     @Test
-    void aNodeThatIsHeardAgainIsNotResetAndTheAttemptConfirmsNothing() {
-        dies();
-        settle();
+    void returningNodeCancelsTheAttemptAndItsResultIsIgnored() {
+        killPeer();
+        evaluate();
 
-        heard();
+        receiveHeartbeat();
 
         assertTrue(outbox.drain().contains(new Action.CancelFence(attempt(1))));
-        dies();
-        assertEquals(List.of(), settle(), "the first attempt has not ended yet");
-        assertEquals(List.of(), sent(finish(1, RESET)));
-        assertTrue(pending());
-        assertEquals(List.of(fence(2)), settle());
+        killPeer();
+        assertEquals(List.of(), evaluate(), "the first attempt has not ended yet");
+        assertEquals(List.of(), sentBodies(finish(1, SUCCESS)));
+        assertTrue(isFencePending());
+        assertEquals(List.of(fence(2)), evaluate());
     }
 
     @Test
-    void anAttemptOfAFormerLifeConfirmsNothing() {
-        dies();
-        settle();
+    void resultFromAPreviousGenerationIsIgnored() {
+        killPeer();
+        evaluate();
 
-        fences.finished(chamber.now, new FenceId(new Generation(99), 1), RESET);
+        fences.onAttemptEnded(fixture.now, new FenceId(new Generation(99), 1), SUCCESS);
 
-        assertTrue(pending());
+        assertTrue(isFencePending());
     }
 
     @Test
-    void anOperatorMayVouchForTheNodeThatIsWaitedForOnly() {
+    void operatorMayConfirmOnlyAPendingFence() {
         assertFalse(fences.confirm(BOB).isAccepted());
-        dies();
-        settle();
+        killPeer();
+        evaluate();
         assertFalse(fences.confirm(Fixture.ALICE).isAccepted());
 
         assertEquals(CommandResult.accepted(), fences.confirm(BOB));
 
         List<Action> actions = outbox.drain();
-        assertEquals(List.of(report("OK")), sent(actions));
+        assertEquals(List.of(report("OK")), sentBodies(actions));
         assertTrue(actions.contains(new Action.CancelFence(attempt(1))));
-        assertFalse(pending());
+        assertFalse(isFencePending());
     }
 
     @Test
-    void whoTakesTheDeviceAwayGoesOnWithoutIt() {
-        dies();
-        settle();
+    void removingTheDeviceEndsThePendingFence() {
+        killPeer();
+        evaluate();
 
         fences.setPolicy(policy(Optional.empty()));
-        fences.settle(chamber.now, false);
+        fences.evaluate(fixture.now, false);
 
-        assertEquals(List.of(report("n_stnth")), sent(outbox.drain()));
-        assertFalse(pending());
+        assertEquals(List.of(report("n_stnth")), sentBodies(outbox.drain()));
+        assertFalse(isFencePending());
     }
 
     @Test
     void thePausesBetweenAttemptsDoubleUpToAMinute() {
-        List<Duration> pauses = LongStream.range(0, 7).mapToObj(Fence::pauseAfter).toList();
+        List<Duration> pauses = LongStream.range(0, 7).mapToObj(Fence::retryDelayAfter).toList();
 
         assertEquals(
                 List.of(
@@ -237,53 +238,53 @@ class FencesTest {
                         seconds(60),
                         seconds(60)),
                 pauses);
-        assertEquals(seconds(60), Fence.pauseAfter(Long.MAX_VALUE));
+        assertEquals(seconds(60), Fence.retryDelayAfter(Long.MAX_VALUE));
     }
 
     @Test
-    void whoHoldsLessLetsTheOtherGoFirst() {
-        delay();
-        dies();
+    void nodeWithFewerGroupsLetsThePeerFenceFirst() {
+        configureFenceDelay();
+        killPeer();
 
-        assertEquals(List.of(), settle());
-        assertTrue(pending());
-        assertEquals(Optional.of(seconds(5)), fences.view(chamber.now).getFirst().next());
+        assertEquals(List.of(), evaluate());
+        assertTrue(isFencePending());
+        assertEquals(Optional.of(seconds(5)), fences.view(fixture.now).getFirst().next());
         assertTrue(
-                fences.view(chamber.now)
+                fences.view(fixture.now)
                         .getFirst()
                         .waitsFor()
                         .contains("the peer may fence first"));
-        chamber.now = chamber.now.plus(seconds(5));
-        assertEquals(chamber.now, fences.wakeAt());
-        assertEquals(List.of(fence(1)), settle());
-        assertEquals(Optional.empty(), fences.view(chamber.now).getFirst().next());
+        fixture.now = fixture.now.plus(seconds(5));
+        assertEquals(fixture.now, fences.wakeAt());
+        assertEquals(List.of(fence(1)), evaluate());
+        assertEquals(Optional.empty(), fences.view(fixture.now).getFirst().next());
     }
 
     @Test
-    void whoIsHeardWithinTheDelayIsNotReset() {
-        delay();
-        dies();
-        settle();
+    void peerThatReturnsWithinTheDelayIsNotFenced() {
+        configureFenceDelay();
+        killPeer();
+        evaluate();
 
-        heard();
+        receiveHeartbeat();
 
-        chamber.now = chamber.now.plus(seconds(60));
-        assertEquals(List.of(), settle());
+        fixture.now = fixture.now.plus(seconds(60));
+        assertEquals(List.of(), evaluate());
         assertEquals(Moment.NEVER, fences.wakeAt());
     }
 
     @Test
-    void noAttemptBeginsBeforeThisNodeWasPunctualForLongEnough() {
-        dies();
-        late();
+    void localStallPostponesFencing() {
+        killPeer();
+        stall();
 
-        assertEquals(List.of(), settle());
-        assertEquals(chamber.now.plus(seconds(5)), fences.wakeAt());
-        assertTrue(fences.view(chamber.now).getFirst().waitsFor().contains("this node stalled"));
-        // Late once more.
-        late();
-        assertEquals(List.of(), settle());
-        chamber.now = chamber.now.plus(seconds(5));
-        assertEquals(List.of(fence(1)), settle());
+        assertEquals(List.of(), evaluate());
+        assertEquals(fixture.now.plus(seconds(5)), fences.wakeAt());
+        assertTrue(fences.view(fixture.now).getFirst().waitsFor().contains("this node stalled"));
+        // A second stall restarts the wait.
+        stall();
+        assertEquals(List.of(), evaluate());
+        fixture.now = fixture.now.plus(seconds(5));
+        assertEquals(List.of(fence(1)), evaluate());
     }
 }

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Addresses that the daemon adds by itself have their turn together. */
+/** Tests that adjacent addresses that the daemon manages itself start and stop in one batch. */
 class BuiltInAddressesTest {
     private static final BuiltInAddresses BUILT_IN =
             new BuiltInAddresses(List.of("IPaddr"), List.of());
@@ -32,8 +32,8 @@ class BuiltInAddressesTest {
     private final TreeSet<String> running = new TreeSet<>();
     private final TreeSet<String> failing = new TreeSet<>();
 
-    /** What was run at the same time, without questions. */
-    private final List<String> turns = new ArrayList<>();
+    /** The start and stop calls, with one entry for each batch of concurrent calls. */
+    private final List<String> batches = new ArrayList<>();
 
     private final List<String> lines = new ArrayList<>();
     private long jobs;
@@ -48,22 +48,22 @@ class BuiltInAddressesTest {
                     outbox::add,
                     BUILT_IN::includes);
 
-    private void work(TargetState wish) {
-        runner.target(wish);
-        runner.settle(now);
+    private void driveTo(TargetState target) {
+        runner.setTarget(target);
+        runner.evaluate(now);
         List<Action> actions = outbox.drain();
         while (!actions.isEmpty()) {
-            lines.addAll(Fixture.lines(actions));
-            List<Action.RunScript> runs = Fixture.runs(actions);
+            lines.addAll(Fixture.logLines(actions));
+            List<Action.RunScript> runs = Fixture.scriptRuns(actions);
             if (!runs.isEmpty() && runs.getFirst().verb() != Verb.STATUS) {
-                turns.add(
+                batches.add(
                         runs.getFirst().verb().word()
                                 + " "
                                 + runs.stream().map(run -> run.resource().text()).toList());
             }
-            // They end in any order.
-            runs.reversed().forEach(run -> runner.finished(now, run.job(), result(run)));
-            runner.settle(now);
+            // The jobs of a batch may finish in any order.
+            runs.reversed().forEach(run -> runner.onJobFinished(now, run.job(), result(run)));
+            runner.evaluate(now);
             actions = outbox.drain();
         }
     }
@@ -85,9 +85,9 @@ class BuiltInAddressesTest {
     }
 
     @Test
-    void thoseSideBySideStartAndStopTogetherAndScriptsWaitForThem() {
-        work(TargetState.WANTED);
-        work(TargetState.UNWANTED);
+    void adjacentAddressesStartAndStopInOneBatchAndScriptsWait() {
+        driveTo(TargetState.WANTED);
+        driveTo(TargetState.UNWANTED);
 
         assertEquals(GroupState.STOPPED, runner.state());
         assertEquals(
@@ -98,21 +98,21 @@ class BuiltInAddressesTest {
                         "stop [10.0.0.4, 10.0.0.3]",
                         "stop [web]",
                         "stop [10.0.0.2, 10.0.0.1]"),
-                turns);
+                batches);
     }
 
     @Test
-    void whatRunsAlreadyIsNotStarted() {
+    void runningAddressIsNotStartedAgain() {
         running.add("10.0.0.1");
-        work(TargetState.WANTED);
-        assertEquals("start [10.0.0.2]", turns.getFirst());
+        driveTo(TargetState.WANTED);
+        assertEquals("start [10.0.0.2]", batches.getFirst());
     }
 
     @Test
-    void whenSomeCannotBeAddedTheLeftmostIsNamedAndTheWholeGroupStops() {
+    void failedBatchReportsTheLeftmostAddressAndStopsTheGroup() {
         failing.addAll(List.of("start 10.0.0.3", "start 10.0.0.4"));
 
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
 
         assertEquals(GroupState.FAILED, runner.state());
         assertEquals(
@@ -123,28 +123,28 @@ class BuiltInAddressesTest {
 
     @Test
     void onlyAStopThatFailsIsTriedAgain() {
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         failing.add("stop 10.0.0.3");
-        work(TargetState.UNWANTED);
-        assertEquals("stop [10.0.0.4, 10.0.0.3]", turns.getLast());
+        driveTo(TargetState.UNWANTED);
+        assertEquals("stop [10.0.0.4, 10.0.0.3]", batches.getLast());
 
         now = now.plus(seconds(1));
-        work(TargetState.UNWANTED);
-        assertEquals("stop [10.0.0.3]", turns.getLast());
+        driveTo(TargetState.UNWANTED);
+        assertEquals("stop [10.0.0.3]", batches.getLast());
         assertTrue(running.contains("web"), "it waits for the addresses to its right");
 
         failing.clear();
         now = now.plus(seconds(1));
-        work(TargetState.UNWANTED);
+        driveTo(TargetState.UNWANTED);
         assertEquals(GroupState.STOPPED, runner.state());
     }
 
     @Test
-    void oneThatDoesNotStopBlocksTheGroup() {
-        work(TargetState.WANTED);
+    void addressThatFailsToStopBlocksTheGroup() {
+        driveTo(TargetState.WANTED);
         failing.add("stop 10.0.0.4");
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
-            work(TargetState.UNWANTED);
+            driveTo(TargetState.UNWANTED);
             now = now.plus(seconds(1));
         }
 

@@ -37,10 +37,11 @@ class ChecksTest {
             new ResourceTable(
                     Fixture.policy(Failback.ON),
                     List.of(),
-                    new ConfigConsistency(Fixture.policy(Failback.ON), List.of(), Fixture.OURS),
+                    new ConfigConsistency(
+                            Fixture.policy(Failback.ON), List.of(), Fixture.OUR_GENERATION),
                     outbox);
 
-    private Checks board(Check... checks) {
+    private Checks newChecks(Check... checks) {
         return new Checks(START, rules(checks), resources, outbox);
     }
 
@@ -48,145 +49,148 @@ class ChecksTest {
         return new HealthRules(List.of(checks), List.of(), Duration.ZERO, Optional.empty());
     }
 
-    private static Check unfit(CheckName name, int fall, int rise, GroupName... groups) {
+    private static Check unweightedCheck(CheckName name, int fall, int rise, GroupName... groups) {
         return new Check(name, fall, rise, OptionalInt.empty(), List.of(groups));
     }
 
-    private static Check weighing(CheckName name, int weight, GroupName... groups) {
+    private static Check weightedCheck(CheckName name, int weight, GroupName... groups) {
         return new Check(name, 1, 1, OptionalInt.of(weight), List.of(groups));
     }
 
-    private void answer(Checks board, CheckName name, boolean... good) {
-        for (boolean each : good) {
-            String words = each ? "exit code 0" : "exit code 1";
-            board.record(START, new Event.CheckFinished(name, each, words));
+    private void recordResults(Checks healthChecks, CheckName name, boolean... results) {
+        for (boolean each : results) {
+            String detail = each ? "exit code 0" : "exit code 1";
+            healthChecks.record(START, new Event.CheckFinished(name, each, detail));
         }
     }
 
     @Test
-    void aCheckThatNeverAnsweredSpeaksAgainstNothingButIsUndecided() {
-        Checks board = board(unfit(NGINX, 3, 2));
+    void checkWithoutAResultHasNoPenaltyButIsUndecided() {
+        Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
 
-        assertEquals(HealthPenalty.NONE, board.points());
-        assertTrue(board.undecided(START));
-        assertFalse(board.undecided(after(seconds(60))), "it may never answer");
-        assertEquals(Optional.empty(), board.views(START).getFirst().good());
+        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
+        assertTrue(healthChecks.isUndecided(START));
+        assertFalse(healthChecks.isUndecided(after(seconds(60))), "it may never answer");
+        assertEquals(Optional.empty(), healthChecks.views(START).getFirst().good());
     }
 
     @Test
-    void theFirstAnswerDecidesAtOnce() {
-        Checks board = board(unfit(NGINX, 3, 2));
+    void firstResultDecidesImmediately() {
+        Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
 
-        answer(board, NGINX, false);
+        recordResults(healthChecks, NGINX, false);
 
-        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
-        assertFalse(board.undecided(START));
-        assertEquals(List.of("Health check chk_nginx is failing"), Fixture.lines(outbox.drain()));
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
+        assertFalse(healthChecks.isUndecided(START));
+        assertEquals(
+                List.of("Health check chk_nginx is failing"), Fixture.logLines(outbox.drain()));
     }
 
     @Test
-    void theInterfaceOfAnAddressCountsForItsGroupUnlessALineSaysMore() {
-        CheckName card = new CheckName("eth0");
-        Checks board = board();
-        var known = new Event.AddressInterfaces(List.of(unfit(card, 1, 1, WEB)));
-        board.watch(START, known);
+    void addressInterfaceCountsForItsGroupUnlessAConfiguredCheckOverridesIt() {
+        CheckName interfaceCheck = new CheckName("eth0");
+        Checks healthChecks = newChecks();
+        var known =
+                new Event.AddressInterfaces(List.of(unweightedCheck(interfaceCheck, 1, 1, WEB)));
+        healthChecks.setInterfaceChecks(START, known);
 
-        answer(board, card, false);
+        recordResults(healthChecks, interfaceCheck, false);
 
-        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
-        assertEquals(0, board.points().of(MAIL));
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
+        assertEquals(0, healthChecks.penalty().of(MAIL));
 
-        board.setRules(START, rules(weighing(card, 7)));
+        healthChecks.setRules(START, rules(weightedCheck(interfaceCheck, 7)));
 
-        assertEquals(7, board.points().of(WEB), "the line goes before");
-        assertEquals(7, board.points().of(MAIL));
+        assertEquals(7, healthChecks.penalty().of(WEB), "the line goes before");
+        assertEquals(7, healthChecks.penalty().of(MAIL));
 
-        board.setRules(START, rules());
-        board.watch(START, new Event.AddressInterfaces(List.of()));
+        healthChecks.setRules(START, rules());
+        healthChecks.setInterfaceChecks(START, new Event.AddressInterfaces(List.of()));
 
-        assertEquals(HealthPenalty.NONE, board.points());
+        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
     }
 
     @Test
     void builtInCheckCountsForItsGroupsAcrossReloadsAndDisappearsOnRecovery() {
-        Check check = unfit(DISK, 1, 1, WEB);
-        Checks board = board();
+        Check check = unweightedCheck(DISK, 1, 1, WEB);
+        Checks healthChecks = newChecks();
 
-        board.builtIn(START, new Event.BuiltInCheck(check, false, "refused"));
-        board.builtIn(START, new Event.BuiltInCheck(check, false, "refused"));
-        board.setRules(START, rules());
+        healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, false, "refused"));
+        healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, false, "refused"));
+        healthChecks.setRules(START, rules());
 
-        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
-        assertEquals(0, board.points().of(MAIL));
-        assertFalse(board.undecided(START));
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
+        assertEquals(0, healthChecks.penalty().of(MAIL));
+        assertFalse(healthChecks.isUndecided(START));
 
-        board.builtIn(START, new Event.BuiltInCheck(check, true, "works"));
+        healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, true, "works"));
 
-        assertEquals(HealthPenalty.NONE, board.points());
-        assertEquals(List.of(), board.views(START));
+        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
+        assertEquals(List.of(), healthChecks.views(START));
         assertEquals(
                 List.of("Health check disk is failing", "Health check disk has recovered"),
-                Fixture.lines(outbox.drain()));
+                Fixture.logLines(outbox.drain()));
     }
 
     @Test
-    void itTakesSoManyAnswersInARowToChange() {
-        Checks board = board(unfit(NGINX, 3, 2));
+    void stateChangesAfterFallOrRiseConsecutiveResults() {
+        Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
 
-        answer(board, NGINX, true, false, false, true, false, false);
-        assertEquals(HealthPenalty.NONE, board.points());
-        assertTrue(board.undecided(START));
+        recordResults(healthChecks, NGINX, true, false, false, true, false, false);
+        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
+        assertTrue(healthChecks.isUndecided(START));
 
-        answer(board, NGINX, false);
-        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
+        recordResults(healthChecks, NGINX, false);
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
         Status.Decision bad = outbox.decisions().getLast();
-        assertEquals("exit code 1, 3 times in a row", bad.because());
+        assertEquals("exit code 1, 3 times in a row", bad.reason());
 
-        answer(board, NGINX, true, false, true);
-        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
+        recordResults(healthChecks, NGINX, true, false, true);
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
 
-        answer(board, NGINX, true);
-        assertEquals(HealthPenalty.NONE, board.points());
+        recordResults(healthChecks, NGINX, true);
+        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
         assertEquals("Health check chk_nginx has recovered", outbox.decisions().getLast().what());
     }
 
     @Test
     void weightsAddUpForTheGroupsThatTheyConcern() {
-        Checks board = board(weighing(NGINX, 50, WEB), weighing(DISK, 20));
+        Checks healthChecks = newChecks(weightedCheck(NGINX, 50, WEB), weightedCheck(DISK, 20));
 
-        answer(board, NGINX, false);
-        answer(board, DISK, false);
+        recordResults(healthChecks, NGINX, false);
+        recordResults(healthChecks, DISK, false);
 
-        assertEquals(70, board.points().of(WEB));
-        assertEquals(20, board.points().of(MAIL));
+        assertEquals(70, healthChecks.penalty().of(WEB));
+        assertEquals(20, healthChecks.penalty().of(MAIL));
         assertEquals(
                 "health check chk_nginx is failing, health check disk is failing",
-                board.failures(WEB));
+                healthChecks.describeFailures(WEB));
     }
 
     @Test
     void oneCheckWithoutWeightCountsMoreThanAllWeights() {
-        Checks board = board(unfit(NGINX, 1, 1, WEB), weighing(DISK, Check.WEIGHT_MAX));
+        Checks healthChecks =
+                newChecks(unweightedCheck(NGINX, 1, 1, WEB), weightedCheck(DISK, Check.WEIGHT_MAX));
 
-        answer(board, NGINX, false);
-        answer(board, DISK, false);
+        recordResults(healthChecks, NGINX, false);
+        recordResults(healthChecks, DISK, false);
 
-        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
-        assertEquals(Check.WEIGHT_MAX, board.points().of(MAIL));
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
+        assertEquals(Check.WEIGHT_MAX, healthChecks.penalty().of(MAIL));
     }
 
     @Test
-    void aReloadKeepsWhatIsKnownOfAnOldCheckAndForgetsOneThatIsGone() {
-        Checks board = board(unfit(NGINX, 1, 1), unfit(DISK, 1, 1));
-        answer(board, NGINX, false);
-        answer(board, DISK, false);
+    void reloadKeepsResultsOfRetainedChecksAndDropsRemovedChecks() {
+        Checks healthChecks = newChecks(unweightedCheck(NGINX, 1, 1), unweightedCheck(DISK, 1, 1));
+        recordResults(healthChecks, NGINX, false);
+        recordResults(healthChecks, DISK, false);
 
-        board.setRules(START, rules(weighing(NGINX, 30)));
-        answer(board, DISK, false);
+        healthChecks.setRules(START, rules(weightedCheck(NGINX, 30)));
+        recordResults(healthChecks, DISK, false);
 
-        assertEquals(30, board.points().of(WEB));
-        Status.CheckView view = board.views(after(seconds(4))).getFirst();
-        assertEquals(Optional.of(seconds(4)), view.answered());
-        assertEquals(1, board.views(START).size());
+        assertEquals(30, healthChecks.penalty().of(WEB));
+        Status.CheckView view = healthChecks.views(after(seconds(4))).getFirst();
+        assertEquals(Optional.of(seconds(4)), view.resultAge());
+        assertEquals(1, healthChecks.views(START).size());
     }
 }

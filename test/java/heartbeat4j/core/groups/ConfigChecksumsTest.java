@@ -2,7 +2,7 @@ package heartbeat4j.core.groups;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.config.Judged;
+import heartbeat4j.config.TestConfig;
 import heartbeat4j.core.policy.Policy;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +55,10 @@ class ConfigChecksumsTest {
         """)
     void checksumsEqualThoseOfTheRelease(String directives, String checksums) {
         String haCf = HA_CF + directives.replaceAll(" *; ", "\n") + "\n";
-        Policy policy = Judged.accepted(Judged.all(haCf, Judged.AUTHKEYS, HARESOURCES)).policy();
+        Policy policy =
+                TestConfig.assertAccepted(
+                                TestConfig.validate(haCf, TestConfig.AUTHKEYS, HARESOURCES))
+                        .policy();
 
         assertEquals("{" + checksums + "}", ConfigChecksums.of(policy).toString());
     }

@@ -21,34 +21,34 @@ class FailbackScheduleTest {
             new HealthRules(List.of(), List.of(), seconds(60), Optional.empty());
 
     @Test
-    void withoutADelayGroupsGoHomeAtOnce() {
-        FailbackSchedule homecoming = new FailbackSchedule(HealthRules.NONE);
+    void failbackIsImmediateWithoutADelay() {
+        FailbackSchedule schedule = new FailbackSchedule(HealthRules.NONE);
 
-        assertEquals(Optional.empty(), homecoming.held(START, ALICE, START));
+        assertEquals(Optional.empty(), schedule.deferralReason(START, ALICE, START));
     }
 
     @Test
-    void aNodeMustHaveBeenWellForTheWholeDelay() {
-        FailbackSchedule homecoming = new FailbackSchedule(AFTER_A_MINUTE);
+    void nodeMustBeHealthyForTheWholeDelay() {
+        FailbackSchedule schedule = new FailbackSchedule(AFTER_A_MINUTE);
 
         assertEquals(
                 Optional.of(
                         "failback is delayed for another 18 s, until alice has been healthy"
                                 + " for 1 min"),
-                homecoming.held(after(seconds(42)), ALICE, START));
-        assertEquals(after(seconds(60)), homecoming.wakeAt(after(seconds(42)), START));
-        assertEquals(Optional.empty(), homecoming.held(after(seconds(60)), ALICE, START));
+                schedule.deferralReason(after(seconds(42)), ALICE, START));
+        assertEquals(after(seconds(60)), schedule.wakeAt(after(seconds(42)), START));
+        assertEquals(Optional.empty(), schedule.deferralReason(after(seconds(60)), ALICE, START));
     }
 
     @Test
-    void theHoursAreClosedUntilSomebodySaysOtherwise() {
-        FailbackSchedule homecoming = new FailbackSchedule(AT_NIGHT);
+    void failbackWindowIsClosedUntilReportedOpen() {
+        FailbackSchedule schedule = new FailbackSchedule(AT_NIGHT);
         assertEquals(
                 Optional.of("failback is allowed only between 02:00 and 04:00"),
-                homecoming.held(START, ALICE, START));
+                schedule.deferralReason(START, ALICE, START));
 
-        homecoming.window(true);
+        schedule.setWindowOpen(true);
 
-        assertEquals(Optional.empty(), homecoming.held(START, ALICE, START));
+        assertEquals(Optional.empty(), schedule.deferralReason(START, ALICE, START));
     }
 }

@@ -22,14 +22,14 @@ class FlapDampingTest {
 
     private void move(FlapLimit limit, long... at) {
         for (long second : at) {
-            damping.moved(after(seconds(second)), limit);
+            damping.recordMove(after(seconds(second)), limit);
         }
     }
 
     @Test
     void theFourthMoveInThePeriodHoldsForOnePeriod() {
         move(FOUR, 0, 0, 0);
-        assertFalse(damping.held(START, FOUR));
+        assertFalse(damping.isSuppressed(START, FOUR));
 
         move(FOUR, 0);
 
@@ -39,24 +39,24 @@ class FlapDampingTest {
         assertEquals(
                 "flap damping holds it for another 42 s, after 4 moves in 5 min",
                 damping.describe(after(seconds(258)), FOUR));
-        assertFalse(damping.held(after(seconds(300)), FOUR));
+        assertFalse(damping.isSuppressed(after(seconds(300)), FOUR));
         assertEquals(Moment.NEVER, damping.wakeAt(after(seconds(300)), FOUR));
     }
 
     @Test
     void movesFarApartAreNotHeld() {
         move(FOUR, 0, 110, 220, 330, 440, 550, 660);
-        assertFalse(damping.held(after(seconds(660)), FOUR));
+        assertFalse(damping.isSuppressed(after(seconds(660)), FOUR));
     }
 
     @Test
-    void aMoveThatIsNeededMeanwhileHoldsLonger() {
+    void furtherMovesExtendTheHold() {
         move(FOUR, 0, 0, 0, 0, 0, 0, 0, 0);
         assertEquals(after(seconds(450)), damping.wakeAt(START, FOUR));
     }
 
     @Test
-    void nothingIsHeldForLongerThanItSaysWhateverMoves() {
+    void holdNeverExceedsItsMaximum() {
         for (int second = 0; second < 1000; second++) {
             move(FOUR, second);
         }
@@ -67,8 +67,8 @@ class FlapDampingTest {
     }
 
     @Test
-    void offHoldsNothing() {
+    void disabledDampingNeverHoldsAGroup() {
         move(FlapLimit.OFF, 0, 0, 0, 0, 0, 0);
-        assertFalse(damping.held(START, FlapLimit.OFF));
+        assertFalse(damping.isSuppressed(START, FlapLimit.OFF));
     }
 }

@@ -36,7 +36,7 @@ import java.util.TreeSet;
 class GroupRunnerTest {
     private final Outbox outbox = new Outbox();
     private final List<String> calls = new ArrayList<>();
-    private final List<Action> seen = new ArrayList<>();
+    private final List<Action> allActions = new ArrayList<>();
     private final TreeSet<String> running = new TreeSet<>();
     private final TreeSet<String> failing = new TreeSet<>();
     private final Map<String, Integer> exitCodes = new TreeMap<>();
@@ -55,17 +55,19 @@ class GroupRunnerTest {
                 _ -> false);
     }
 
-    /** Lets the scripts run until nothing more happens at this moment. */
-    private void work(TargetState wish) {
-        runner.target(wish);
-        runner.settle(now);
+    /**
+     * Sets the target state and completes scripts until the runner is idle. Time does not advance.
+     */
+    private void driveTo(TargetState target) {
+        runner.setTarget(target);
+        runner.evaluate(now);
         List<Action> actions = outbox.drain();
         while (!actions.isEmpty()) {
-            seen.addAll(actions);
-            for (Action.RunScript run : Fixture.runs(actions)) {
-                assertTrue(runner.finished(now, run.job(), result(run)));
+            allActions.addAll(actions);
+            for (Action.RunScript run : Fixture.scriptRuns(actions)) {
+                assertTrue(runner.onJobFinished(now, run.job(), result(run)));
             }
-            runner.settle(now);
+            runner.evaluate(now);
             actions = outbox.drain();
         }
     }
@@ -93,9 +95,9 @@ class GroupRunnerTest {
 
     @Test
     void startsLeftToRightAndStopsRightToLeft() {
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(GroupState.RUNNING, runner.state());
-        work(TargetState.UNWANTED);
+        driveTo(TargetState.UNWANTED);
 
         assertEquals(GroupState.STOPPED, runner.state());
         assertEquals(List.of("start ip", "start web", "stop web", "stop ip"), calls);
@@ -124,84 +126,84 @@ class GroupRunnerTest {
 
     private void releaseWithAllRetries() {
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
-            work(TargetState.UNWANTED);
+            driveTo(TargetState.UNWANTED);
             now = now.plus(Fixture.LIMITS.stopRetryDelay());
         }
     }
 
     @Test
-    void whatRunsAlreadyIsNotStarted() {
+    void runningResourceIsNotStartedAgain() {
         running.add("ip");
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(List.of("start web"), calls);
     }
 
     @Test
     void aFailedStartIsTriedAgainAtOnceWhenItsObstacleIsGone() {
         failing.add("start ip");
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state());
         failing.clear();
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state(), "it waits");
 
-        runner.tryAgain("its network card is there");
-        work(TargetState.WANTED);
+        runner.retryFailedStart("its network card is there");
+        driveTo(TargetState.WANTED);
 
         assertEquals(GroupState.RUNNING, runner.state());
     }
 
     @Test
-    void aLostAddressIsPutBackWithoutTouchingWhatRuns() {
-        work(TargetState.WANTED);
+    void lostAddressIsRestoredWithoutRestartingOtherResources() {
+        driveTo(TargetState.WANTED);
         running.remove("ip");
         calls.clear();
-        runner.lost("192.0.2.10", "somebody removed it", false);
-        assertFalse(runner.settled());
-        work(TargetState.WANTED);
+        runner.onAddressLost("192.0.2.10", "somebody removed it", false);
+        assertFalse(runner.isSettled());
+        driveTo(TargetState.WANTED);
         assertEquals(List.of("start ip"), calls);
-        assertTrue(runner.settled());
+        assertTrue(runner.isSettled());
     }
 
     @Test
-    void aLostAddressWaitsUntilItIsKnownWhoMayHaveIt() {
-        work(TargetState.WANTED);
+    void lostAddressIsNotRestoredWhileOwnershipIsUndecided() {
+        driveTo(TargetState.WANTED);
         running.remove("ip");
         calls.clear();
-        runner.lost("192.0.2.10", "nobody refreshed it", true);
-        work(TargetState.UNDECIDED);
+        runner.onAddressLost("192.0.2.10", "nobody refreshed it", true);
+        driveTo(TargetState.UNDECIDED);
         assertEquals(List.of(), calls);
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(List.of("start ip"), calls);
     }
 
     @Test
-    void anAddressThatIsLostDuringTheStartIsLookedForAgain() {
-        runner.settle(now);
+    void addressLostDuringTheStartIsProbedAgain() {
+        runner.evaluate(now);
         finish(0, "");
-        runner.target(TargetState.WANTED);
-        runner.settle(now);
+        runner.setTarget(TargetState.WANTED);
+        runner.evaluate(now);
         finish(0, "");
         finish(0, "");
-        runner.lost("192.0.2.10", "somebody removed it", false);
+        runner.onAddressLost("192.0.2.10", "somebody removed it", false);
         finish(0, "");
-        Action.RunScript next = Fixture.runs(outbox.drain()).getLast();
+        Action.RunScript next = Fixture.scriptRuns(outbox.drain()).getLast();
         assertEquals("ip", next.resource().text());
         assertEquals(Verb.STATUS, next.verb());
     }
 
     @Test
-    void whatWasStartedIsNotForgottenWhenTheAddressIsLostAndDoubtArises() {
-        runner.settle(now);
+    void startedGroupMayStillRunAfterAddressLossWithUndecidedOwnership() {
+        runner.evaluate(now);
         finish(0, "");
-        runner.target(TargetState.WANTED);
-        runner.settle(now);
+        runner.setTarget(TargetState.WANTED);
+        runner.evaluate(now);
         finish(0, "");
         finish(0, "");
         finish(0, "");
-        runner.lost("192.0.2.10", "nobody refreshed it", true);
+        runner.onAddressLost("192.0.2.10", "nobody refreshed it", true);
         finish(0, "");
-        runner.target(TargetState.UNDECIDED);
+        runner.setTarget(TargetState.UNDECIDED);
         finish(0, "");
         assertTrue(runner.mayRun());
         assertEquals(List.of(), outbox.drain());
@@ -209,31 +211,31 @@ class GroupRunnerTest {
 
     @Test
     void anAbortedStartIsStoppedOnceItHasEndedAndIsNoFailure() {
-        work(TargetState.UNWANTED);
-        runner.target(TargetState.WANTED);
-        runner.settle(now);
+        driveTo(TargetState.UNWANTED);
+        runner.setTarget(TargetState.WANTED);
+        runner.evaluate(now);
         finish(0, "running");
         finish(3, "stopped");
-        JobId start = Fixture.runs(outbox.drain()).getLast().job();
+        JobId start = Fixture.scriptRuns(outbox.drain()).getLast().job();
 
-        runner.target(TargetState.UNWANTED);
+        runner.setTarget(TargetState.UNWANTED);
         runner.abort("quorum is lost");
         runner.abort("quorum is lost");
-        work(TargetState.UNWANTED);
-        assertEquals(1, seen.stream().filter(new Action.AbortScript(start)::equals).count());
+        driveTo(TargetState.UNWANTED);
+        assertEquals(1, allActions.stream().filter(new Action.AbortScript(start)::equals).count());
         assertEquals(List.of(), calls);
 
-        runner.finished(now, start, new ScriptResult(137, false, "", ""));
-        work(TargetState.UNDECIDED);
+        runner.onJobFinished(now, start, new ScriptResult(137, false, "", ""));
+        driveTo(TargetState.UNDECIDED);
         assertEquals(List.of("stop web", "stop ip"), calls);
         assertEquals(GroupState.STOPPED, runner.state());
     }
 
     @Test
     void aStopIsNeverAborted() {
-        work(TargetState.WANTED);
-        runner.target(TargetState.UNWANTED);
-        runner.settle(now);
+        driveTo(TargetState.WANTED);
+        runner.setTarget(TargetState.UNWANTED);
+        runner.evaluate(now);
         outbox.drain();
 
         runner.abort("quorum is lost");
@@ -242,95 +244,97 @@ class GroupRunnerTest {
     }
 
     private void finish(int exitCode, String output) {
-        Action.RunScript run = Fixture.runs(outbox.drain()).getLast();
-        assertTrue(runner.finished(now, run.job(), new ScriptResult(exitCode, false, output, "")));
+        Action.RunScript run = Fixture.scriptRuns(outbox.drain()).getLast();
+        assertTrue(
+                runner.onJobFinished(
+                        now, run.job(), new ScriptResult(exitCode, false, output, "")));
     }
 
     @Test
     void nothingIsStartedOrStoppedWhileUndecided() {
         running.add("ip");
-        work(TargetState.UNDECIDED);
+        driveTo(TargetState.UNDECIDED);
         assertEquals(List.of(), calls);
         assertEquals(GroupState.RUNNING, runner.state());
         assertTrue(runner.mayRun());
     }
 
     @Test
-    void theMarkOfAFormerDaemonCountsMoreThanAStatusThatDeniesIt() {
+    void markerOfThePreviousDaemonOverridesAStoppedStatus() {
         runner = runner(true);
-        work(TargetState.UNDECIDED);
+        driveTo(TargetState.UNDECIDED);
         assertTrue(runner.mayRun());
 
-        work(TargetState.UNWANTED);
+        driveTo(TargetState.UNWANTED);
         assertEquals(List.of("stop web", "stop ip"), calls);
-        assertTrue(seen.contains(new Action.GroupReleased(new GroupName("ip"))));
+        assertTrue(allActions.contains(new Action.GroupReleased(new GroupName("ip"))));
     }
 
     @Test
-    void aStatusThatHadToBeKilledProvesNothing() {
-        runner.settle(now);
-        Action.RunScript probe = Fixture.runs(outbox.drain()).getFirst();
-        runner.finished(now, probe.job(), new ScriptResult(0, true, "", ""));
+    void groupMayBeRunningAfterAStatusTimeout() {
+        runner.evaluate(now);
+        Action.RunScript probe = Fixture.scriptRuns(outbox.drain()).getFirst();
+        runner.onJobFinished(now, probe.job(), new ScriptResult(0, true, "", ""));
         assertTrue(runner.mayRun());
     }
 
     @Test
-    void aCheckThatEndsInDoubtStartsNothing() {
-        work(TargetState.UNWANTED);
-        runner.target(TargetState.WANTED);
-        runner.settle(now);
-        Action.RunScript check = Fixture.runs(outbox.drain()).getFirst();
-        runner.target(TargetState.UNDECIDED);
-        runner.finished(now, check.job(), new ScriptResult(0, false, "", ""));
+    void nothingStartsIfTheTargetBecomesUndecidedDuringTheStatusCall() {
+        driveTo(TargetState.UNWANTED);
+        runner.setTarget(TargetState.WANTED);
+        runner.evaluate(now);
+        Action.RunScript check = Fixture.scriptRuns(outbox.drain()).getFirst();
+        runner.setTarget(TargetState.UNDECIDED);
+        runner.onJobFinished(now, check.job(), new ScriptResult(0, false, "", ""));
 
         assertEquals(GroupState.STOPPED, runner.state());
-        assertFalse(runner.settled(), "it is still to be decided");
+        assertFalse(runner.isSettled(), "it is still to be decided");
     }
 
     @Test
     void aFailedStartStopsTheWholeGroup() {
         failing.add("start web");
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
 
         assertEquals(GroupState.FAILED, runner.state());
         assertEquals(List.of("start ip", "start web", "stop web", "stop ip"), calls);
         assertTrue(
-                Fixture.lines(seen).contains("Giving up resources due to failure of web"),
-                () -> Fixture.lines(seen).toString());
+                Fixture.logLines(allActions).contains("Giving up resources due to failure of web"),
+                () -> Fixture.logLines(allActions).toString());
         assertFalse(runner.mayRun());
     }
 
     @Test
     void aFailedStartIsTriedAgainAfterAMinute() {
         failing.add("start web");
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         failing.clear();
         assertEquals(now.plus(GroupRunner.RETRY), runner.wakeAt());
 
         now = runner.wakeAt();
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(GroupState.RUNNING, runner.state());
     }
 
     @Test
     void aFailedStartIsTriedAtOnceWhenAnOperatorHasRepairedIt() {
         failing.add("start web");
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         failing.clear();
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state());
 
-        runner.clear();
-        work(TargetState.WANTED);
+        runner.clearFailures();
+        driveTo(TargetState.WANTED);
         assertEquals(GroupState.RUNNING, runner.state());
     }
 
     @Test
     void aFailedStopIsRetriedEachSecondAndThenBlocksTheGroup() {
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         failing.add("stop web");
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
-            work(TargetState.UNWANTED);
+            driveTo(TargetState.UNWANTED);
             now = now.plus(seconds(1));
         }
         assertEquals(GroupState.BLOCKED, runner.state());
@@ -341,12 +345,12 @@ class GroupRunnerTest {
     }
 
     @Test
-    void aStopThatFailsAlthoughNothingRunsGoesOn() {
-        work(TargetState.WANTED);
+    void failedStopOfAStoppedResourceDoesNotBlockTheGroup() {
+        driveTo(TargetState.WANTED);
         failing.add("stop web");
         running.remove("web");
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
-            work(TargetState.UNWANTED);
+            driveTo(TargetState.UNWANTED);
             now = now.plus(seconds(1));
         }
         assertEquals(GroupState.STOPPED, runner.state());
@@ -356,17 +360,17 @@ class GroupRunnerTest {
     void aBlockedGroupIsTriedAgainAfterAMinute() {
         aFailedStopIsRetriedEachSecondAndThenBlocksTheGroup();
         failing.clear();
-        work(TargetState.UNWANTED);
+        driveTo(TargetState.UNWANTED);
         assertEquals(GroupState.BLOCKED, runner.state());
 
         now = now.plus(GroupRunner.RETRY);
-        work(TargetState.UNWANTED);
+        driveTo(TargetState.UNWANTED);
         assertEquals(GroupState.STOPPED, runner.state());
     }
 
-    private void workThroughStopRetries(TargetState wish) {
+    private void driveThroughStopRetries(TargetState target) {
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
-            work(wish);
+            driveTo(target);
             now = now.plus(seconds(1));
         }
     }
@@ -381,10 +385,10 @@ class GroupRunnerTest {
         "127,BLOCKED",
         "255,BLOCKED"
     })
-    void afterAFailedStopOnlyStoppedReleases(int status, GroupState expected) {
-        work(TargetState.WANTED);
+    void failedStopReleasesTheGroupOnlyIfTheStatusIsStopped(int status, GroupState expected) {
+        driveTo(TargetState.WANTED);
         exitCodes.putAll(Map.of("stop web", 127, "status web", status));
-        workThroughStopRetries(TargetState.UNWANTED);
+        driveThroughStopRetries(TargetState.UNWANTED);
         assertEquals(expected, runner.state());
     }
 
@@ -392,14 +396,14 @@ class GroupRunnerTest {
     @CsvSource({"1,1,true", "127,1,true", "5,5,false", "127,127,false"})
     void aFailedStartBlocksUnlessTheScriptIsUnusable(int start, int stop, boolean held) {
         exitCodes.putAll(Map.of("start web", start, "stop web", stop, "status web", 4));
-        workThroughStopRetries(TargetState.WANTED);
+        driveThroughStopRetries(TargetState.WANTED);
         assertEquals(held, runner.mayRun());
     }
 
     @Test
     void aResourceThatWasNeverStartedDoesNotBlock() {
         exitCodes.putAll(Map.of("start ip", 1, "stop web", 1, "status web", 4));
-        workThroughStopRetries(TargetState.WANTED);
+        driveThroughStopRetries(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state());
     }
 
@@ -407,7 +411,7 @@ class GroupRunnerTest {
     @CsvSource({"4,false", "127,false", "255,true"})
     void withoutAMarkOnlyAFailedProbeCountsAsActive(int status, boolean active) {
         exitCodes.put("status ip", status);
-        work(TargetState.UNDECIDED);
+        driveTo(TargetState.UNDECIDED);
         assertEquals(active, runner.mayRun());
     }
 
@@ -416,14 +420,15 @@ class GroupRunnerTest {
         runner = runner(true);
         running.add("web");
         exitCodes.put("status ip", 4);
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(List.of(), calls);
-        assertEquals(1, Collections.frequency(Fixture.lines(seen), "Status of ip is unknown"));
+        assertEquals(
+                1, Collections.frequency(Fixture.logLines(allActions), "Status of ip is unknown"));
         assertEquals(now.plus(GroupRunner.RECHECK), runner.wakeAt());
 
         exitCodes.clear();
         now = runner.wakeAt();
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(List.of("start ip"), calls);
         assertEquals(Moment.NEVER, runner.wakeAt());
     }
@@ -433,13 +438,13 @@ class GroupRunnerTest {
         runner = runner(true);
         running.addAll(List.of("ip", "web"));
         exitCodes.put("status ip", 4);
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         var resources = runner.group().resources();
         assertEquals(GroupCondition.UNCONFIRMED, runner.inspect().condition(now, resources));
 
         exitCodes.clear();
         now = runner.wakeAt();
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
 
         assertEquals(GroupCondition.RUNNING, runner.inspect().condition(now, resources));
     }
@@ -448,18 +453,18 @@ class GroupRunnerTest {
     void nothingIsStartedOnTopOfAResourceThatMayNeverHaveStarted() {
         runner = runner(true);
         exitCodes.put("status ip", 4);
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         assertEquals(List.of("start ip", "start web"), calls);
     }
 
     @ParameterizedTest
     @CsvSource({"nothing", "start route"})
-    void whatStoppedWithAChangedAddressIsStartedAgain(String failingCall) {
+    void dependentResourceIsRestartedAfterAnAddressChange(String failingCall) {
         runner.redefine(
                 Fixture.group(ALICE, "ip", "192.0.2.10/24", "route", "web"),
                 Fixture.LIMITS,
                 List.of());
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         calls.clear();
         running.remove("route");
         failing.add(failingCall);
@@ -468,20 +473,20 @@ class GroupRunnerTest {
                 Fixture.group(ALICE, "ip", "192.0.2.10/25", "route", "web"),
                 Fixture.LIMITS,
                 List.of());
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
 
         assertEquals(List.of("stop 192.0.2.10/24", "start 192.0.2.10/25", "start route"), calls);
     }
 
     @Test
     void dependentResourceThatDidNotRestartIsRetried() {
-        whatStoppedWithAChangedAddressIsStartedAgain("start route");
+        dependentResourceIsRestartedAfterAnAddressChange("start route");
         calls.clear();
         failing.clear();
         assertEquals(now.plus(GroupRunner.RETRY), runner.wakeAt());
 
         now = now.plus(GroupRunner.RETRY);
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
 
         assertEquals(List.of("start route"), calls);
         assertEquals(Moment.NEVER, runner.wakeAt());
@@ -489,41 +494,41 @@ class GroupRunnerTest {
 
     @Test
     void aGroupThatReturnsIsMarkedAgain() {
-        work(TargetState.WANTED);
-        work(TargetState.UNWANTED);
-        seen.clear();
-        work(TargetState.WANTED);
-        assertTrue(seen.contains(new Action.GroupHeld(runner.group())));
+        driveTo(TargetState.WANTED);
+        driveTo(TargetState.UNWANTED);
+        allActions.clear();
+        driveTo(TargetState.WANTED);
+        assertTrue(allActions.contains(new Action.GroupHeld(runner.group())));
     }
 
     @Test
     void aGroupFoundRunningIsMarked() {
         running.add("ip");
-        work(TargetState.UNDECIDED);
-        assertTrue(seen.contains(new Action.GroupHeld(runner.group())));
+        driveTo(TargetState.UNDECIDED);
+        assertTrue(allActions.contains(new Action.GroupHeld(runner.group())));
     }
 
     @Test
-    void theEndOfAnotherGroupsScriptIsNotTaken() {
-        assertFalse(runner.finished(now, new JobId(77), new ScriptResult(0, false, "", "")));
+    void scriptResultOfAnotherGroupIsIgnored() {
+        assertFalse(runner.onJobFinished(now, new JobId(77), new ScriptResult(0, false, "", "")));
     }
 
     private static ScriptLimits webTimeouts(int start, int stop) {
-        ScriptLimits usual = Fixture.LIMITS;
+        ScriptLimits defaults = Fixture.LIMITS;
         Resource web = Resource.parse("web");
         return new ScriptLimits(
-                usual.start(),
-                usual.stop(),
-                usual.status(),
-                usual.stopRetries(),
-                usual.stopRetryDelay(),
+                defaults.start(),
+                defaults.stop(),
+                defaults.status(),
+                defaults.stopRetries(),
+                defaults.stopRetryDelay(),
                 List.of(
                         new ResourceTimeout(web, Verb.START, Fixture.seconds(start)),
                         new ResourceTimeout(web, Verb.STOP, Fixture.seconds(stop))));
     }
 
-    private List<String> limitsOfCalls() {
-        return Fixture.runs(seen).stream()
+    private List<String> callsWithTimeouts() {
+        return Fixture.scriptRuns(allActions).stream()
                 .filter(run -> run.verb() != Verb.STATUS)
                 .map(
                         run ->
@@ -538,11 +543,11 @@ class GroupRunnerTest {
     @Test
     void eachCallHasTheTimeoutOfItsResourceAsOfTheLastReload() {
         runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 7), List.of());
-        work(TargetState.UNWANTED);
+        driveTo(TargetState.UNWANTED);
         runner.redefine(Fixture.group(ALICE, "ip", "web"), Fixture.LIMITS, List.of());
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
 
         assertEquals(
                 List.of(
@@ -552,17 +557,17 @@ class GroupRunnerTest {
                         "stop ip 20",
                         "start ip 20",
                         "start web 20"),
-                limitsOfCalls());
+                callsWithTimeouts());
     }
 
     @Test
     void aResourceThatAReloadRemovesIsStoppedWithItsFormerTimeout() {
         runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
 
         runner.redefine(Fixture.group(ALICE, "ip"), Fixture.LIMITS, List.of());
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
 
-        assertEquals("stop web 90", limitsOfCalls().getLast());
+        assertEquals("stop web 90", callsWithTimeouts().getLast());
     }
 }

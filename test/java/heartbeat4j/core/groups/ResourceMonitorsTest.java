@@ -38,8 +38,8 @@ class ResourceMonitorsTest {
     private final List<String> calls = new ArrayList<>();
     private final TreeSet<String> running = new TreeSet<>();
     private final TreeSet<String> dying = new TreeSet<>();
-    private boolean hangs;
-    private boolean unknown;
+    private boolean statusHangs;
+    private boolean statusUnknown;
     private long jobs;
     private Moment now = START;
     private final GroupRunner runner =
@@ -65,25 +65,25 @@ class ResourceMonitorsTest {
         runner.redefine(RESOURCES, Fixture.LIMITS, List.of(web));
     }
 
-    private void pass(TargetState wish, Duration time) {
+    private void advance(TargetState target, Duration time) {
         Moment end = now.plus(time);
         do {
-            work(wish);
+            driveTo(target);
             Moment next = Moment.earlier(runner.wakeAt(), end);
-            assertTrue(next.equals(end) || !now.reached(next), "it does not come to rest");
+            assertTrue(next.equals(end) || !now.hasReached(next), "it does not come to rest");
             now = next;
         } while (!now.equals(end));
-        work(wish);
+        driveTo(target);
     }
 
-    private void work(TargetState wish) {
-        runner.target(wish);
-        runner.settle(now);
+    private void driveTo(TargetState target) {
+        runner.setTarget(target);
+        runner.evaluate(now);
         for (List<Action> actions = outbox.drain(); !actions.isEmpty(); actions = outbox.drain()) {
-            for (Action.RunScript run : Fixture.runs(actions)) {
-                assertTrue(runner.finished(now, run.job(), result(run)));
+            for (Action.RunScript run : Fixture.scriptRuns(actions)) {
+                assertTrue(runner.onJobFinished(now, run.job(), result(run)));
             }
-            runner.settle(now);
+            runner.evaluate(now);
         }
     }
 
@@ -99,30 +99,30 @@ class ResourceMonitorsTest {
             case STATUS -> {}
         }
         running.removeAll(dying);
-        if (monitored && unknown) {
+        if (monitored && statusUnknown) {
             return new ScriptResult(4, false, "", "HTTP 500");
         }
         boolean runs = running.contains(name);
         if (run.verb() == Verb.STATUS) {
             String text = runs ? "running" : name + " is stopped";
-            return new ScriptResult(runs ? 0 : 3, monitored && hangs, text, "");
+            return new ScriptResult(runs ? 0 : 3, monitored && statusHangs, text, "");
         }
         return new ScriptResult(0, false, "", "");
     }
 
     private void start() {
-        pass(TargetState.WANTED, Duration.ZERO);
+        advance(TargetState.WANTED, Duration.ZERO);
         calls.clear();
     }
 
     @Test
-    void statusIsAskedAfterEachIntervalWhileTheGroupIsWantedHere() {
+    void statusRunsEachIntervalWhileTheGroupIsWanted() {
         monitor(2, 1, 1);
         start();
-        pass(TargetState.WANTED, seconds(11));
+        advance(TargetState.WANTED, seconds(11));
         assertEquals(List.of("status web", "status web"), calls);
 
-        pass(TargetState.UNDECIDED, seconds(20));
+        advance(TargetState.UNDECIDED, seconds(20));
         assertEquals(2, calls.size());
     }
 
@@ -130,11 +130,11 @@ class ResourceMonitorsTest {
     void anUnknownStatusIsReportedAndStopsNothing() {
         monitor(1, 1, 0);
         start();
-        unknown = true;
-        pass(TargetState.WANTED, seconds(15));
+        statusUnknown = true;
+        advance(TargetState.WANTED, seconds(15));
 
         assertEquals(List.of("status web", "status web", "status web"), calls);
-        assertEquals(Optional.empty(), runner.services().unhealthy());
+        assertEquals(Optional.empty(), runner.monitors().unhealthyReason());
         assertEquals(
                 "status: unknown, Return code 4 (HTTP 500)",
                 runner.inspect().view().resources().get(1).lastRun());
@@ -145,7 +145,7 @@ class ResourceMonitorsTest {
         monitor(2, 1, 1);
         start();
         running.remove("web");
-        pass(TargetState.WANTED, seconds(10));
+        advance(TargetState.WANTED, seconds(10));
         assertEquals(
                 List.of(
                         "status web",
@@ -155,98 +155,98 @@ class ResourceMonitorsTest {
                         "start web",
                         "start log"),
                 calls);
-        assertTrue(runner.whole());
-        assertEquals(Optional.empty(), runner.services().unhealthy());
+        assertTrue(runner.isFullyStarted());
+        assertEquals(Optional.empty(), runner.monitors().unhealthyReason());
     }
 
     @Test
-    void oneBadAnswerBetweenGoodOnesIsForgiven() {
+    void isolatedFailureCausesNoRestart() {
         monitor(2, 1, 1);
         start();
         for (int i = 0; i < 3; i++) {
             running.remove("web");
-            pass(TargetState.WANTED, seconds(5));
+            advance(TargetState.WANTED, seconds(5));
             running.add("web");
-            pass(TargetState.WANTED, seconds(5));
+            advance(TargetState.WANTED, seconds(5));
         }
         assertEquals(6, calls.size());
     }
 
     @Test
-    void theNodeIsUnfitWhenTheRestartsAreUsedUp() {
+    void nodeIsUnhealthyWhenItsRestartsAreExhausted() {
         monitor(2, 1, 1);
         start();
         dying.add("web");
-        pass(TargetState.WANTED, seconds(20));
+        advance(TargetState.WANTED, seconds(20));
 
         assertEquals(
                 Optional.of("web is not running: web is stopped (exit code 3), 2 times in a row"),
-                runner.services().unhealthy());
+                runner.monitors().unhealthyReason());
         assertEquals(1, calls.stream().filter("start web"::equals).count());
         assertEquals(GroupState.RUNNING, runner.state(), "it stays while no better node is there");
     }
 
     @Test
-    void anUnfitNodeThatKeepsTheGroupTriesAgainEachMinute() {
+    void unhealthyNodeThatKeepsTheGroupRetriesEachMinute() {
         monitor(1, 1, 0);
         start();
         dying.add("web");
-        pass(TargetState.WANTED, seconds(5));
+        advance(TargetState.WANTED, seconds(5));
         assertEquals(0, calls.stream().filter("start web"::equals).count());
-        pass(TargetState.WANTED, seconds(130));
+        advance(TargetState.WANTED, seconds(130));
         assertEquals(2, calls.stream().filter("start web"::equals).count());
     }
 
     @Test
-    void theNodeIsFitAgainAfterSoManyGoodAnswers() {
-        anUnfitNodeThatKeepsTheGroupTriesAgainEachMinute();
+    void nodeIsHealthyAgainAfterRiseSuccessfulChecks() {
+        unhealthyNodeThatKeepsTheGroupRetriesEachMinute();
         dying.clear();
         monitor(1, 1, 0);
-        pass(TargetState.WANTED, seconds(65));
-        assertEquals(Optional.empty(), runner.services().unhealthy());
+        advance(TargetState.WANTED, seconds(65));
+        assertEquals(Optional.empty(), runner.monitors().unhealthyReason());
     }
 
     @Test
-    void aHangingStatusIsABadAnswer() {
+    void statusTimeoutCountsAsAFailure() {
         monitor(2, 1, 0);
         start();
-        hangs = true;
-        pass(TargetState.WANTED, seconds(10));
+        statusHangs = true;
+        advance(TargetState.WANTED, seconds(10));
         assertEquals(
                 Optional.of(
                         "web does not respond: its status call timed out after 3 s,"
                                 + " 2 times in a row"),
-                runner.services().unhealthy());
+                runner.monitors().unhealthyReason());
     }
 
     @Test
-    void whatFailedHereIsForgottenFiveMinutesAfterTheGroupHasLeft() {
-        theNodeIsUnfitWhenTheRestartsAreUsedUp();
-        pass(TargetState.UNWANTED, seconds(299));
-        assertTrue(runner.services().unhealthy().isPresent());
+    void failureExpiresFiveMinutesAfterTheGroupHasLeft() {
+        nodeIsUnhealthyWhenItsRestartsAreExhausted();
+        advance(TargetState.UNWANTED, seconds(299));
+        assertTrue(runner.monitors().unhealthyReason().isPresent());
         assertEquals(now.plus(seconds(1)), runner.wakeAt());
 
-        pass(TargetState.UNWANTED, seconds(1));
-        assertFalse(runner.services().unhealthy().isPresent());
+        advance(TargetState.UNWANTED, seconds(1));
+        assertFalse(runner.monitors().unhealthyReason().isPresent());
     }
 
     @Test
-    void anOperatorClearsWhatFailedHere() {
-        theNodeIsUnfitWhenTheRestartsAreUsedUp();
-        pass(TargetState.UNWANTED, seconds(1));
-        runner.clear();
-        assertEquals(Optional.empty(), runner.services().unhealthy());
+    void clearRemovesRecordedFailures() {
+        nodeIsUnhealthyWhenItsRestartsAreExhausted();
+        advance(TargetState.UNWANTED, seconds(1));
+        runner.clearFailures();
+        assertEquals(Optional.empty(), runner.monitors().unhealthyReason());
     }
 
     @Test
-    void restartsAreCountedAnewAfterFiveGoodMinutes() {
+    void restartCountIsResetAfterFiveHealthyMinutes() {
         monitor(1, 1, 1);
         start();
         for (int i = 0; i < 3; i++) {
             running.remove("web");
-            pass(TargetState.WANTED, seconds(5));
-            assertEquals(Optional.empty(), runner.services().unhealthy());
-            pass(TargetState.WANTED, seconds(305));
+            advance(TargetState.WANTED, seconds(5));
+            assertEquals(Optional.empty(), runner.monitors().unhealthyReason());
+            advance(TargetState.WANTED, seconds(305));
         }
     }
 
@@ -255,35 +255,35 @@ class ResourceMonitorsTest {
         monitor(2, 1, 1);
         start();
         now = now.plus(seconds(5));
-        runner.settle(now);
-        Action.RunScript status = Fixture.runs(outbox.drain()).getFirst();
+        runner.evaluate(now);
+        Action.RunScript status = Fixture.scriptRuns(outbox.drain()).getFirst();
         assertEquals(seconds(3), status.limit());
 
-        runner.target(TargetState.UNWANTED);
-        runner.settle(now);
-        assertEquals(List.of(), Fixture.runs(outbox.drain()));
-        runner.finished(now, status.job(), result(status));
-        pass(TargetState.UNWANTED, Duration.ZERO);
+        runner.setTarget(TargetState.UNWANTED);
+        runner.evaluate(now);
+        assertEquals(List.of(), Fixture.scriptRuns(outbox.drain()));
+        runner.onJobFinished(now, status.job(), result(status));
+        advance(TargetState.UNWANTED, Duration.ZERO);
         assertEquals(GroupState.STOPPED, runner.state());
     }
 
     @Test
-    void aGroupsMonitorAsksAllOfItFromLeftToRight() {
+    void groupMonitorChecksAllResourcesFromLeftToRight() {
         Monitor all = new Monitor(GROUP, Optional.empty(), seconds(5), seconds(3), 2, 1, 1);
         runner.redefine(RESOURCES, Fixture.LIMITS, List.of(all));
         start();
-        pass(TargetState.WANTED, seconds(5));
+        advance(TargetState.WANTED, seconds(5));
         assertEquals(List.of("status ip", "status web", "status log"), calls);
     }
 
     @Test
-    void aMonitorThatAReloadTakesAwayCountsNoMore() {
-        theNodeIsUnfitWhenTheRestartsAreUsedUp();
+    void removingAMonitorByReloadClearsItsFailure() {
+        nodeIsUnhealthyWhenItsRestartsAreExhausted();
         runner.redefine(RESOURCES, Fixture.LIMITS, List.of());
         calls.clear();
-        pass(TargetState.WANTED, seconds(100));
+        advance(TargetState.WANTED, seconds(100));
         assertEquals(List.of(), calls);
-        assertEquals(Optional.empty(), runner.services().unhealthy());
+        assertEquals(Optional.empty(), runner.monitors().unhealthyReason());
     }
 
     @Test
@@ -294,12 +294,14 @@ class ResourceMonitorsTest {
         start();
         running.remove("web");
 
-        pass(TargetState.WANTED, seconds(10));
+        advance(TargetState.WANTED, seconds(10));
 
         assertTrue(calls.contains("start web"), calls.toString());
     }
 
-    /** Checked every 5 s; two failures restart it, once. */
+    /**
+     * Monitors the web server every 5 s. Two failures cause a restart, and one restart is allowed.
+     */
     private void monitorWithGrace(int graceSeconds) {
         Monitor web =
                 new Monitor(
@@ -322,16 +324,16 @@ class ResourceMonitorsTest {
     void failuresCountOnlyAfterTheGracePeriod() {
         monitorWithGrace(60);
         start();
-        hangs = true;
+        statusHangs = true;
 
-        pass(TargetState.WANTED, seconds(59));
-        var view = runner.services().views(now).getFirst();
+        advance(TargetState.WANTED, seconds(59));
+        var view = runner.monitors().views(now).getFirst();
         assertEquals(Optional.empty(), view.good());
-        assertTrue(view.words().startsWith("in its start grace period: "), view.words());
-        pass(TargetState.WANTED, seconds(5));
+        assertTrue(view.detail().startsWith("in its start grace period: "), view.detail());
+        advance(TargetState.WANTED, seconds(5));
         assertEquals(0, restarts());
 
-        pass(TargetState.WANTED, seconds(1));
+        advance(TargetState.WANTED, seconds(1));
         assertEquals(1, restarts());
     }
 
@@ -339,10 +341,10 @@ class ResourceMonitorsTest {
     void theFirstSuccessfulCheckEndsTheGracePeriod() {
         monitorWithGrace(600);
         start();
-        pass(TargetState.WANTED, seconds(5));
+        advance(TargetState.WANTED, seconds(5));
 
         running.remove("web");
-        pass(TargetState.WANTED, seconds(10));
+        advance(TargetState.WANTED, seconds(10));
 
         assertEquals(1, restarts());
     }
@@ -351,12 +353,12 @@ class ResourceMonitorsTest {
     void anUnknownStatusDoesNotEndTheGracePeriod() {
         monitorWithGrace(600);
         start();
-        unknown = true;
-        pass(TargetState.WANTED, seconds(5));
+        statusUnknown = true;
+        advance(TargetState.WANTED, seconds(5));
 
-        unknown = false;
-        hangs = true;
-        pass(TargetState.WANTED, seconds(60));
+        statusUnknown = false;
+        statusHangs = true;
+        advance(TargetState.WANTED, seconds(60));
 
         assertEquals(0, restarts());
     }
@@ -368,7 +370,7 @@ class ResourceMonitorsTest {
         start();
 
         running.remove("web");
-        pass(TargetState.WANTED, seconds(10));
+        advance(TargetState.WANTED, seconds(10));
 
         assertEquals(1, restarts());
     }
@@ -377,14 +379,14 @@ class ResourceMonitorsTest {
     void aReloadChangesARunningGracePeriodWithoutRestartingIt() {
         monitorWithGrace(30);
         start();
-        hangs = true;
-        pass(TargetState.WANTED, seconds(20));
+        statusHangs = true;
+        advance(TargetState.WANTED, seconds(20));
 
         monitorWithGrace(60);
 
-        pass(TargetState.WANTED, seconds(44));
+        advance(TargetState.WANTED, seconds(44));
         assertEquals(0, restarts());
-        pass(TargetState.WANTED, seconds(1));
+        advance(TargetState.WANTED, seconds(1));
         assertEquals(1, restarts());
     }
 
@@ -392,17 +394,17 @@ class ResourceMonitorsTest {
     void aRestartHasItsOwnGracePeriodAndIsNotForgottenDuringIt() {
         monitorWithGrace(600);
         start();
-        pass(TargetState.WANTED, seconds(5));
-        hangs = true;
-        pass(TargetState.WANTED, MonitoredService.FAILURE_EXPIRY.plusSeconds(60));
-        assertEquals(Optional.empty(), runner.services().unhealthy());
-        hangs = false;
-        pass(TargetState.WANTED, seconds(5));
+        advance(TargetState.WANTED, seconds(5));
+        statusHangs = true;
+        advance(TargetState.WANTED, MonitoredService.FAILURE_EXPIRY.plusSeconds(60));
+        assertEquals(Optional.empty(), runner.monitors().unhealthyReason());
+        statusHangs = false;
+        advance(TargetState.WANTED, seconds(5));
 
         running.remove("web");
-        pass(TargetState.WANTED, seconds(10));
+        advance(TargetState.WANTED, seconds(10));
 
         assertEquals(1, restarts());
-        assertTrue(runner.services().unhealthy().isPresent());
+        assertTrue(runner.monitors().unhealthyReason().isPresent());
     }
 }

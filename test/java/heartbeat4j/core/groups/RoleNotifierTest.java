@@ -31,90 +31,90 @@ class RoleNotifierTest {
             new ResourceTable(
                     policy,
                     List.of(),
-                    new ConfigConsistency(policy, List.of(), Fixture.OURS),
+                    new ConfigConsistency(policy, List.of(), Fixture.OUR_GENERATION),
                     outbox);
-    private final List<String> told = new ArrayList<>();
-    private Optional<String> unfit = Optional.empty();
+    private final List<String> notifications = new ArrayList<>();
+    private Optional<String> unhealthyReason = Optional.empty();
     private boolean startsFail;
-    private final RoleNotifier roles =
-            new RoleNotifier(policy, resources, () -> _ -> unfit, outbox);
+    private final RoleNotifier notifier =
+            new RoleNotifier(policy, resources, () -> _ -> unhealthyReason, outbox);
 
-    /** Works off that wish for the group "ip", and tells what is to be told after each script. */
-    private void work(TargetState wish) {
-        resources.wantEach(group -> group.equals(WEB) ? wish : TargetState.UNWANTED);
-        resources.settle(START);
-        settle(false);
+    /** Drives the group "ip" to the target state, and updates the roles after each script. */
+    private void driveTo(TargetState target) {
+        resources.setTargets(group -> group.equals(WEB) ? target : TargetState.UNWANTED);
+        resources.evaluate(START);
+        updateRoles(false);
     }
 
-    private void settle(boolean ends) {
-        roles.settle(ends);
+    private void updateRoles(boolean exiting) {
+        notifier.notifyChanges(exiting);
         for (Action action : outbox.drain()) {
             if (action instanceof Action.RunScript run) {
                 boolean fails = startsFail && run.verb() == Verb.START;
-                resources.finished(
+                resources.onJobFinished(
                         START, run.job(), new ScriptResult(fails ? 1 : 0, false, "", ""));
-                resources.settle(START);
-                settle(ends);
+                resources.evaluate(START);
+                updateRoles(exiting);
             } else if (action instanceof Action.NotifyRole role && role.group().equals(WEB)) {
-                told.add(role.before().map(Role::name).orElse("?") + " " + role.role());
+                notifications.add(role.before().map(Role::name).orElse("?") + " " + role.role());
             }
         }
     }
 
     @Test
-    void eachChangeIsToldOnceAndTheFirstWordToo() {
-        work(TargetState.UNWANTED);
-        work(TargetState.UNWANTED);
-        assertEquals(List.of("? BACKUP"), told);
+    void initialRoleAndEachChangeAreNotifiedOnce() {
+        driveTo(TargetState.UNWANTED);
+        driveTo(TargetState.UNWANTED);
+        assertEquals(List.of("? BACKUP"), notifications);
 
-        work(TargetState.WANTED);
-        work(TargetState.WANTED);
-        work(TargetState.UNWANTED);
-        assertEquals(List.of("? BACKUP", "BACKUP MASTER", "MASTER BACKUP"), told);
+        driveTo(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
+        driveTo(TargetState.UNWANTED);
+        assertEquals(List.of("? BACKUP", "BACKUP MASTER", "MASTER BACKUP"), notifications);
     }
 
     @Test
     void aGroupThatDoesNotStartIsAFault() {
         startsFail = true;
-        work(TargetState.UNWANTED);
-        work(TargetState.WANTED);
-        assertEquals(List.of("? BACKUP", "BACKUP FAULT"), told);
+        driveTo(TargetState.UNWANTED);
+        driveTo(TargetState.WANTED);
+        assertEquals(List.of("? BACKUP", "BACKUP FAULT"), notifications);
     }
 
     @Test
-    void anUnfitNodeIsAFaultUntilItIsFitAgain() {
-        work(TargetState.UNWANTED);
-        unfit = Optional.of("chk_nginx is bad");
-        settle(false);
-        unfit = Optional.empty();
-        settle(false);
-        assertEquals(List.of("? BACKUP", "BACKUP FAULT", "FAULT BACKUP"), told);
+    void unhealthyNodeIsInFaultUntilItRecovers() {
+        driveTo(TargetState.UNWANTED);
+        unhealthyReason = Optional.of("chk_nginx is bad");
+        updateRoles(false);
+        unhealthyReason = Optional.empty();
+        updateRoles(false);
+        assertEquals(List.of("? BACKUP", "BACKUP FAULT", "FAULT BACKUP"), notifications);
     }
 
     @Test
-    void anUnfitNodeThatRunsItAllTheSameIsItsMaster() {
-        unfit = Optional.of("chk_nginx is bad");
-        work(TargetState.UNWANTED);
-        work(TargetState.WANTED);
-        assertEquals(List.of("? FAULT", "FAULT MASTER"), told);
+    void unhealthyNodeThatRunsTheGroupIsMaster() {
+        unhealthyReason = Optional.of("chk_nginx is bad");
+        driveTo(TargetState.UNWANTED);
+        driveTo(TargetState.WANTED);
+        assertEquals(List.of("? FAULT", "FAULT MASTER"), notifications);
     }
 
     @Test
-    void theDaemonsEndIsToldWhenNothingRunsAnyMore() {
-        work(TargetState.WANTED);
-        settle(true);
-        assertEquals("? MASTER", told.getLast());
+    void stopIsNotifiedOnlyAfterTheGroupHasStopped() {
+        driveTo(TargetState.WANTED);
+        updateRoles(true);
+        assertEquals("? MASTER", notifications.getLast());
 
-        work(TargetState.UNWANTED);
-        settle(true);
-        assertEquals("BACKUP STOP", told.getLast());
+        driveTo(TargetState.UNWANTED);
+        updateRoles(true);
+        assertEquals("BACKUP STOP", notifications.getLast());
     }
 
     @Test
-    void theEndIsToldBeforeTheProcessEnds() {
-        work(TargetState.UNWANTED);
+    void stopIsNotifiedBeforeTheProcessExits() {
+        driveTo(TargetState.UNWANTED);
         outbox.add(new Action.Exit("an operator asked for it"));
-        roles.settle(true);
+        notifier.notifyChanges(true);
 
         List<Action> actions = outbox.drain();
         assertEquals(Action.Exit.class, actions.getLast().getClass());
@@ -123,25 +123,26 @@ class RoleNotifierTest {
 
     @Test
     void aGroupThatHaresourcesNoLongerNamesIsStopped() {
-        work(TargetState.WANTED);
+        driveTo(TargetState.WANTED);
         resources.setPolicy(policy.withoutGroups());
-        roles.setPolicy(policy.withoutGroups());
-        work(TargetState.WANTED);
-        assertEquals("MASTER STOP", told.getLast());
+        notifier.setPolicy(policy.withoutGroups());
+        driveTo(TargetState.WANTED);
+        assertEquals("MASTER STOP", notifications.getLast());
     }
 
     @Test
-    void aNodeThatCannotHaveAGroupSaysNothingOfIt() {
+    void ineligibleNodeSendsNoNotification() {
         NodeName carol = NodeName.of("carol");
-        Policy three = three(carol);
-        RoleNotifier ofCarol = new RoleNotifier(three, resources, () -> _ -> unfit, outbox);
-        work(TargetState.UNWANTED);
+        Policy three = threeNodePolicy(carol);
+        RoleNotifier carolsNotifier =
+                new RoleNotifier(three, resources, () -> _ -> unhealthyReason, outbox);
+        driveTo(TargetState.UNWANTED);
 
-        ofCarol.settle(false);
+        carolsNotifier.notifyChanges(false);
         assertEquals(List.of(), outbox.drain());
     }
 
-    private Policy three(NodeName self) {
+    private Policy threeNodePolicy(NodeName self) {
         Group pinned =
                 new Group(WEB, List.of(ALICE, Fixture.BOB), policy.groups().getFirst().resources());
         return new Policy(

@@ -3,9 +3,9 @@ package heartbeat4j.core.heartbeat3;
 import static heartbeat4j.core.Fixture.ALICE;
 import static heartbeat4j.core.Fixture.BOB;
 import static heartbeat4j.core.Fixture.ETH0;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.THEIRS;
+import static heartbeat4j.core.Fixture.THEIR_GENERATION;
 import static heartbeat4j.core.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,7 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What ipfail's words make this node do, beside a node of Heartbeat 3.0.6. */
+/** Tests how the node reacts to the ipfail messages of a Heartbeat 3.0.6 peer. */
 class IpfailTest {
     private static final NodeName ROUTER = NodeName.of("router");
     private static final PingNodes PINGS =
@@ -44,30 +44,36 @@ class IpfailTest {
                     List.of(new PingNodes.PingNode(ROUTER, PingNodes.HOST, 2)), seconds(3), true);
 
     private final Node node =
-            new Node(START, policy(), Fixture.OUR_UUID, OURS, List.of(), PreviousGeneration.NONE);
+            new Node(
+                    START,
+                    policy(),
+                    Fixture.OUR_UUID,
+                    OUR_GENERATION,
+                    List.of(),
+                    PreviousGeneration.NONE);
     private final List<Action> actions = new ArrayList<>();
     private Moment now = START;
-    private long bobsNumber;
+    private long bobSequence;
     private boolean routerAnswers = true;
     private Duration sinceBeat = Duration.ZERO;
 
     private static Policy policy() {
-        Policy usual = Fixture.policy(Failback.OFF);
+        Policy defaults = Fixture.policy(Failback.OFF);
         return new Policy(
-                usual.self(),
-                usual.nodes(),
-                usual.links(),
-                usual.groups(),
-                usual.timing(),
-                usual.failback(),
-                usual.limits(),
-                usual.hopfudge(),
+                defaults.self(),
+                defaults.nodes(),
+                defaults.links(),
+                defaults.groups(),
+                defaults.timing(),
+                defaults.failback(),
+                defaults.limits(),
+                defaults.hopfudge(),
                 PINGS,
-                usual.quorum(),
-                usual.fencing(),
-                usual.lease(),
-                usual.flaps(),
-                usual.tiebreaker(),
+                defaults.quorum(),
+                defaults.fencing(),
+                defaults.lease(),
+                defaults.flaps(),
+                defaults.tiebreaker(),
                 HealthRules.NONE,
                 false,
                 GroupMoves.TOGETHER);
@@ -77,7 +83,7 @@ class IpfailTest {
         for (Action action : node.step(now, event)) {
             actions.add(action);
             if (action instanceof Action.RunScript job) {
-                step(Fixture.ended(job));
+                step(Fixture.scriptSucceeded(job));
             }
             if (action instanceof Action.Ping && routerAnswers) {
                 step(new Event.PingReplied(ROUTER, List.of()));
@@ -85,156 +91,161 @@ class IpfailTest {
         }
     }
 
-    private void bobSays(Body body, List<Message.Text> extra) {
+    private void receiveFromBob(Body body, List<Message.Text> extra) {
         Optional<NodeName> to = Optional.of(ALICE);
-        Message.Header header = Fixture.header(BOB, THEIRS, ++bobsNumber, to);
+        Message.Header header = Fixture.header(BOB, THEIR_GENERATION, ++bobSequence, to);
         step(new Event.MessageArrived(new Message(header, body, extra), ETH0));
     }
 
-    private void bobSays(IpfailMessage word) {
-        bobSays(word.body(), word.texts());
+    private void receiveFromBob(IpfailMessage ipfailMessage) {
+        receiveFromBob(ipfailMessage.body(), ipfailMessage.fields());
     }
 
-    /** Time in small steps, in which bob's heartbeat comes once a second. */
-    private void run(Duration length) {
+    /** Advances time in steps of 100 ms, with one heartbeat from bob each second. */
+    private void advance(Duration length) {
         for (long i = 0; i < length.toMillis() / 100; i++) {
             now = now.plus(Duration.ofMillis(100));
             sinceBeat = sinceBeat.plusMillis(100);
             if (sinceBeat.compareTo(seconds(1)) >= 0) {
                 sinceBeat = Duration.ZERO;
-                bobSays(Fixture.status(Peer.ACTIVE), List.of());
+                receiveFromBob(Fixture.status(Peer.ACTIVE), List.of());
             }
-            if (now.reached(node.wakeAt())) {
+            if (now.hasReached(node.wakeAt())) {
                 step(new Event.TimePassed());
             }
         }
     }
 
     /** Both are stable and hold their own groups, and the router answers. */
-    private void bothWork() {
+    private void startBothNodes() {
         step(new Event.TimePassed());
-        bobSays(Fixture.status(Peer.ACTIVE), List.of());
-        run(seconds(1));
-        bobSays(
+        receiveFromBob(Fixture.status(Peer.ACTIVE), List.of());
+        advance(seconds(1));
+        receiveFromBob(
                 new Body.ResourceReport(
                         Holdings.LOCAL, true, Optional.of(true), "", Optional.empty()),
                 List.of());
-        run(seconds(1));
+        advance(seconds(1));
         assertEquals(Holdings.LOCAL, node.status(now).holdings());
         actions.clear();
     }
 
-    private List<String> sent() {
+    private List<String> sentMessages() {
         return actions.stream()
                 .filter(Action.Send.class::isInstance)
                 .map(action -> ((Action.Send) action).message())
-                .flatMap(message -> word(message).stream())
+                .flatMap(message -> describe(message).stream())
                 .toList();
     }
 
-    private static Optional<String> word(Message message) {
+    private static Optional<String> describe(Message message) {
         return switch (message.body()) {
             case Body.Custom _ -> IpfailMessage.of(message).map(IpfailMessage::toString);
-            case Body.AskResources words -> Optional.of(words.toString());
+            case Body.AskResources request -> Optional.of(request.toString());
             default -> Optional.empty();
         };
     }
 
     @Test
-    void nodeThatReachesFewerGivesEverythingUpAfterADelay() {
-        bothWork();
+    void nodeWithFewerPingNodesGoesStandbyAfterADelay() {
+        startBothNodes();
         routerAnswers = false;
-        run(seconds(4));
-        assertEquals(List.of("PingCount[answering=0]"), sent());
+        advance(seconds(4));
+        assertEquals(List.of("PingCount[answering=0]"), sentMessages());
 
-        bobSays(new IpfailMessage.YouAreDead());
-        run(seconds(2));
-        assertEquals(1, sent().size(), "a C node may be about to say that it lost it too");
-        run(seconds(2));
+        receiveFromBob(new IpfailMessage.YouAreDead());
+        advance(seconds(2));
+        assertEquals(1, sentMessages().size(), "a C node may be about to say that it lost it too");
+        advance(seconds(2));
 
-        assertTrue(sent().contains("AskResources[scope=ALL, step=ME]"), () -> "" + sent());
+        assertTrue(
+                sentMessages().contains("AskResources[scope=ALL, step=ME]"),
+                () -> "" + sentMessages());
     }
 
     @Test
-    void nothingIsGivenUpWhenTheOtherLosesItToo() {
-        bothWork();
+    void standbyIsAbortedWhenThePeerAlsoLosesThePingNode() {
+        startBothNodes();
         routerAnswers = false;
-        run(seconds(4));
-        bobSays(new IpfailMessage.YouAreDead());
-        run(seconds(1));
+        advance(seconds(4));
+        receiveFromBob(new IpfailMessage.YouAreDead());
+        advance(seconds(1));
 
-        bobSays(new IpfailMessage.PingCount(0));
-        run(seconds(8));
+        receiveFromBob(new IpfailMessage.PingCount(0));
+        advance(seconds(8));
 
-        assertEquals(List.of("PingCount[answering=0]", "AbortGiveUp[]"), sent());
+        assertEquals(List.of("PingCount[answering=0]", "AbortGiveUp[]"), sentMessages());
     }
 
     @Test
-    void nodeThatReachesMoreSaysSo() {
-        bothWork();
+    void nodeWithMorePingNodesSendsYouAreDead() {
+        startBothNodes();
 
-        bobSays(new IpfailMessage.PingCount(0));
-        run(seconds(8));
+        receiveFromBob(new IpfailMessage.PingCount(0));
+        advance(seconds(8));
 
-        assertEquals(List.of("YouAreDead[]"), sent());
+        assertEquals(List.of("YouAreDead[]"), sentMessages());
     }
 
     @Test
-    void wordThatWasOvertakenIsIgnored() {
-        bothWork();
-        bobSays(new IpfailMessage.PingCount(1));
+    void outOfOrderMessageIsIgnored() {
+        startBothNodes();
+        receiveFromBob(new IpfailMessage.PingCount(1));
         actions.clear();
 
-        Message.Header older = Fixture.header(BOB, THEIRS, bobsNumber - 1, Optional.of(ALICE));
-        IpfailMessage word = new IpfailMessage.PingCount(7);
-        step(new Event.MessageArrived(new Message(older, word.body(), word.texts()), ETH0));
-        run(seconds(8));
+        Message.Header older =
+                Fixture.header(BOB, THEIR_GENERATION, bobSequence - 1, Optional.of(ALICE));
+        IpfailMessage ipfailMessage = new IpfailMessage.PingCount(7);
+        step(
+                new Event.MessageArrived(
+                        new Message(older, ipfailMessage.body(), ipfailMessage.fields()), ETH0));
+        advance(seconds(8));
 
-        assertEquals(List.of(), sent());
+        assertEquals(List.of(), sentMessages());
     }
 
     @Test
-    void verdictThatContradictsTheTwoCountsIsAskedForAgain() {
-        bothWork();
-        bobSays(new IpfailMessage.PingCount(1));
+    void youAreDeadWithEqualCountsRepeatsThePingCount() {
+        startBothNodes();
+        receiveFromBob(new IpfailMessage.PingCount(1));
         actions.clear();
 
-        bobSays(new IpfailMessage.YouAreDead());
-        run(seconds(8));
+        receiveFromBob(new IpfailMessage.YouAreDead());
+        advance(seconds(8));
 
-        assertEquals(List.of("PingCount[answering=1]"), sent());
+        assertEquals(List.of("PingCount[answering=1]"), sentMessages());
     }
 
     @Test
-    void programThatStartsOnTheOtherNodeIsToldOurCount() {
-        bothWork();
+    void pingCountIsSentWhenThePeersIpfailJoins() {
+        startBothNodes();
 
-        bobSays(new IpfailMessage.Joined());
+        receiveFromBob(new IpfailMessage.Joined());
 
-        assertEquals(List.of("PingCount[answering=1]"), sent());
+        assertEquals(List.of("PingCount[answering=1]"), sentMessages());
     }
 
     @Test
-    void ordersOfAnOperatorGoBeforeAnOlderVerdict() {
-        bothWork();
+    void operatorCommandOverridesAnEarlierYouAreDead() {
+        startBothNodes();
         routerAnswers = false;
-        run(seconds(4));
-        bobSays(new IpfailMessage.YouAreDead());
+        advance(seconds(4));
+        receiveFromBob(new IpfailMessage.YouAreDead());
 
         step(
                 new Event.CommandReceived(
                         new RequestId(1), new Event.OperatorCommand.Takeover(Holdings.ALL.word())));
-        run(seconds(8));
+        advance(seconds(8));
 
-        assertEquals(List.of("PingCount[answering=0]"), sent());
+        assertEquals(List.of("PingCount[answering=0]"), sentMessages());
     }
 
     @Test
-    void deathOfAPingNodeIsToldToItsHandlerAndMovesNothingByItself() {
-        bothWork();
+    void pingNodeDeathRunsTheStatusHookAndMovesNothing() {
+        startBothNodes();
         routerAnswers = false;
 
-        run(seconds(12));
+        advance(seconds(12));
 
         Action.RunHandler handler =
                 actions.stream()
@@ -249,8 +260,8 @@ class IpfailTest {
     }
 
     @Test
-    void wordsOfOtherProgramsAreNotIpfails() {
-        Message.Header header = Fixture.header(BOB, THEIRS, 1, Optional.of(ALICE));
+    void messagesForOtherClientsAreNotIpfailMessages() {
+        Message.Header header = Fixture.header(BOB, THEIR_GENERATION, 1, Optional.of(ALICE));
         List<Message.Text> texts =
                 List.of(new Message.Text("to_id", "dopd"), new Message.Text("num_ping", "3"));
 

@@ -1,7 +1,7 @@
 package heartbeat4j.core.heartbeat3;
 
 import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.OUR_UUID;
 import static heartbeat4j.core.Fixture.START;
 import static heartbeat4j.core.Fixture.after;
@@ -26,154 +26,155 @@ import org.junit.jupiter.api.Test;
 import java.util.Optional;
 
 class LegacyPeerStateTest {
-    private final Transmitter we =
-            new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OURS, new Outbox());
+    private final Transmitter transmitter =
+            new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OUR_GENERATION, new Outbox());
     private final LegacyPeerState bob =
             new LegacyPeerState(new Peer(BOB, START, seconds(5), new Jitter(1)));
 
-    private void claims(long sequence, Holdings holdings, boolean stable) {
-        bob.claimed(START, sequence, new Body.Claim(holdings, stable, OURS, 1), we);
+    private void receiveClaim(long sequence, Holdings holdings, boolean stable) {
+        bob.onClaim(
+                START, sequence, new Body.Claim(holdings, stable, OUR_GENERATION, 1), transmitter);
     }
 
-    private void claimsToAFormerLife(long sequence, Holdings holdings) {
-        Generation former = new Generation(OURS.number() - 1);
-        bob.claimed(START, sequence, new Body.Claim(holdings, true, former, 1), we);
+    private void receiveClaimForPreviousGeneration(long sequence, Holdings holdings) {
+        Generation former = new Generation(OUR_GENERATION.number() - 1);
+        bob.onClaim(START, sequence, new Body.Claim(holdings, true, former, 1), transmitter);
     }
 
-    private void reports(long sequence, Holdings holdings, boolean full, String info) {
+    private void receiveReport(long sequence, Holdings holdings, boolean full, String info) {
         Optional<Boolean> stable = full ? Optional.of(info.isEmpty()) : Optional.empty();
-        bob.reported(
+        bob.onResourceReport(
                 sequence, new Body.ResourceReport(holdings, full, stable, info, Optional.empty()));
     }
 
     @Test
-    void aClaimIsNewsOnlyToTheLifeItWasMadeTo() {
-        claimsToAFormerLife(1, Holdings.LOCAL);
-        assertFalse(bob.informed());
-        claims(2, Holdings.LOCAL, true);
-        assertTrue(bob.informed());
+    void claimCountsOnlyForTheGenerationItAcknowledges() {
+        receiveClaimForPreviousGeneration(1, Holdings.LOCAL);
+        assertFalse(bob.hasValidReport());
+        receiveClaim(2, Holdings.LOCAL, true);
+        assertTrue(bob.hasValidReport());
         assertEquals(Holdings.LOCAL, bob.holdings());
     }
 
-    /** It may have declared us dead before it was active, and take over right now. */
+    /** The peer may have declared us dead before it became active, and may be taking over now. */
     @Test
-    void aCNodeThatStartsHasNotToldYetWhatItHolds() {
+    void holdingsOfAStartingHeartbeat3PeerAreUnknown() {
         bob.markHeartbeat3();
-        bob.starting(7);
-        assertFalse(bob.informed());
-        assertTrue(bob.negotiates());
+        bob.onStarting(7);
+        assertFalse(bob.hasValidReport());
+        assertTrue(bob.hasNegotiated());
     }
 
-    /** One of ours may not have asked its scripts yet, and then nothing is known. */
+    /** A heartbeat4j peer that is starting may not have probed its resources yet. */
     @Test
-    void oneOfOursThatStartsTellsByItselfWhatItHolds() {
-        bob.starting(7);
-        assertFalse(bob.informed());
+    void holdingsOfAStartingHeartbeat4jPeerAreUnknown() {
+        bob.onStarting(7);
+        assertFalse(bob.hasValidReport());
     }
 
     @Test
-    void aHostThatChangesToTheCProgramIsBelievedAsACNode() {
-        claims(5, Holdings.LOCAL, true);
-        bob.forget();
+    void peerThatSwitchesToHeartbeat3IsNoLongerExpectedToSendClaims() {
+        receiveClaim(5, Holdings.LOCAL, true);
+        bob.reset();
         bob.markHeartbeat3();
-        assertFalse(bob.claims());
+        assertFalse(bob.sendsClaims());
     }
 
     @Test
     void anOlderClaimChangesNothing() {
-        claims(5, Holdings.LOCAL, true);
-        claims(4, Holdings.ALL, false);
+        receiveClaim(5, Holdings.LOCAL, true);
+        receiveClaim(4, Holdings.ALL, false);
         assertEquals(Holdings.LOCAL, bob.holdings());
-        assertTrue(bob.ready());
+        assertTrue(bob.isReady());
     }
 
     @Test
-    void itHearsUsWhileOurHeartbeatThatItEchoesIsYoung() {
-        we.beat(START, Fixture.status("active"));
-        claims(1, Holdings.NONE, true);
+    void peerAcknowledgesUsWhileTheEchoedHeartbeatIsRecent() {
+        transmitter.sendHeartbeat(START, Fixture.status("active"));
+        receiveClaim(1, Holdings.NONE, true);
         assertTrue(bob.acknowledgesUs(after(seconds(4)), seconds(5)));
         assertFalse(bob.acknowledgesUs(after(seconds(5)), seconds(5)));
     }
 
     @Test
-    void whatADeafNodeHasTakenCountsAfterSomePatience() {
-        claimsToAFormerLife(1, Holdings.ALL);
+    void claimOfAPeerThatDoesNotAcknowledgeUsCountsAfterATimeout() {
+        receiveClaimForPreviousGeneration(1, Holdings.ALL);
         assertEquals(Holdings.NONE, bob.takenWithoutContact(after(seconds(2)), seconds(3)));
         assertEquals(Holdings.ALL, bob.takenWithoutContact(after(seconds(3)), seconds(3)));
-        claims(2, Holdings.ALL, true);
+        receiveClaim(2, Holdings.ALL, true);
         assertEquals(Holdings.NONE, bob.takenWithoutContact(after(seconds(9)), seconds(3)));
     }
 
     @Test
-    void aStepSaidToAFormerLifeIsNotListenedTo() {
-        claims(7, Holdings.LOCAL, true);
+    void stepSentToAPreviousGenerationIsIgnored() {
+        receiveClaim(7, Holdings.LOCAL, true);
         assertFalse(bob.acceptsStep(6));
         assertTrue(bob.acceptsStep(8));
     }
 
     @Test
-    void aStepOlderThanTheLastOneIsNotListenedTo() {
-        claims(7, Holdings.LOCAL, true);
+    void stepOlderThanTheLastOneIsIgnored() {
+        receiveClaim(7, Holdings.LOCAL, true);
         assertTrue(bob.acceptsStep(20));
-        bob.followed(20);
+        bob.recordStep(20);
         assertFalse(bob.acceptsStep(9));
     }
 
     @Test
-    void itWasReadyWhenItAskedAlthoughItsFluxWasToldFirst() {
-        claims(7, Holdings.LOCAL, true);
-        claims(9, Holdings.LOCAL, false);
+    void requestCountsAlthoughALaterUnstableClaimArrivedFirst() {
+        receiveClaim(7, Holdings.LOCAL, true);
+        receiveClaim(9, Holdings.LOCAL, false);
         assertTrue(bob.wasReadyAt(8), "the request of that flux");
         assertFalse(bob.wasReadyAt(10));
     }
 
     @Test
     void aRequestThatWasGivenUpMeanwhileDoesNotCount() {
-        claims(9, Holdings.LOCAL, true);
+        receiveClaim(9, Holdings.LOCAL, true);
         assertFalse(bob.wasReadyAt(8));
     }
 
     @Test
-    void oneThatLeftHoldsNothingWhateverComesLate() {
-        claims(1, Holdings.ALL, true);
-        bob.leave();
-        claims(2, Holdings.ALL, true);
+    void lateClaimOfAPeerThatHasLeftIsIgnored() {
+        receiveClaim(1, Holdings.ALL, true);
+        bob.markGone();
+        receiveClaim(2, Holdings.ALL, true);
         assertEquals(Holdings.NONE, bob.holdings());
-        assertTrue(bob.absent());
+        assertTrue(bob.isAbsent());
     }
 
     @Test
     void aNodeOfHeartbeat3HoldsWhatItIsAboutToRelease() {
-        reports(1, Holdings.ALL, true, "");
-        reports(2, Holdings.NONE, true, "shutdown");
+        receiveReport(1, Holdings.ALL, true, "");
+        receiveReport(2, Holdings.NONE, true, "shutdown");
         assertEquals(Holdings.ALL, bob.holdings());
-        assertFalse(bob.stable());
+        assertFalse(bob.isStable());
     }
 
     @Test
     void aPartialReportOfHeartbeat3AddsAndNoneClears() {
-        reports(1, Holdings.LOCAL, true, "");
-        reports(2, Holdings.FOREIGN, false, "mach_down");
+        receiveReport(1, Holdings.LOCAL, true, "");
+        receiveReport(2, Holdings.FOREIGN, false, "mach_down");
         assertEquals(Holdings.ALL, bob.holdings());
-        assertTrue(bob.stable(), "it did not say otherwise");
-        reports(3, Holdings.NONE, false, "");
+        assertTrue(bob.isStable(), "it did not say otherwise");
+        receiveReport(3, Holdings.NONE, false, "");
         assertEquals(Holdings.NONE, bob.holdings());
     }
 
     @Test
-    void aNodeOfHeartbeat3IsTrustedToHearUs() {
-        reports(1, Holdings.LOCAL, true, "");
+    void heartbeat3PeerIsAssumedToReceiveOurHeartbeats() {
+        receiveReport(1, Holdings.LOCAL, true, "");
         assertTrue(bob.acknowledgesUs(after(seconds(900)), seconds(5)));
         assertTrue(bob.acceptsStep(1));
     }
 
     @Test
-    void aNewLifeOfItsVoidsWhatItSaid() {
-        claims(7, Holdings.ALL, true);
-        bob.forget();
-        assertFalse(bob.informed());
+    void peerRestartDiscardsItsEarlierClaims() {
+        receiveClaim(7, Holdings.ALL, true);
+        bob.reset();
+        assertFalse(bob.hasValidReport());
         assertEquals(Holdings.NONE, bob.holdings());
-        claims(1, Holdings.LOCAL, true);
-        assertTrue(bob.ready());
+        receiveClaim(1, Holdings.LOCAL, true);
+        assertTrue(bob.isReady());
     }
 }

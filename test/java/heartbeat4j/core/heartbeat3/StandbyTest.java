@@ -2,7 +2,7 @@ package heartbeat4j.core.heartbeat3;
 
 import static heartbeat4j.core.Fixture.ALICE;
 import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.OUR_UUID;
 import static heartbeat4j.core.Fixture.START;
 import static heartbeat4j.core.Fixture.after;
@@ -32,36 +32,36 @@ import java.util.List;
 import java.util.Optional;
 
 class StandbyTest {
-    /** Keeps count of the groups; what scripts would do happens when the test says so. */
-    private static final class Groups implements Standby.OwnershipOps {
-        private Holdings mine = Holdings.LOCAL;
+    /** Tracks the held resource sets. The test decides when the scripts finish or fail. */
+    private static final class FakeOwnershipOps implements Standby.OwnershipOps {
+        private Holdings held = Holdings.LOCAL;
         private boolean scriptsDone;
         private boolean stuck;
 
         @Override
-        public Holdings release(Holdings ofMine) {
-            Holdings given = mine.minus(mine.minus(ofMine));
-            mine = mine.minus(ofMine);
+        public Holdings release(Holdings scope) {
+            Holdings given = held.minus(held.minus(scope));
+            held = held.minus(scope);
             return given;
         }
 
         @Override
-        public void take(Holdings asMine) {
-            mine = mine.plus(asMine);
+        public void take(Holdings scope) {
+            held = held.plus(scope);
         }
 
         @Override
-        public boolean released(Holdings ofMine) {
+        public boolean isReleased(Holdings scope) {
             return scriptsDone;
         }
 
         @Override
-        public boolean settled(Holdings ofMine) {
+        public boolean isSettled(Holdings scope) {
             return scriptsDone;
         }
 
         @Override
-        public boolean blocked(Holdings ofMine) {
+        public boolean isBlocked(Holdings scope) {
             return stuck;
         }
 
@@ -70,56 +70,62 @@ class StandbyTest {
     }
 
     private final Outbox outbox = new Outbox();
-    private final Groups groups = new Groups();
-    private boolean calledOff;
+    private final FakeOwnershipOps groups = new FakeOwnershipOps();
+    private boolean cancelled;
     private final Transmitter transmitter =
-            new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OURS, outbox);
+            new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OUR_GENERATION, outbox);
     private final Standby standby =
-            new Standby(groups, () -> calledOff = true, transmitter, outbox);
+            new Standby(groups, () -> cancelled = true, transmitter, outbox);
     private final LegacyPeerState bob =
             new LegacyPeerState(new Peer(BOB, START, seconds(5), new Jitter(1)));
     private long sequence = 10;
 
     @BeforeEach
-    void bobHoldsHisOwn() {
-        bobClaims(Holdings.LOCAL, true);
+    void receiveInitialClaim() {
+        receiveClaim(Holdings.LOCAL, true);
     }
 
-    private void bobClaims(Holdings holdings, boolean stable) {
-        bob.claimed(START, ++sequence, new Body.Claim(holdings, stable, OURS, 1), transmitter);
+    private void receiveClaim(Holdings holdings, boolean stable) {
+        bob.onClaim(
+                START,
+                ++sequence,
+                new Body.Claim(holdings, stable, OUR_GENERATION, 1),
+                transmitter);
     }
 
-    private List<Body> bobSays(Holdings scope, Step step, boolean mayAgree, boolean weYield) {
-        AskResources words = new AskResources(scope, step);
-        Message message = Fixture.fromBob(Fixture.THEIRS, ++sequence, words);
-        standby.receive(START, bob, message, words, mayAgree, weYield);
-        return Fixture.sent(outbox.drain());
+    private List<Body> receiveStep(Holdings scope, Step step, boolean mayAgree, boolean weYield) {
+        AskResources body = new AskResources(scope, step);
+        Message message = Fixture.fromBob(Fixture.THEIR_GENERATION, ++sequence, body);
+        standby.receive(START, bob, message, body, mayAgree, weYield);
+        return Fixture.sentBodies(outbox.drain());
     }
 
-    private List<Action> settle(Moment now) {
-        standby.settle(now, bob);
+    private List<Action> evaluate(Moment now) {
+        standby.advance(now, bob);
         return outbox.drain();
     }
 
-    private void weAsk() {
+    private void requestStandby() {
         standby.begin(START, Holdings.ALL, ALICE, "a test", Optional.empty());
         assertEquals(
-                List.of(new AskResources(Holdings.ALL, Step.ME)), Fixture.sent(outbox.drain()));
+                List.of(new AskResources(Holdings.ALL, Step.ME)),
+                Fixture.sentBodies(outbox.drain()));
     }
 
     @Test
-    void theReleaserStopsFirstAndSaysSoAfterwards() {
-        weAsk();
-        assertEquals(List.of(), bobSays(Holdings.ALL, Step.OTHER, true, false));
-        assertEquals(Holdings.NONE, groups.mine);
-        assertEquals(List.of(), settle(START));
+    void releaserSendsDoneOnlyAfterStopping() {
+        requestStandby();
+        assertEquals(List.of(), receiveStep(Holdings.ALL, Step.OTHER, true, false));
+        assertEquals(Holdings.NONE, groups.held);
+        assertEquals(List.of(), evaluate(START));
 
         groups.scriptsDone = true;
         assertEquals(
-                List.of(new AskResources(Holdings.ALL, Step.DONE)), Fixture.sent(settle(START)));
+                List.of(new AskResources(Holdings.ALL, Step.DONE)),
+                Fixture.sentBodies(evaluate(START)));
 
-        bobSays(Holdings.ALL, Step.DONE, true, false);
-        assertTrue(standby.idle());
+        receiveStep(Holdings.ALL, Step.DONE, true, false);
+        assertTrue(standby.isIdle());
         assertEquals(Holdings.ALL, bob.holdings());
     }
 
@@ -127,117 +133,118 @@ class StandbyTest {
     void theTakerBeginsOnlyWhenTheReleaserIsDone() {
         assertEquals(
                 List.of(new AskResources(Holdings.LOCAL, Step.OTHER)),
-                bobSays(Holdings.LOCAL, Step.ME, true, false));
-        assertEquals(Holdings.LOCAL, groups.mine);
+                receiveStep(Holdings.LOCAL, Step.ME, true, false));
+        assertEquals(Holdings.LOCAL, groups.held);
 
-        bobSays(Holdings.LOCAL, Step.DONE, true, false);
-        assertEquals(Holdings.ALL, groups.mine, "his local groups are our foreign ones");
+        receiveStep(Holdings.LOCAL, Step.DONE, true, false);
+        assertEquals(Holdings.ALL, groups.held, "his local groups are our foreign ones");
 
         groups.scriptsDone = true;
         assertEquals(
-                List.of(new AskResources(Holdings.LOCAL, Step.DONE)), Fixture.sent(settle(START)));
-        assertTrue(standby.idle());
+                List.of(new AskResources(Holdings.LOCAL, Step.DONE)),
+                Fixture.sentBodies(evaluate(START)));
+        assertTrue(standby.isIdle());
     }
 
     @Test
-    void aRequestInFluxIsRefused() {
+    void requestDuringATransitionIsRefused() {
         assertEquals(
                 List.of(new AskResources(Holdings.ALL, Step.NOT)),
-                bobSays(Holdings.ALL, Step.ME, false, false));
-        assertTrue(standby.idle());
+                receiveStep(Holdings.ALL, Step.ME, false, false));
+        assertTrue(standby.isIdle());
     }
 
     @Test
     void aRefusedRequestEndsAtOnce() {
-        weAsk();
-        bobSays(Holdings.ALL, Step.NOT, true, false);
-        assertTrue(standby.idle());
-        assertEquals(Holdings.LOCAL, groups.mine);
+        requestStandby();
+        receiveStep(Holdings.ALL, Step.NOT, true, false);
+        assertTrue(standby.isIdle());
+        assertEquals(Holdings.LOCAL, groups.held);
     }
 
     @Test
-    void whenBothAskTheOneThatYieldsTakes() {
-        weAsk();
+    void yieldingNodeAcceptsASimultaneousRequest() {
+        requestStandby();
         assertEquals(
                 List.of(new AskResources(Holdings.ALL, Step.OTHER)),
-                bobSays(Holdings.ALL, Step.ME, true, true));
+                receiveStep(Holdings.ALL, Step.ME, true, true));
     }
 
     @Test
-    void whenBothAskTheOneThatDoesNotYieldGoesOn() {
-        weAsk();
-        bobSays(Holdings.ALL, Step.ME, true, false);
+    void nonYieldingNodeKeepsItsOwnSimultaneousRequest() {
+        requestStandby();
+        receiveStep(Holdings.ALL, Step.ME, true, false);
         assertEquals("asked to release all", standby.describe());
     }
 
     @Test
     void aRequestWithoutAnAnswerEndsAfterTenSeconds() {
-        weAsk();
-        assertEquals(List.of(), settle(after(seconds(9))));
-        List<Action> actions = settle(after(seconds(10)));
+        requestStandby();
+        assertEquals(List.of(), evaluate(after(seconds(9))));
+        List<Action> actions = evaluate(after(seconds(10)));
         assertEquals(
                 List.of("No reply to standby request.  Standby request cancelled."),
-                Fixture.lines(actions));
-        assertTrue(standby.idle());
-        assertEquals(Holdings.LOCAL, groups.mine);
+                Fixture.logLines(actions));
+        assertTrue(standby.isIdle());
+        assertEquals(Holdings.LOCAL, groups.held);
     }
 
     @Test
-    void aGroupThatDoesNotStopCallsTheHandOverOff() {
-        weAsk();
-        bobSays(Holdings.ALL, Step.OTHER, true, false);
+    void failedStopCancelsTheHandover() {
+        requestStandby();
+        receiveStep(Holdings.ALL, Step.OTHER, true, false);
         groups.stuck = true;
-        var _ = settle(START);
-        assertTrue(standby.idle());
-        assertEquals(Holdings.LOCAL, groups.mine, "no more than it held before");
-        assertTrue(calledOff);
+        var _ = evaluate(START);
+        assertTrue(standby.isIdle());
+        assertEquals(Holdings.LOCAL, groups.held, "no more than it held before");
+        assertTrue(cancelled);
     }
 
     @Test
-    void anAnswerToAnotherQuestionIsIgnored() {
-        weAsk();
-        bobSays(Holdings.FOREIGN, Step.OTHER, true, false);
+    void replyWithAnotherScopeIsIgnored() {
+        requestStandby();
+        receiveStep(Holdings.FOREIGN, Step.OTHER, true, false);
         assertEquals("asked to release all", standby.describe());
     }
 
     @Test
-    void aLostDoneIsMadeUpForByTheNextHeartbeat() {
-        weAsk();
-        bobSays(Holdings.ALL, Step.OTHER, true, false);
+    void nextHeartbeatCompensatesForALostDone() {
+        requestStandby();
+        receiveStep(Holdings.ALL, Step.OTHER, true, false);
         groups.scriptsDone = true;
-        var _ = settle(START);
+        var _ = evaluate(START);
 
-        bobClaims(Holdings.ALL, true);
-        List<Action> actions = settle(START);
+        receiveClaim(Holdings.ALL, true);
+        List<Action> actions = evaluate(START);
 
-        assertTrue(standby.idle());
+        assertTrue(standby.isIdle());
         assertEquals(
                 List.of("Other node completed standby takeover of all resources."),
-                Fixture.lines(actions));
+                Fixture.logLines(actions));
     }
 
     @Test
     void aTakerThatGaveUpEndsTheHandOver() {
-        weAsk();
-        bobSays(Holdings.ALL, Step.OTHER, true, false);
-        bobClaims(Holdings.LOCAL, true);
-        var _ = settle(START);
-        assertTrue(standby.idle());
+        requestStandby();
+        receiveStep(Holdings.ALL, Step.OTHER, true, false);
+        receiveClaim(Holdings.LOCAL, true);
+        var _ = evaluate(START);
+        assertTrue(standby.isIdle());
     }
 
     @Test
     void eachLaterStepEndsAfterAnHour() {
-        bobSays(Holdings.LOCAL, Step.ME, true, false);
+        receiveStep(Holdings.LOCAL, Step.ME, true, false);
         assertEquals(START.plus(Standby.STEP_LIMIT), standby.wakeAt());
-        var _ = settle(standby.wakeAt());
-        assertTrue(standby.idle());
+        var _ = evaluate(standby.wakeAt());
+        assertTrue(standby.isIdle());
     }
 
     @Test
-    void theDeathOfTheOtherEndsIt() {
-        weAsk();
+    void peerDeathCancelsTheHandover() {
+        requestStandby();
         standby.cancel("bob is dead");
-        assertTrue(standby.idle());
+        assertTrue(standby.isIdle());
         assertEquals(Moment.NEVER, standby.wakeAt());
     }
 }

@@ -24,65 +24,65 @@ class LocalHealthTest {
     private final LocalHealth health = new LocalHealth();
 
     @Test
-    void eachSignWidensByHalfTheLimitUpToThreeTimes() {
-        for (int sign = 1; sign <= 6; sign++) {
-            health.late(after(seconds(sign)), seconds(2));
-            int expected = Math.min(sign, 4);
+    void eachStallExtendsTimeoutsByHalfUpToThreefold() {
+        for (int stalls = 1; stalls <= 6; stalls++) {
+            health.recordStall(after(seconds(stalls)), seconds(2));
+            int expected = Math.min(stalls, 4);
             assertEquals(expected, health.score());
-            assertEquals(millis(1000L + 500L * expected), health.extended(seconds(1)));
+            assertEquals(millis(1000L + 500L * expected), health.extendTimeout(seconds(1)));
         }
     }
 
     @Test
-    void eachCleanStretchTakesOneStepBack() {
-        health.late(START, seconds(2));
-        health.late(START, seconds(2));
-        Moment first = START.plus(LocalHealth.clean(TIMING));
+    void eachPeriodWithoutStallsLowersTheScoreByOne() {
+        health.recordStall(START, seconds(2));
+        health.recordStall(START, seconds(2));
+        Moment first = START.plus(LocalHealth.recoveryPeriod(TIMING));
 
         assertEquals(first, health.wakeAt(TIMING));
-        health.settle(first, TIMING);
+        health.decay(first, TIMING);
         assertEquals(1, health.score());
-        health.settle(first.plus(LocalHealth.clean(TIMING)), TIMING);
+        health.decay(first.plus(LocalHealth.recoveryPeriod(TIMING)), TIMING);
         assertEquals(0, health.score());
         assertEquals(Moment.NEVER, health.wakeAt(TIMING));
     }
 
     @Test
-    void oneOfTwoLinksWithoutACarrierIsToldAndWidensNothing() {
-        health.carrier(ETH1, false, List.of(ETH0, ETH1));
+    void carrierLossOnOneOfTwoLinksIsReportedButExtendsNoTimeout() {
+        health.setCarrier(ETH1, false, List.of(ETH0, ETH1));
 
         assertEquals(1, health.score());
-        assertEquals(seconds(1), health.extended(seconds(1)));
+        assertEquals(seconds(1), health.extendTimeout(seconds(1)));
         assertEquals(
                 "local health is degraded (level 1 of 4): eth1 has no carrier",
                 health.describe(START, TIMING));
     }
 
     @Test
-    void noLinkWithACarrierCountsOnceAndOnlyWhileItLasts() {
-        health.carrier(ETH0, false, List.of(ETH0, ETH1));
-        health.carrier(ETH1, false, List.of(ETH0, ETH1));
+    void carrierLossOnAllLinksCountsOnceWhileItLasts() {
+        health.setCarrier(ETH0, false, List.of(ETH0, ETH1));
+        health.setCarrier(ETH1, false, List.of(ETH0, ETH1));
         assertEquals(1, health.score());
-        assertEquals(millis(1500), health.extended(seconds(1)));
+        assertEquals(millis(1500), health.extendTimeout(seconds(1)));
 
-        health.carrier(ETH0, true, List.of(ETH0, ETH1));
-        health.carrier(ETH1, true, List.of(ETH0, ETH1));
+        health.setCarrier(ETH0, true, List.of(ETH0, ETH1));
+        health.setCarrier(ETH1, true, List.of(ETH0, ETH1));
         assertEquals(0, health.score());
-        assertEquals(seconds(1), health.extended(seconds(1)));
+        assertEquals(seconds(1), health.extendTimeout(seconds(1)));
     }
 
     @Test
-    void theCarrierOfAnotherInterfaceIsNoNews() {
-        health.carrier(new LinkName("eth7"), false, List.of(ETH0));
+    void carrierOfAnUnrelatedInterfaceIsIgnored() {
+        health.setCarrier(new LinkName("eth7"), false, List.of(ETH0));
 
         assertEquals(0, health.score());
         assertEquals(Optional.empty(), health.pollChange(START, TIMING));
     }
 
     @Test
-    void theScoreIsSaidWhenItChanges() {
-        health.late(START, millis(1300));
-        health.late(START, millis(1300));
+    void scoreIsReportedWhenItChanges() {
+        health.recordStall(START, millis(1300));
+        health.recordStall(START, millis(1300));
         String deadtime =
                 "deadtime %s instead of %s"
                         .formatted(
@@ -99,7 +99,7 @@ class LocalHealthTest {
                 "local health is degraded (level 2 of 4): event loop was 1.3 s late 20 s ago; "
                         + deadtime,
                 health.describe(after(seconds(20)), TIMING));
-        health.settle(START.plus(LocalHealth.clean(TIMING).multipliedBy(2)), TIMING);
+        health.decay(START.plus(LocalHealth.recoveryPeriod(TIMING).multipliedBy(2)), TIMING);
         assertEquals(
                 Optional.of("local health is back to normal"), health.pollChange(START, TIMING));
     }

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 
 class ReceiveWindowTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration DELAY = millis(250);
     private final ReceiveWindow window = new ReceiveWindow(new Jitter(1));
 
@@ -28,11 +28,11 @@ class ReceiveWindowTest {
     void numbersInOrderAreNew() {
         assertEquals(Verdict.NEW, accept(7));
         assertEquals(Verdict.NEW, accept(8));
-        assertTrue(window.complete());
+        assertTrue(window.isComplete());
     }
 
     @Test
-    void theHighestOnceMoreIsADuplicate() {
+    void repeatedHighestNumberIsADuplicate() {
         accept(7);
         assertEquals(Verdict.DUPLICATE, accept(7));
     }
@@ -49,13 +49,13 @@ class ReceiveWindowTest {
     }
 
     @Test
-    void whatWasSaidBeforeTheFirstContactIsOld() {
+    void numberBelowTheFirstReceivedIsOld() {
         accept(7);
         assertEquals(Verdict.OLD, accept(6));
     }
 
     @Test
-    void aNewLifeMissesEverythingFromOneOn() {
+    void newGenerationExpectsAllNumbersFromOne() {
         window.beginGeneration();
         accept(3);
         assertEquals(2, window.missingCount());
@@ -63,13 +63,13 @@ class ReceiveWindowTest {
     }
 
     @Test
-    void aGapTooLargeIsNotAskedFor() {
+    void oversizedGapIsNotRequested() {
         accept(1);
         accept(2 + ReceiveWindow.GAP_MAX);
         assertEquals(ReceiveWindow.GAP_MAX, window.missingCount());
 
         accept(2 + ReceiveWindow.GAP_MAX + 2 + ReceiveWindow.GAP_MAX);
-        assertTrue(window.complete());
+        assertTrue(window.isComplete());
     }
 
     @Test
@@ -83,16 +83,16 @@ class ReceiveWindowTest {
     }
 
     @Test
-    void aMissingNumberIsAskedForAfterAShortWaitAndThenEachDelay() {
+    void missingNumberIsRequestedAfterAShortWaitAndThenPeriodically() {
         accept(1);
         accept(3);
 
-        assertEquals(List.of(), window.requestsDue(START.plus(millis(49)), DELAY, PATIENCE));
-        assertEquals(List.of(2L), window.requestsDue(START.plus(DELAY), DELAY, PATIENCE));
-        assertEquals(List.of(), window.requestsDue(START.plus(DELAY), DELAY, PATIENCE));
+        assertEquals(List.of(), window.takeDueRequests(START.plus(millis(49)), DELAY, TIMEOUT));
+        assertEquals(List.of(2L), window.takeDueRequests(START.plus(DELAY), DELAY, TIMEOUT));
+        assertEquals(List.of(), window.takeDueRequests(START.plus(DELAY), DELAY, TIMEOUT));
         assertEquals(
                 List.of(2L),
-                window.requestsDue(START.plus(DELAY.multipliedBy(2)), DELAY, PATIENCE));
+                window.takeDueRequests(START.plus(DELAY.multipliedBy(2)), DELAY, TIMEOUT));
     }
 
     @Test
@@ -101,47 +101,47 @@ class ReceiveWindowTest {
         accept(3);
         Moment now = START.plus(DELAY);
         for (int i = 0; i < ReceiveWindow.REQUESTS_MAX; i++) {
-            assertEquals(List.of(2L), window.requestsDue(now, DELAY, PATIENCE));
+            assertEquals(List.of(2L), window.takeDueRequests(now, DELAY, TIMEOUT));
             now = now.plus(DELAY);
         }
-        assertEquals(List.of(), window.requestsDue(now, DELAY, PATIENCE));
-        assertTrue(window.complete());
+        assertEquals(List.of(), window.takeDueRequests(now, DELAY, TIMEOUT));
+        assertTrue(window.isComplete());
         assertEquals(Moment.NEVER, window.wakeAt());
     }
 
     @Test
-    void aSenderMayBeDeafToUsForAWhileAndStillBeAsked() {
+    void requestsContinueBeyondTheRetryLimitUntilTheTimeout() {
         accept(1);
         accept(3);
-        Duration deaf = DELAY.multipliedBy(2L * ReceiveWindow.REQUESTS_MAX);
+        Duration longTimeout = DELAY.multipliedBy(2L * ReceiveWindow.REQUESTS_MAX);
         Moment now = START.plus(DELAY);
         for (int i = 0; i < 2 * ReceiveWindow.REQUESTS_MAX - 1; i++) {
-            assertEquals(List.of(2L), window.requestsDue(now, DELAY, deaf));
+            assertEquals(List.of(2L), window.takeDueRequests(now, DELAY, longTimeout));
             now = now.plus(DELAY);
         }
-        assertEquals(List.of(), window.requestsDue(now, DELAY, deaf));
+        assertEquals(List.of(), window.takeDueRequests(now, DELAY, longTimeout));
     }
 
     @Test
-    void aRefusedNumberIsNotAskedForAgain() {
+    void refusedNumberIsNotRequestedAgain() {
         accept(1);
         accept(3);
-        assertFalse(window.complete());
+        assertFalse(window.isComplete());
         window.giveUp(2);
-        assertTrue(window.complete());
+        assertTrue(window.isComplete());
     }
 
     @Test
-    void afterASilenceTheGapIsNotAskedForButOldNumbersStayOld() {
+    void gapAfterASilenceIsNotRequestedAndOldNumbersStayOld() {
         accept(5);
         window.forgetGaps(START);
         assertEquals(Verdict.NEW, accept(50));
-        assertTrue(window.complete());
+        assertTrue(window.isComplete());
         assertEquals(Verdict.OLD, accept(5));
     }
 
     @Test
-    void aMessageThatIsOvertakenRightBeforeASilenceIsJudgedStillCounts() {
+    void recentGapSurvivesForgetGaps() {
         accept(5);
         accept(7);
         window.forgetGaps(START.plus(millis(1)));
@@ -149,7 +149,7 @@ class ReceiveWindowTest {
     }
 
     @Test
-    void aMessageThatIsMissedForLongIsOldAfterASilence() {
+    void oldGapIsDroppedByForgetGaps() {
         accept(5);
         accept(7);
         window.forgetGaps(START.plus(millis(1000)));

@@ -3,7 +3,7 @@ package heartbeat4j.core.membership;
 import static heartbeat4j.core.Fixture.ALICE;
 import static heartbeat4j.core.Fixture.BOB;
 import static heartbeat4j.core.Fixture.CAROL;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.START;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,14 +36,14 @@ import java.util.Optional;
 /** When bob's heartbeats make alice, who has generation 100, rejoin with a higher one. */
 class RollbackDetectorTest {
     private static final long CLOCK = 1_800_000_000L;
-    private static final Body.Status OF_HEARTBEAT_3 = Fixture.status("active");
+    private static final Body.Status HEARTBEAT3_STATUS = Fixture.status("active");
 
     private final Node node =
             new Node(
                     START,
                     Fixture.policy(Failback.OFF),
                     Fixture.OUR_UUID,
-                    OURS,
+                    OUR_GENERATION,
                     List.of(),
                     PreviousGeneration.NONE);
     private final List<Action> actions = new ArrayList<>();
@@ -57,79 +57,83 @@ class RollbackDetectorTest {
     @ParameterizedTest
     @CsvSource({"103,1,true", "100,500,true", "100,2,false", "99,500,false"})
     void onlyNumbersThatWereNotSentYetProveARollback(long generation, long beat, boolean proves) {
-        arrive(1, CLOCK, hasSeen(ALICE, generation, beat));
+        receive(1, CLOCK, statusEchoing(ALICE, generation, beat));
 
-        assertEquals(proves, rejoins());
+        assertEquals(proves, hasRejoined());
         assertEquals(proves ? generation : 0, node.generationFloor().number());
     }
 
     @Test
     void recordedHeartbeatAndOneAboutAnotherNodeProveNothing() {
-        arrive(9, CLOCK, hasSeen(CAROL, 103, 1));
-        arrive(5, CLOCK, hasSeen(ALICE, 103, 1));
+        receive(9, CLOCK, statusEchoing(CAROL, 103, 1));
+        receive(5, CLOCK, statusEchoing(ALICE, 103, 1));
 
-        assertFalse(rejoins());
+        assertFalse(hasRejoined());
     }
 
     @Test
     void nodeThatHeartbeat3IgnoresRejoinsAboveThePeersClock() {
-        node.daemonStartedAt(START, CLOCK);
+        node.onDaemonStarted(START, CLOCK);
 
-        hearForAWhile(CLOCK, OF_HEARTBEAT_3);
+        receiveHeartbeats(CLOCK, HEARTBEAT3_STATUS);
 
-        assertTrue(rejoins());
+        assertTrue(hasRejoined());
         assertTrue(node.generationFloor().number() > CLOCK);
     }
 
     @Test
     void heartbeatsRecordedBeforeTheStartOnlyCauseAWarning() {
-        node.daemonStartedAt(START, CLOCK);
+        node.onDaemonStarted(START, CLOCK);
 
-        hearForAWhile(CLOCK - 1000, OF_HEARTBEAT_3);
+        receiveHeartbeats(CLOCK - 1000, HEARTBEAT3_STATUS);
 
-        assertFalse(rejoins());
+        assertFalse(hasRejoined());
         assertTrue(actions.toString().contains("write its curgen to"));
     }
 
     @Test
     void peerThatHasRespondedOnceRaisesNoSuspicion() {
-        node.daemonStartedAt(START, CLOCK);
-        arrive(0, CLOCK, new Body.Ack(1));
+        node.onDaemonStarted(START, CLOCK);
+        receive(0, CLOCK, new Body.Ack(1));
 
-        hearForAWhile(CLOCK, OF_HEARTBEAT_3);
+        receiveHeartbeats(CLOCK, HEARTBEAT3_STATUS);
 
-        assertFalse(rejoins());
+        assertFalse(hasRejoined());
     }
 
     @Test
     void peerThatWouldReportARollbackRaisesNoSuspicion() {
-        node.daemonStartedAt(START, CLOCK);
+        node.onDaemonStarted(START, CLOCK);
 
-        hearForAWhile(CLOCK, OF_HEARTBEAT_3.with(new ReceptionReport(List.of()), Optional.empty()));
+        receiveHeartbeats(
+                CLOCK,
+                HEARTBEAT3_STATUS.withReceptionAndAdmin(
+                        new ReceptionReport(List.of()), Optional.empty()));
 
-        assertFalse(rejoins());
+        assertFalse(hasRejoined());
     }
 
-    private static Body.Status hasSeen(NodeName of, long generation, long beat) {
+    private static Body.Status statusEchoing(NodeName of, long generation, long beat) {
         var last = new OwnershipReport.Echo(of, new Generation(generation), beat);
-        return Fixture.status("active").with(new ReceptionReport(List.of(last)), Optional.empty());
+        return Fixture.status("active")
+                .withReceptionAndAdmin(new ReceptionReport(List.of(last)), Optional.empty());
     }
 
-    private void hearForAWhile(long clock, Body.Status status) {
-        for (int beat = 1; beat < 30 && !rejoins(); beat++) {
+    private void receiveHeartbeats(long clock, Body.Status status) {
+        for (int beat = 1; beat < 30 && !hasRejoined(); beat++) {
             now = now.plus(Fixture.TIMING.keepalive());
             step(new Event.TimePassed());
-            arrive(beat, clock + beat, status);
+            receive(beat, clock + beat, status);
         }
     }
 
-    private void arrive(long sequence, long sentAt, Body body) {
+    private void receive(long sequence, long sentAt, Body body) {
         var header =
                 new Message.Header(
                         BOB,
                         Fixture.THEIR_UUID,
                         sequence,
-                        Fixture.THEIRS,
+                        Fixture.THEIR_GENERATION,
                         sentAt,
                         "",
                         3,
@@ -141,10 +145,10 @@ class RollbackDetectorTest {
     private void step(Event event) {
         List<Action> next = node.step(now, event);
         actions.addAll(next);
-        Fixture.runs(next).forEach(job -> step(Fixture.ended(job)));
+        Fixture.scriptRuns(next).forEach(job -> step(Fixture.scriptSucceeded(job)));
     }
 
-    private boolean rejoins() {
+    private boolean hasRejoined() {
         return actions.stream().anyMatch(Action.Rejoin.class::isInstance);
     }
 }

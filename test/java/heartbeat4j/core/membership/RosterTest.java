@@ -21,50 +21,51 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Nodes that come and go at run time, beside a pair that must not notice; the test plays bob. */
+/** Tests that nodes added or deleted at run time do not disturb a pair. The test plays bob. */
 class RosterTest {
-    private final List<Action> seen = new ArrayList<>();
+    private final List<Action> allActions = new ArrayList<>();
     private final Node alice =
             new Node(
                     Fixture.START,
                     Fixture.policy(Failback.OFF),
                     Fixture.OUR_UUID,
-                    Fixture.OURS,
+                    Fixture.OUR_GENERATION,
                     List.of(),
                     PreviousGeneration.NONE);
     private Moment now = Fixture.START;
-    private long bobSays;
+    private long bobSequence;
 
-    private List<Action> give(Event event) {
+    private List<Action> step(Event event) {
         List<Action> actions = alice.step(now, event);
-        seen.addAll(actions);
+        allActions.addAll(actions);
         return actions;
     }
 
-    private List<Action> bobSays(Body body, Message.Text... texts) {
-        Message.Header header = Fixture.fromBob(Fixture.THEIRS, ++bobSays, body).header();
+    private List<Action> receiveFromBob(Body body, Message.Text... texts) {
+        Message.Header header =
+                Fixture.fromBob(Fixture.THEIR_GENERATION, ++bobSequence, body).header();
         Message message = new Message(header, body, List.of(texts));
-        return give(new Event.MessageArrived(message, Fixture.ETH0));
+        return step(new Event.MessageArrived(message, Fixture.ETH0));
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         Moment end = now.plus(time);
-        while (!now.reached(end)) {
+        while (!now.hasReached(end)) {
             now = now.plus(Duration.ofMillis(500));
-            bobSays(Fixture.status(Peer.ACTIVE));
-            give(new Event.TimePassed());
+            receiveFromBob(Fixture.status(Peer.ACTIVE));
+            step(new Event.TimePassed());
         }
     }
 
-    private List<Action> scriptSays(String type, String name, String value) {
-        return give(
+    private List<Action> sendScriptMessage(String type, String name, String value) {
+        return step(
                 new Event.ScriptMessage(
                         List.of(new Message.Text("t", type), new Message.Text(name, value))));
     }
 
-    private List<String> nodesToldToBob() {
+    private List<String> requestNodeList() {
         Body.ReplyNodes reply =
-                Fixture.sent(bobSays(new Body.RequestNodes())).stream()
+                Fixture.sentBodies(receiveFromBob(new Body.RequestNodes())).stream()
                         .filter(Body.ReplyNodes.class::isInstance)
                         .map(Body.ReplyNodes.class::cast)
                         .findFirst()
@@ -76,73 +77,78 @@ class RosterTest {
 
     @Test
     void addedNodeIsAMemberForAllAndItsDeathMovesNothing() {
-        pass(Duration.ofSeconds(1));
+        advance(Duration.ofSeconds(1));
 
-        List<Action> actions = scriptSays("addnode", "nodelist", "Carol dave");
+        List<Action> actions = sendScriptMessage("addnode", "nodelist", "Carol dave");
 
-        assertEquals(List.of(new Body.Custom("addnode")), Fixture.sent(actions).subList(0, 1));
-        assertEquals(List.of("alice", "bob", "carol", "dave"), nodesToldToBob());
+        assertEquals(
+                List.of(new Body.Custom("addnode")), Fixture.sentBodies(actions).subList(0, 1));
+        assertEquals(List.of("alice", "bob", "carol", "dave"), requestNodeList());
         assertEquals(4, alice.status(now).nodes().size());
         Holdings before = alice.status(now).holdings();
-        pass(Duration.ofSeconds(12));
-        assertTrue(Fixture.lines(seen).contains("node carol: is dead"));
+        advance(Duration.ofSeconds(12));
+        assertTrue(Fixture.logLines(allActions).contains("node carol: is dead"));
         assertFalse(
-                Fixture.lines(seen).stream()
+                Fixture.logLines(allActions).stream()
                         .anyMatch(l -> l.contains(ProductText.RESOURCES_ACQUIRED.with("carol"))));
         assertEquals(before, alice.status(now).holdings());
     }
 
     @Test
     void nodeThatIsThereAlreadyIsNotAddedTwice() {
-        scriptSays("addnode", "nodelist", "bob");
+        sendScriptMessage("addnode", "nodelist", "bob");
 
-        assertTrue(Fixture.lines(seen).contains("hb_add_one_node: node(bob) already exists"));
-        pass(Duration.ofSeconds(1));
-        assertEquals(List.of("alice", "bob"), nodesToldToBob());
+        assertTrue(
+                Fixture.logLines(allActions).contains("hb_add_one_node: node(bob) already exists"));
+        advance(Duration.ofSeconds(1));
+        assertEquals(List.of("alice", "bob"), requestNodeList());
     }
 
     @Test
     void liveNodeIsNotDeleted() {
-        pass(Duration.ofSeconds(1));
+        advance(Duration.ofSeconds(1));
 
-        bobSays(new Body.Custom("delnode"), new Message.Text("nodelist", "bob"));
+        receiveFromBob(new Body.Custom("delnode"), new Message.Text("nodelist", "bob"));
 
-        assertTrue(Fixture.lines(seen).contains("deletion failed: node bob is not dead"));
-        assertEquals(List.of("alice", "bob"), nodesToldToBob());
+        assertTrue(Fixture.logLines(allActions).contains("deletion failed: node bob is not dead"));
+        assertEquals(List.of("alice", "bob"), requestNodeList());
     }
 
     @Test
     void deadNodeIsDeletedOnceAllOthersLive() {
-        pass(Duration.ofSeconds(1));
-        scriptSays("addnode", "nodelist", "carol dave");
-        pass(Duration.ofSeconds(12));
+        advance(Duration.ofSeconds(1));
+        sendScriptMessage("addnode", "nodelist", "carol dave");
+        advance(Duration.ofSeconds(12));
 
-        scriptSays("delnode", "nodelist", "carol");
+        sendScriptMessage("delnode", "nodelist", "carol");
 
         assertTrue(
-                Fixture.lines(seen)
+                Fixture.logLines(allActions)
                         .contains(
                                 "deletion failed. We don't have all required nodes alive (dave is"
                                         + " dead)"));
-        scriptSays("delnode", "nodelist", "carol dave");
-        assertEquals(List.of("alice", "bob", "-carol", "-dave"), nodesToldToBob());
+        sendScriptMessage("delnode", "nodelist", "carol dave");
+        assertEquals(List.of("alice", "bob", "-carol", "-dave"), requestNodeList());
         assertEquals(2, alice.status(now).nodes().size());
     }
 
     @Test
-    void weightAndSiteAreKeptAndOddOnesRefused() {
-        scriptSays("setweight", "node", "bob");
-        give(
+    void weightIsStoredAndInvalidWeightOrSiteIsRejected() {
+        sendScriptMessage("setweight", "node", "bob");
+        step(
                 new Event.ScriptMessage(
                         List.of(
                                 new Message.Text("t", "setweight"),
                                 new Message.Text("node", "bob"),
                                 new Message.Text("weight", "50"))));
-        scriptSays("setsite", "node", "nobody");
+        sendScriptMessage("setsite", "node", "nobody");
 
         assertEquals(50, alice.weight(Fixture.BOB));
         assertEquals(100, alice.weight(Fixture.ALICE));
-        assertTrue(Fixture.lines(seen).contains("weight \"\" of node bob is not a number"));
-        assertTrue(Fixture.lines(seen).contains("there is no node \"nobody\" in the cluster"));
+        assertTrue(
+                Fixture.logLines(allActions).contains("weight \"\" of node bob is not a number"));
+        assertTrue(
+                Fixture.logLines(allActions)
+                        .contains("there is no node \"nobody\" in the cluster"));
     }
 }

@@ -20,67 +20,69 @@ import java.time.Duration;
 class StallDetectorTest {
     private static final Policy POLICY = Fixture.policy(Failback.ON);
 
-    private final StallDetector pulse = new StallDetector(START);
+    private final StallDetector stallDetector = new StallDetector(START);
 
     @Test
-    void aThirdOfDeadtimeIsPunctual() {
-        pulse.expect(START);
-        assertEquals(Lateness.PUNCTUAL, pulse.observe(after(millis(1666)), POLICY));
-        assertEquals(START, pulse.detectFrom());
-        assertEquals(0, pulse.health().score());
+    void delayOfAThirdOfDeadtimeIsNoStall() {
+        stallDetector.expectWakeAt(START);
+        assertEquals(Lateness.PUNCTUAL, stallDetector.observe(after(millis(1666)), POLICY));
+        assertEquals(START, stallDetector.detectionResumesAt());
+        assertEquals(0, stallDetector.health().score());
     }
 
     @Test
-    void ofAShorterLeaseAThirdIsAllowed() {
+    void toleratedDelayIsAThirdOfTheShorterOfLeaseAndDeadtime() {
         Policy leased = Fixture.policy(Failback.ON, new AddressLease.Fixed(3));
 
         Duration deadtime = Fixture.TIMING.deadtime();
 
-        assertEquals(seconds(1), StallDetector.harmless(leased, deadtime));
+        assertEquals(seconds(1), StallDetector.toleratedDelay(leased, deadtime));
         assertEquals(
                 deadtime.dividedBy(3),
-                StallDetector.harmless(
+                StallDetector.toleratedDelay(
                         Fixture.policy(Failback.ON, new AddressLease.Fixed(8)), deadtime));
     }
 
     @Test
-    void oneThatComesBeforeItsTimeIsPunctual() {
-        pulse.expect(after(seconds(9)));
-        assertEquals(Lateness.PUNCTUAL, pulse.observe(after(seconds(1)), POLICY));
+    void earlyWakeUpIsNoStall() {
+        stallDetector.expectWakeAt(after(seconds(9)));
+        assertEquals(Lateness.PUNCTUAL, stallDetector.observe(after(seconds(1)), POLICY));
     }
 
     @Test
-    void moreIsAStallAndEarnsTheOthersAKeepaliveOfGrace() {
-        pulse.expect(START);
-        assertEquals(Lateness.STALLED, pulse.observe(after(millis(1700)), POLICY));
-        assertEquals(after(millis(2700)), pulse.detectFrom());
-        assertEquals(millis(1700), pulse.late());
+    void longerDelayIsAStallAndGivesPeersOneKeepaliveOfGrace() {
+        stallDetector.expectWakeAt(START);
+        assertEquals(Lateness.STALLED, stallDetector.observe(after(millis(1700)), POLICY));
+        assertEquals(after(millis(2700)), stallDetector.detectionResumesAt());
+        assertEquals(millis(1700), stallDetector.lastStallDuration());
     }
 
     @Test
-    void deadtimeIsAway() {
-        pulse.expect(START);
-        assertEquals(Lateness.PAST_DEADTIME, pulse.observe(after(seconds(5)), POLICY));
+    void delayOfDeadtimeIsReportedAsPastDeadtime() {
+        stallDetector.expectWakeAt(START);
+        assertEquals(Lateness.PAST_DEADTIME, stallDetector.observe(after(seconds(5)), POLICY));
     }
 
     @Test
-    void othersCountFromTheLastHeartbeatTheyHeard() {
-        pulse.beatSent(START);
-        pulse.expect(after(seconds(1)));
-        assertEquals(Lateness.PAST_DEADTIME, pulse.observe(after(seconds(5)), POLICY));
+    void deadtimeIsMeasuredFromTheLastHeartbeatSent() {
+        stallDetector.onHeartbeatSent(START);
+        stallDetector.expectWakeAt(after(seconds(1)));
+        assertEquals(Lateness.PAST_DEADTIME, stallDetector.observe(after(seconds(5)), POLICY));
     }
 
     @Test
     void oneStallIsReportedOnce() {
-        pulse.expect(START);
-        pulse.observe(after(seconds(5)), POLICY);
-        assertEquals(Lateness.PUNCTUAL, pulse.observe(after(seconds(6)), POLICY));
+        stallDetector.expectWakeAt(START);
+        stallDetector.observe(after(seconds(5)), POLICY);
+        assertEquals(Lateness.PUNCTUAL, stallDetector.observe(after(seconds(6)), POLICY));
     }
 
     @Test
-    void nodeThatDidNotListenJudgesNobodyForAWholeDeadtime() {
-        pulse.observe(after(seconds(9)), POLICY, true);
+    void nodeThatWasNotReceivingSuspendsFailureDetectionForDeadtime() {
+        stallDetector.observe(after(seconds(9)), POLICY, true);
 
-        assertEquals(after(seconds(9)).plus(POLICY.timing().deadtime()), pulse.detectFrom());
+        assertEquals(
+                after(seconds(9)).plus(POLICY.timing().deadtime()),
+                stallDetector.detectionResumesAt());
     }
 }

@@ -1,7 +1,7 @@
 package heartbeat4j.core.membership;
 
 import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.OUR_UUID;
 import static heartbeat4j.core.Fixture.START;
 import static heartbeat4j.core.Fixture.after;
@@ -25,22 +25,22 @@ import java.util.Optional;
 class TransmitterTest {
     private final Outbox outbox = new Outbox();
     private final Transmitter transmitter =
-            new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OURS, outbox);
+            new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OUR_GENERATION, outbox);
     private final Peer bob = new Peer(BOB, START, Fixture.seconds(5), new Jitter(1));
 
     @BeforeEach
-    void sayTenThings() {
-        say(10);
+    void sendTenMessages() {
+        sendMessages(10);
     }
 
-    private void say(int times) {
+    private void sendMessages(int times) {
         for (int i = 0; i < times; i++) {
             transmitter.send(new Body.Starting());
         }
         var _ = outbox.drain();
     }
 
-    private List<Action> repeat(Moment now, long first, long last) {
+    private List<Action> retransmit(Moment now, long first, long last) {
         transmitter.retransmit(now, bob, new Body.Retransmit(first, last));
         return outbox.drain();
     }
@@ -58,70 +58,72 @@ class TransmitterTest {
     }
 
     @Test
-    void whatIsAskedForIsRepeated() {
-        assertEquals(List.of(new Action.Resend(3), new Action.Resend(4)), repeat(START, 3, 4));
+    void requestedMessagesAreRetransmitted() {
+        assertEquals(List.of(new Action.Resend(3), new Action.Resend(4)), retransmit(START, 3, 4));
     }
 
     @Test
     void aNumberIsNotRepeatedTwiceWithinTheDelay() {
-        var _ = repeat(START, 3, 3);
-        assertEquals(List.of(), repeat(after(millis(239)), 3, 3));
-        assertEquals(List.of(new Action.Resend(3)), repeat(after(millis(240)), 3, 3));
+        var _ = retransmit(START, 3, 3);
+        assertEquals(List.of(), retransmit(after(millis(239)), 3, 3));
+        assertEquals(List.of(new Action.Resend(3)), retransmit(after(millis(240)), 3, 3));
     }
 
     @Test
-    void whatWasAcknowledgedOrNeverSaidIsNotRepeated() {
+    void acknowledgedOrUnsentMessagesAreNotRetransmitted() {
         bob.acknowledge(5, transmitter.lastSent());
-        assertEquals(List.of(), repeat(START, 5, 5));
-        assertEquals(List.of(), repeat(START, 11, 12));
-        assertEquals(List.of(), repeat(START, 9, 4));
+        assertEquals(List.of(), retransmit(START, 5, 5));
+        assertEquals(List.of(), retransmit(START, 11, 12));
+        assertEquals(List.of(), retransmit(START, 9, 4));
     }
 
     @Test
     void oneRequestIsAnsweredUpToABound() {
-        say(100);
-        assertEquals(Transmitter.RETRANSMIT_MAX, repeat(START, 1, 110).size());
+        sendMessages(100);
+        assertEquals(Transmitter.RETRANSMIT_MAX, retransmit(START, 1, 110).size());
     }
 
     @Test
-    void whatIsForgottenIsRefused() {
-        say(Transmitter.HISTORY_MAX);
+    void requestForAMessageNoLongerInTheHistoryIsRefused() {
+        sendMessages(Transmitter.HISTORY_MAX);
 
-        List<Action> actions = repeat(START, 10, 11);
+        List<Action> actions = retransmit(START, 10, 11);
 
         assertEquals(
-                List.of(new Body.CannotRetransmit(10, "seqno too low")), Fixture.sent(actions));
+                List.of(new Body.CannotRetransmit(10, "seqno too low")),
+                Fixture.sentBodies(actions));
         assertEquals(new Action.Resend(11), actions.get(1));
     }
 
     @Test
-    void whatWasSentBeforeAPeerRestartedIsNotRepeatedForIt() {
+    void messagesFromBeforeAPeersRestartAreNotRetransmitted() {
         long before = transmitter.lastSent();
-        transmitter.peerRestarted(bob);
-        say(1);
+        transmitter.onPeerRestarted(bob);
+        sendMessages(1);
 
-        List<Action> actions = repeat(START, before, before + 1);
+        List<Action> actions = retransmit(START, before, before + 1);
 
         assertEquals(
-                List.of(new Body.CannotRetransmit(before, "seqno too low")), Fixture.sent(actions));
+                List.of(new Body.CannotRetransmit(before, "seqno too low")),
+                Fixture.sentBodies(actions));
         assertEquals(new Action.Resend(before + 1), actions.get(1));
     }
 
     @Test
-    void anAcknowledgementOfTheFutureIsIgnored() {
+    void acknowledgementOfAnUnsentNumberIsIgnored() {
         bob.acknowledge(99, transmitter.lastSent());
-        assertEquals(0, bob.acknowledged());
+        assertEquals(0, bob.acknowledgedSequence());
     }
 
     @Test
     void theTimeOfAHeartbeatIsKnownUntilItIsTooOld() {
-        transmitter.beat(START, Fixture.status("up", Optional.empty()));
+        transmitter.sendHeartbeat(START, Fixture.status("up", Optional.empty()));
         long first = transmitter.lastSent();
-        assertEquals(START, transmitter.beatAt(first));
+        assertEquals(START, transmitter.heartbeatSentAt(first));
 
         for (int i = 0; i < 200; i++) {
-            transmitter.beat(after(millis(i)), Fixture.status("up", Optional.empty()));
+            transmitter.sendHeartbeat(after(millis(i)), Fixture.status("up", Optional.empty()));
         }
-        assertEquals(Moment.NEVER, transmitter.beatAt(first));
+        assertEquals(Moment.NEVER, transmitter.heartbeatSentAt(first));
     }
 }

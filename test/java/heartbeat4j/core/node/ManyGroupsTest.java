@@ -7,7 +7,7 @@ import static heartbeat4j.core.Fixture.seconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.CountedCalls;
+import heartbeat4j.CallCountingClassLoader;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 
@@ -16,76 +16,80 @@ import org.junit.jupiter.api.Test;
 
 import java.util.function.IntUnaryOperator;
 
-/** A step looks at each group, and at each resource, so many times, however many there are. */
+/** Tests that the cost of a step grows about linearly with the number of groups and resources. */
 @Tag("slow")
 class ManyGroupsTest {
-    /** So many times as many. */
-    private static final int MORE = 8;
+    /** The size of the large configuration relative to the small one. */
+    private static final int SCALE_FACTOR = 8;
 
-    /** Once for each group would be 8, a search for each a little more, each pair of groups 64. */
-    private static final int COST_MAX = 12;
+    /** Linear growth gives a ratio of 8, n log n slightly more, and quadratic growth 64. */
+    private static final int COST_RATIO_MAX = 12;
 
-    /** In a pair. */
-    public static final class OfTwo implements IntUnaryOperator {
+    /** Varies the number of groups on two nodes. */
+    public static final class TwoNodeWorkload implements IntUnaryOperator {
         @Override
         public int applyAsInt(int groups) {
-            return play(new Crowd(groups, 2, ALICE, BOB), ALICE, BOB);
+            return runScenario(new InMemoryCluster(groups, 2, ALICE, BOB), ALICE, BOB);
         }
     }
 
-    /** In a cluster that votes. */
-    public static final class OfThree implements IntUnaryOperator {
+    /** Varies the number of groups on three nodes. */
+    public static final class ThreeNodeWorkload implements IntUnaryOperator {
         @Override
         public int applyAsInt(int groups) {
             NodeName carol = NodeName.of("carol");
-            return play(new Crowd(groups, 2, ALICE, BOB, carol), ALICE, BOB, carol);
+            return runScenario(
+                    new InMemoryCluster(groups, 2, ALICE, BOB, carol), ALICE, BOB, carol);
         }
     }
 
-    /** In a pair with one group for each node. */
-    public static final class OfLongLines implements IntUnaryOperator {
+    /** Varies the number of resources in a group, on two nodes with one group each. */
+    public static final class LongGroupWorkload implements IntUnaryOperator {
         @Override
         public int applyAsInt(int resources) {
-            return play(new Crowd(2, resources, ALICE, BOB), ALICE, BOB);
+            return runScenario(new InMemoryCluster(2, resources, ALICE, BOB), ALICE, BOB);
         }
     }
 
-    /** A cold start, a node that is unfit for everything, and a death. */
-    private static int play(Crowd crowd, NodeName... nodes) {
+    /**
+     * Runs a cold start, a health check failure and a node failure; returns the number of steps.
+     */
+    private static int runScenario(InMemoryCluster cluster, NodeName... nodes) {
         for (NodeName node : nodes) {
-            crowd.check(node, true);
+            cluster.reportCheckResult(node, true);
         }
-        crowd.run(seconds(10)).check(BOB, false).run(seconds(10));
-        assertEquals(0, crowd.running(BOB));
-        crowd.check(BOB, true).run(seconds(5)).kill(ALICE).run(seconds(10));
-        assertTrue(crowd.running(BOB) > 0);
-        return crowd.steps();
+        cluster.run(seconds(10)).reportCheckResult(BOB, false).run(seconds(10));
+        assertEquals(0, cluster.runningCount(BOB));
+        cluster.reportCheckResult(BOB, true).run(seconds(5)).kill(ALICE).run(seconds(10));
+        assertTrue(cluster.runningCount(BOB) > 0);
+        return cluster.steps();
     }
 
-    private static void requireFairCost(Class<? extends IntUnaryOperator> play, int few) {
-        CountedCalls core = new CountedCalls(Moment.class.getPackageName());
+    private static void assertLinearCost(Class<? extends IntUnaryOperator> workload, int baseSize) {
+        CallCountingClassLoader counter =
+                new CallCountingClassLoader(Moment.class.getPackageName());
 
-        long least = core.perStep(play, few);
-        long most = core.perStep(play, few * MORE);
+        long baseCalls = counter.countCallsPerStep(workload, baseSize);
+        long scaledCalls = counter.countCallsPerStep(workload, baseSize * SCALE_FACTOR);
 
         assertTrue(
-                most < least * COST_MAX,
+                scaledCalls < baseCalls * COST_RATIO_MAX,
                 "a step makes %d calls with %d, and %d with %d"
-                        .formatted(least, few, most, few * MORE));
+                        .formatted(baseCalls, baseSize, scaledCalls, baseSize * SCALE_FACTOR));
     }
 
     @Test
-    void aStepOfAPairLooksAtEachGroupAFewTimes() {
-        requireFairCost(OfTwo.class, 25);
+    void stepCostIsLinearInGroupsWithTwoNodes() {
+        assertLinearCost(TwoNodeWorkload.class, 25);
     }
 
     @Test
-    void aStepAmongThreeNodesLooksAtEachGroupAFewTimes() {
-        requireFairCost(OfThree.class, 12);
+    void stepCostIsLinearInGroupsWithThreeNodes() {
+        assertLinearCost(ThreeNodeWorkload.class, 12);
     }
 
     @Test
-    void aStepLooksAtEachResourceOfALongGroupAFewTimes() {
-        requireFairCost(OfLongLines.class, 50);
+    void stepCostIsLinearInTheResourcesOfAGroup() {
+        assertLinearCost(LongGroupWorkload.class, 50);
     }
 }

@@ -2,10 +2,10 @@ package heartbeat4j.core.node;
 
 import static heartbeat4j.core.Fixture.BOB;
 import static heartbeat4j.core.Fixture.ETH0;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.OUR_UUID;
 import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.THEIRS;
+import static heartbeat4j.core.Fixture.THEIR_GENERATION;
 import static heartbeat4j.core.Fixture.fromBob;
 import static heartbeat4j.core.Fixture.seconds;
 import static heartbeat4j.core.Fixture.status;
@@ -44,9 +44,9 @@ import java.util.TreeSet;
  */
 class NodeTest {
     private final TreeSet<String> running = new TreeSet<>();
-    private final List<Action> seen = new ArrayList<>();
+    private final List<Action> allActions = new ArrayList<>();
     private Moment now = START;
-    private long bobSays;
+    private long bobSequence;
     private long lastBeat;
     private Node alice = node(Failback.ON);
 
@@ -55,22 +55,22 @@ class NodeTest {
                 START,
                 Fixture.policy(failback),
                 OUR_UUID,
-                OURS,
+                OUR_GENERATION,
                 List.of(),
                 PreviousGeneration.NONE);
     }
 
-    private void give(Event event) {
+    private void step(Event event) {
         List<Action> actions = alice.step(now, event);
-        seen.addAll(actions);
+        allActions.addAll(actions);
         for (Action action : actions) {
             if (action instanceof Action.Send(Message message)
                     && message.body() instanceof Body.Status) {
                 lastBeat = message.header().sequence();
             }
         }
-        for (Action.RunScript run : Fixture.runs(actions)) {
-            give(new Event.ScriptFinished(run.job(), result(run)));
+        for (Action.RunScript run : Fixture.scriptRuns(actions)) {
+            step(new Event.ScriptFinished(run.job(), result(run)));
         }
     }
 
@@ -84,81 +84,84 @@ class NodeTest {
         return new ScriptResult(0, false, running.contains(name) ? "running" : "", "");
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         Moment end = now.plus(time);
-        while (!ended() && end.reached(alice.wakeAt())) {
+        while (!hasExited() && end.hasReached(alice.wakeAt())) {
             now = Moment.later(now, alice.wakeAt());
-            give(new Event.TimePassed());
+            step(new Event.TimePassed());
         }
         now = end;
     }
 
-    /** The shell gives nothing more to a node that has ended. */
-    private boolean ended() {
-        return seen.stream().anyMatch(Action.Exit.class::isInstance);
+    /** The daemon delivers no more events to a node that has exited. */
+    private boolean hasExited() {
+        return allActions.stream().anyMatch(Action.Exit.class::isInstance);
     }
 
-    private void bobSays(Body body) {
-        give(new Event.MessageArrived(fromBob(THEIRS, ++bobSays, body), ETH0));
+    private void receiveFromBob(Body body) {
+        step(new Event.MessageArrived(fromBob(THEIR_GENERATION, ++bobSequence, body), ETH0));
     }
 
-    private void bobHolds(Holdings holdings, boolean stable) {
-        bobSays(status("active", Optional.of(new Body.Claim(holdings, stable, OURS, lastBeat))));
+    private void receiveClaim(Holdings holdings, boolean stable) {
+        receiveFromBob(
+                status(
+                        "active",
+                        Optional.of(new Body.Claim(holdings, stable, OUR_GENERATION, lastBeat))));
     }
 
     private Holdings holdings() {
         return alice.status(now).holdings();
     }
 
-    private void bothAreUp() {
-        pass(Duration.ZERO);
-        bobHolds(Holdings.LOCAL, true);
+    private void startBothNodes() {
+        advance(Duration.ZERO);
+        receiveClaim(Holdings.LOCAL, true);
         assertEquals(Holdings.LOCAL, holdings());
         assertEquals(new TreeSet<>(List.of("ip", "web")), running);
     }
 
     @Test
     void aLoneNodeTakesEverythingAfterInitdead() {
-        pass(seconds(9));
+        advance(seconds(9));
         assertTrue(running.isEmpty());
-        pass(seconds(1));
+        advance(seconds(1));
         assertEquals(new TreeSet<>(List.of("ip", "mail", "web")), running);
         assertTrue(alice.status(now).settled());
     }
 
-    /** Until the refresh that follows it, the kernel goes by the lease of the heartbeat before. */
+    /** The kernel keeps the previous lease until the renewal that follows the heartbeat. */
     @Test
-    void aLeaseThatIsShortenedIsToldOneHeartbeatLater() {
-        orderLease(new AddressLease.Fixed(22));
-        pass(seconds(1));
+    void shortenedLeaseIsAdvertisedOneHeartbeatLater() {
+        configureLease(new AddressLease.Fixed(22));
+        advance(seconds(1));
 
-        seen.clear();
-        orderLease(new AddressLease.Fixed(10));
-        pass(seconds(1));
-        pass(seconds(1));
-        pass(seconds(1));
-        assertEquals(List.of(22, 10, 10), leasesTold());
+        allActions.clear();
+        configureLease(new AddressLease.Fixed(10));
+        advance(seconds(1));
+        advance(seconds(1));
+        advance(seconds(1));
+        assertEquals(List.of(22, 10, 10), advertisedLeases());
     }
 
-    /** Until it tells that, it might be a program that takes them unseen. */
+    /** Until the peer advertises that it probes, it might add an address that is still in use. */
     @Test
-    void addressesStayForDeadtimeWhereTheOtherNodeAsksForThem() {
-        orderLease(new AddressLease.Auto());
-        pass(seconds(1));
-        seen.clear();
+    void leaseEqualsDeadtimeIfThePeerProbesAddresses() {
+        configureLease(new AddressLease.Auto());
+        advance(seconds(1));
+        allActions.clear();
 
-        bobSays(status("active").withAddresses(new AddressReport(OptionalInt.of(5), true)));
-        pass(seconds(1));
+        receiveFromBob(status("active").withAddresses(new AddressReport(OptionalInt.of(5), true)));
+        advance(seconds(1));
 
-        assertEquals(Set.of(5), Set.copyOf(leasesTold()));
+        assertEquals(Set.of(5), Set.copyOf(advertisedLeases()));
     }
 
-    private void orderLease(AddressLease lease) {
-        give(new Event.PolicyChanged(Fixture.policy(Failback.ON, lease)));
+    private void configureLease(AddressLease lease) {
+        step(new Event.PolicyChanged(Fixture.policy(Failback.ON, lease)));
     }
 
-    private List<Integer> leasesTold() {
-        return Fixture.sent(seen).stream()
+    private List<Integer> advertisedLeases() {
+        return Fixture.sentBodies(allActions).stream()
                 .filter(Body.Status.class::isInstance)
                 .map(body -> ((Body.Status) body).addresses().lease().orElse(0))
                 .toList();
@@ -166,58 +169,58 @@ class NodeTest {
 
     @Test
     void twoNodesStartTheirOwnGroupsAtOnce() {
-        bothAreUp();
+        startBothNodes();
     }
 
     @Test
-    void nothingIsTakenOnTheWordOfANodeThatHasNotHeardUs() {
-        pass(Duration.ZERO);
-        Body.Claim deaf = new Body.Claim(Holdings.LOCAL, true, Generation.UNKNOWN, 0);
-        bobSays(status("active", Optional.of(deaf)));
+    void nothingIsAcquiredUntilThePeerAcknowledgesUs() {
+        advance(Duration.ZERO);
+        Body.Claim claimWithoutEcho = new Body.Claim(Holdings.LOCAL, true, Generation.UNKNOWN, 0);
+        receiveFromBob(status("active", Optional.of(claimWithoutEcho)));
         assertTrue(running.isEmpty());
     }
 
     @Test
     void groupsThatTheOtherHoldsAreLeftAlone() {
-        pass(Duration.ZERO);
-        bobHolds(Holdings.ALL, true);
+        advance(Duration.ZERO);
+        receiveClaim(Holdings.ALL, true);
         assertEquals(Holdings.NONE, holdings());
         assertTrue(running.isEmpty());
     }
 
     @Test
     void aDeadNodesGroupsAreTakenAfterDeadtime() {
-        bothAreUp();
-        pass(seconds(4));
+        startBothNodes();
+        advance(seconds(4));
         assertFalse(running.contains("mail"));
-        pass(seconds(1));
+        advance(seconds(1));
         assertTrue(running.contains("mail"));
         assertEquals(Holdings.ALL, holdings());
     }
 
     @Test
     void groupsThatTheOtherMayStillRunAreNotTakenWhenItRestarts() {
-        bothAreUp();
-        pass(seconds(1));
-        give(new Event.MessageArrived(fromBob(new Generation(201), 1, status("init")), ETH0));
-        pass(seconds(3));
+        startBothNodes();
+        advance(seconds(1));
+        step(new Event.MessageArrived(fromBob(new Generation(201), 1, status("init")), ETH0));
+        advance(seconds(3));
         assertFalse(running.contains("mail"));
     }
 
     @Test
-    void oneThatLeavesInOrderIsReplacedAtOnce() {
-        bothAreUp();
-        bobSays(new Body.ShutdownDone());
+    void cleanPeerShutdownCausesAnImmediateTakeover() {
+        startBothNodes();
+        receiveFromBob(new Body.ShutdownDone());
         assertTrue(running.contains("mail"));
     }
 
     @Test
-    void withFailbackOnTheOthersGroupsGoHome() {
+    void foreignGroupsFailBackWithAutoFailbackOn() {
         aDeadNodesGroupsAreTakenAfterDeadtime();
-        seen.clear();
-        bobHolds(Holdings.NONE, true);
+        allActions.clear();
+        receiveClaim(Holdings.NONE, true);
         assertTrue(
-                Fixture.sent(seen)
+                Fixture.sentBodies(allActions)
                         .contains(
                                 new Body.AskResources(
                                         Holdings.FOREIGN, Body.AskResources.Step.ME)));
@@ -227,138 +230,144 @@ class NodeTest {
     void withFailbackOffTheOthersGroupsStay() {
         alice = node(Failback.OFF);
         aDeadNodesGroupsAreTakenAfterDeadtime();
-        bobHolds(Holdings.NONE, true);
-        pass(seconds(3));
+        receiveClaim(Holdings.NONE, true);
+        advance(seconds(3));
         assertEquals(Holdings.ALL, holdings());
     }
 
     @Test
     void ofTwoOwnersThePreferredOneKeepsTheGroup() {
         aDeadNodesGroupsAreTakenAfterDeadtime();
-        bobHolds(Holdings.ALL, true);
+        receiveClaim(Holdings.ALL, true);
         assertEquals(new TreeSet<>(List.of("ip", "web")), running);
     }
 
     @Test
-    void whatADeafNodeHasTakenIsReleased() {
-        bothAreUp();
+    void groupsClaimedByAPeerThatDoesNotAcknowledgeUsAreReleased() {
+        startBothNodes();
         for (int i = 0; i < 4; i++) {
-            Body.Claim deaf = new Body.Claim(Holdings.ALL, true, Generation.UNKNOWN, 0);
-            bobSays(status("active", Optional.of(deaf)));
-            pass(seconds(1));
+            Body.Claim claimWithoutEcho = new Body.Claim(Holdings.ALL, true, Generation.UNKNOWN, 0);
+            receiveFromBob(status("active", Optional.of(claimWithoutEcho)));
+            advance(seconds(1));
         }
         assertTrue(running.isEmpty());
     }
 
     @Test
-    void oneThatWasAwayForDeadtimeReleasesSilentlyAndBeginsAnew() {
-        bothAreUp();
-        seen.clear();
+    void nodeStalledPastDeadtimeReleasesSilentlyAndRejoins() {
+        startBothNodes();
+        allActions.clear();
         now = now.plus(seconds(60));
-        give(new Event.TimePassed());
+        step(new Event.TimePassed());
 
         assertTrue(running.isEmpty());
-        assertEquals(List.of(), Fixture.sent(seen));
+        assertEquals(List.of(), Fixture.sentBodies(allActions));
         assertTrue(
-                seen.stream().anyMatch(a -> a instanceof Action.Rejoin rejoin && rejoin.joined()));
+                allActions.stream()
+                        .anyMatch(a -> a instanceof Action.Rejoin rejoin && rejoin.joined()));
     }
 
-    /** A slow start must not end in judging the others by deadtime instead of initdead. */
+    /** After a slow start, the node must still wait initdead for its peers, not deadtime. */
     @Test
-    void oneThatWasAwayBeforeItJoinedStartsAsPatientlyAsBefore() {
-        seen.clear();
+    void nodeStalledBeforeJoiningWaitsInitdeadAgain() {
+        allActions.clear();
         now = now.plus(seconds(60));
-        give(new Event.TimePassed());
+        step(new Event.TimePassed());
 
         assertTrue(
-                seen.stream().anyMatch(a -> a instanceof Action.Rejoin rejoin && !rejoin.joined()));
+                allActions.stream()
+                        .anyMatch(a -> a instanceof Action.Rejoin rejoin && !rejoin.joined()));
     }
 
     @Test
     void aStopReleasesEverythingBeforeItIsAnnounced() {
-        bothAreUp();
-        seen.clear();
-        give(new Event.ShutdownRequested("operator"));
+        startBothNodes();
+        allActions.clear();
+        step(new Event.ShutdownRequested("operator"));
 
         assertTrue(running.isEmpty());
-        assertTrue(Fixture.sent(seen).contains(new Body.ShutdownDone()));
-        pass(seconds(1));
-        assertEquals(new Action.Exit("operator"), seen.getLast());
+        assertTrue(Fixture.sentBodies(allActions).contains(new Body.ShutdownDone()));
+        advance(seconds(1));
+        assertEquals(new Action.Exit("operator"), allActions.getLast());
     }
 
     @Test
-    void aHandOverNeedsANodeThatTakes() {
-        pass(seconds(11));
+    void standbyIsRefusedWithoutAnAvailablePeer() {
+        advance(seconds(11));
         RequestId request = new RequestId(1);
-        give(new Event.CommandReceived(request, new Event.OperatorCommand.Standby(Holdings.ALL)));
+        step(new Event.CommandReceived(request, new Event.OperatorCommand.Standby(Holdings.ALL)));
         assertTrue(
-                seen.contains(
+                allActions.contains(
                         new Action.Reply(
                                 request, false, "node bob is not available to take over")));
     }
 
     @Test
     void theNodeListIsAnswered() {
-        bothAreUp();
-        seen.clear();
-        bobSays(new Body.RequestNodes());
+        startBothNodes();
+        allActions.clear();
+        receiveFromBob(new Body.RequestNodes());
         assertEquals(
                 List.of(new Body.ReplyNodes(List.of("alice", "bob"), List.of())),
-                Fixture.sent(seen));
+                Fixture.sentBodies(allActions));
     }
 
     @Test
-    void scriptsMayNotSpeakForTheDaemon() {
-        bothAreUp();
-        seen.clear();
-        give(new Event.ScriptMessage(List.of(new Message.Text("t", "shutdone"))));
-        assertEquals(List.of(), Fixture.sent(seen));
+    void scriptsMayNotSendReservedMessageTypes() {
+        startBothNodes();
+        allActions.clear();
+        step(new Event.ScriptMessage(List.of(new Message.Text("t", "shutdone"))));
+        assertEquals(List.of(), Fixture.sentBodies(allActions));
         assertEquals(
                 List.of("message [shutdone] ignored: only the daemon may send this message type"),
-                Fixture.lines(seen));
+                Fixture.logLines(allActions));
     }
 
     @Test
     void heartbeatsComeEachKeepalive() {
-        bothAreUp();
-        seen.clear();
-        pass(seconds(3));
-        assertEquals(3, Fixture.sent(seen).stream().filter(Body.Status.class::isInstance).count());
+        startBothNodes();
+        allActions.clear();
+        advance(seconds(3));
+        assertEquals(
+                3,
+                Fixture.sentBodies(allActions).stream()
+                        .filter(Body.Status.class::isInstance)
+                        .count());
     }
 
     @Test
     void statusNamesTheOtherNode() {
-        bothAreUp();
+        startBothNodes();
         assertEquals(BOB, alice.status(now).nodes().get(1).name());
         assertEquals(Optional.of(Holdings.LOCAL), alice.status(now).nodes().get(1).holdings());
     }
 
-    private List<Action.PrepareTakeover> foreseen() {
-        return seen.stream()
+    private List<Action.PrepareTakeover> preparedTakeovers() {
+        return allActions.stream()
                 .filter(Action.PrepareTakeover.class::isInstance)
                 .map(Action.PrepareTakeover.class::cast)
                 .toList();
     }
 
-    /** Once for each silence, and only what the other node would leave. */
+    /** This happens once for each period of silence, and only for the peer's groups. */
     @Test
-    void halfOfDeadtimeWithoutAWordIsASignOfWhatIsToCome() {
-        bothAreUp();
+    void takeoverIsPreparedAfterHalfOfDeadtimeWithoutHeartbeats() {
+        startBothNodes();
         Moment last = now;
-        seen.clear();
-        pass(seconds(2));
-        assertEquals(List.of(), foreseen());
-        pass(seconds(1));
+        allActions.clear();
+        advance(seconds(2));
+        assertEquals(List.of(), preparedTakeovers());
+        advance(seconds(1));
         Action.PrepareTakeover first =
                 new Action.PrepareTakeover(List.of(Fixture.MAIL), last.plus(seconds(5)));
-        assertEquals(List.of(first), foreseen());
+        assertEquals(List.of(first), preparedTakeovers());
 
-        bobHolds(Holdings.LOCAL, true);
+        receiveClaim(Holdings.LOCAL, true);
         last = now;
-        pass(seconds(10));
+        advance(seconds(10));
         Action.PrepareTakeover second =
                 new Action.PrepareTakeover(List.of(Fixture.MAIL), last.plus(seconds(5)));
-        assertEquals(List.of(first, second), foreseen());
+        assertEquals(List.of(first, second), preparedTakeovers());
         assertEquals(new TreeSet<>(List.of("ip", "mail", "web")), running);
     }
 }

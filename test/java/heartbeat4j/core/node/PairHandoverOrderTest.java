@@ -18,8 +18,8 @@ class PairHandoverOrderTest {
     @ParameterizedTest
     @CsvSource({"TOGETHER", "LINKED"})
     void pairStopsAllLinesBeforeAnyStartsOnTheOtherNode(GroupMoves moves) {
-        ReloadedHosts hosts =
-                new ReloadedHosts(
+        ReloadCluster hosts =
+                new ReloadCluster(
                         1,
                         Failback.OFF,
                         Optional.of(moves),
@@ -27,12 +27,13 @@ class PairHandoverOrderTest {
                         "alice 192.0.2.1",
                         "alice 192.0.2.2 disk mail spool filter");
         hosts.run(20);
-        hosts.scripts();
+        hosts.drainScriptCalls();
 
-        hosts.host("alice").order(new Event.OperatorCommand.Standby(Holdings.ALL));
+        hosts.host("alice").sendCommand(new Event.OperatorCommand.Standby(Holdings.ALL));
         hosts.run(20);
 
-        List<String> callers = hosts.scripts().stream().map(call -> call.split(" ")[0]).toList();
+        List<String> callers =
+                hosts.drainScriptCalls().stream().map(call -> call.split(" ")[0]).toList();
         assertEquals(callers.lastIndexOf("alice") + 1, callers.indexOf("bob"), callers::toString);
     }
 }

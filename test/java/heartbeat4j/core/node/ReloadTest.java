@@ -35,90 +35,93 @@ import java.util.TreeMap;
 class ReloadTest {
     private static final List<String> PAIR = List.of("alice", "bob");
 
-    /** As ha.cf says, if it does. */
+    /** The value of groups_move in ha.cf, or empty for the default. */
     private final Optional<GroupMoves> moves;
 
     ReloadTest(GroupMoves moves) {
         this.moves = Optional.ofNullable(moves);
     }
 
-    private ReloadedHosts pair(String... lines) {
-        ReloadedHosts hosts = new ReloadedHosts(1, Failback.OFF, moves, PAIR, lines);
+    private ReloadCluster startPair(String... lines) {
+        ReloadCluster hosts = new ReloadCluster(1, Failback.OFF, moves, PAIR, lines);
         hosts.run(20);
-        hosts.scripts();
+        hosts.drainScriptCalls();
         return hosts;
     }
 
-    private static void reloadAll(ReloadedHosts hosts, String... lines) {
+    private static void reloadAll(ReloadCluster hosts, String... lines) {
         hosts.hosts().forEach(host -> host.reload(lines));
         hosts.run(10);
     }
 
     @Test
-    void whatIsAddedStartsAndNothingElseIsTouched() {
-        ReloadedHosts hosts = pair("alice 192.0.2.1 web", "bob mail");
+    void onlyAddedResourcesAreStarted() {
+        ReloadCluster hosts = startPair("alice 192.0.2.1 web", "bob mail");
         reloadAll(hosts, "alice 192.0.2.1 disk web 192.0.2.2", "bob mail");
-        assertEquals(List.of("alice start disk", "alice start 192.0.2.2"), hosts.scripts());
+        assertEquals(
+                List.of("alice start disk", "alice start 192.0.2.2"), hosts.drainScriptCalls());
     }
 
     @Test
-    void whatIsTakenOutStopsFromRightToLeft() {
-        ReloadedHosts hosts = pair("alice 192.0.2.1 a b c d");
+    void removedResourcesStopFromRightToLeft() {
+        ReloadCluster hosts = startPair("alice 192.0.2.1 a b c d");
         reloadAll(hosts, "alice 192.0.2.1 c");
-        assertEquals(List.of("alice stop d", "alice stop b", "alice stop a"), hosts.scripts());
+        assertEquals(
+                List.of("alice stop d", "alice stop b", "alice stop a"), hosts.drainScriptCalls());
     }
 
     @Test
-    void anAddressThatIsWrittenInAnotherWayIsTheSame() {
-        ReloadedHosts hosts = pair("alice 192.0.2.1/24/eth0 web");
+    void equivalentAddressNotationRestartsNothing() {
+        ReloadCluster hosts = startPair("alice 192.0.2.1/24/eth0 web");
         reloadAll(hosts, "alice IPaddr2::192.0.2.1/255.255.255.0/eth0:3 web");
-        assertEquals(List.of(), hosts.scripts());
+        assertEquals(List.of(), hosts.drainScriptCalls());
     }
 
     @Test
-    void anAddressWithAnotherInterfaceIsPutAnew() {
-        ReloadedHosts hosts = pair("alice 192.0.2.1/24/eth0 web");
+    void addressIsRestartedWhenItsInterfaceChanges() {
+        ReloadCluster hosts = startPair("alice 192.0.2.1/24/eth0 web");
         reloadAll(hosts, "alice 192.0.2.1/24/eth1 web");
         assertEquals(
                 List.of("alice stop 192.0.2.1/24/eth0", "alice start 192.0.2.1/24/eth1"),
-                hosts.scripts());
+                hosts.drainScriptCalls());
     }
 
     @Test
-    void whatMovesToAnotherLineOfItsNodeRunsOn() {
-        ReloadedHosts hosts = pair("alice 192.0.2.1 web", "alice 192.0.2.2 ftp", "bob mail");
+    void resourceMovedToAnotherLineOfItsNodeKeepsRunning() {
+        ReloadCluster hosts = startPair("alice 192.0.2.1 web", "alice 192.0.2.2 ftp", "bob mail");
         reloadAll(hosts, "alice 192.0.2.1 192.0.2.2 web", "alice ftp", "bob mail");
-        assertEquals(List.of(), hosts.scripts());
+        assertEquals(List.of(), hosts.drainScriptCalls());
     }
 
     @Test
     void aDeletedLineStops() {
-        ReloadedHosts hosts = pair("alice 192.0.2.1 web", "alice 192.0.2.2 ftp");
+        ReloadCluster hosts = startPair("alice 192.0.2.1 web", "alice 192.0.2.2 ftp");
         reloadAll(hosts, "alice 192.0.2.1 web");
-        assertEquals(List.of("alice stop ftp", "alice stop 192.0.2.2"), hosts.scripts());
+        assertEquals(List.of("alice stop ftp", "alice stop 192.0.2.2"), hosts.drainScriptCalls());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"alice", "bob"})
-    void whatIsGivenToTheOtherNodeStopsWhenBothHaveReadTheFile(String first) {
-        ReloadedHosts hosts = pair("alice 192.0.2.1 web 192.0.2.2", "bob mail");
+    void reassignedResourceMovesOnlyAfterBothNodesHaveReloaded(String first) {
+        ReloadCluster hosts = startPair("alice 192.0.2.1 web 192.0.2.2", "bob mail");
         String[] lines = {"alice 192.0.2.1 web", "bob mail 192.0.2.2"};
         hosts.host(first).reload(lines);
         hosts.run(60);
-        assertEquals(List.of(), hosts.scripts());
+        assertEquals(List.of(), hosts.drainScriptCalls());
 
         reloadAll(hosts, lines);
 
-        assertEquals(List.of("alice stop 192.0.2.2", "bob start 192.0.2.2"), hosts.scripts());
+        assertEquals(
+                List.of("alice stop 192.0.2.2", "bob start 192.0.2.2"), hosts.drainScriptCalls());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"alice", "bob"})
     void aWholeLineGoesToTheOtherNode(String first) {
-        ReloadedHosts hosts = pair("alice 192.0.2.1 web", "bob mail");
+        ReloadCluster hosts = startPair("alice 192.0.2.1 web", "bob mail");
         hosts.host(first).reload("bob 192.0.2.1 web", "bob mail");
         hosts.run(60);
-        assertEquals(List.of(), hosts.scripts());
+        assertEquals(List.of(), hosts.drainScriptCalls());
 
         reloadAll(hosts, "bob 192.0.2.1 web", "bob mail");
 
@@ -128,41 +131,41 @@ class ReloadTest {
                         "alice stop 192.0.2.1",
                         "bob start 192.0.2.1",
                         "bob start web"),
-                hosts.scripts());
+                hosts.drainScriptCalls());
     }
 
     @Test
     void aLineThatOneHasDeletedIsNotTakenByTheOther() {
-        ReloadedHosts hosts = pair("alice 192.0.2.1", "alice 192.0.2.2", "alice 192.0.2.3");
+        ReloadCluster hosts = startPair("alice 192.0.2.1", "alice 192.0.2.2", "alice 192.0.2.3");
         hosts.host("alice").reload("alice 192.0.2.1", "alice 192.0.2.2");
         hosts.run(60);
-        assertEquals(List.of("alice stop 192.0.2.3"), hosts.scripts());
+        assertEquals(List.of("alice stop 192.0.2.3"), hosts.drainScriptCalls());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"alice", "bob"})
     void aSecondLineStartsAndNothingElseIsTouched(String first) {
-        ReloadedHosts hosts = pair("alice 192.0.2.1");
+        ReloadCluster hosts = startPair("alice 192.0.2.1");
         hosts.host(first).reload("alice 192.0.2.1", "alice 192.0.2.2");
         hosts.run(60);
         reloadAll(hosts, "alice 192.0.2.1", "alice 192.0.2.2");
-        assertEquals(List.of("alice start 192.0.2.2"), hosts.scripts());
+        assertEquals(List.of("alice start 192.0.2.2"), hosts.drainScriptCalls());
     }
 
     @Test
-    void nodesWhoseFilesPreferEachOtherHandNothingToAndFro() {
+    void groupDoesNotFlapWhenEachNodesFilePrefersTheOther() {
         for (List<String> names : List.of(PAIR, List.of("alice", "bob", "carol"))) {
-            ReloadedHosts hosts = new ReloadedHosts(1, Failback.ON, moves, names, "alice web");
+            ReloadCluster hosts = new ReloadCluster(1, Failback.ON, moves, names, "alice web");
             hosts.run(20);
             hosts.host("alice").reload("bob web");
             hosts.run(60);
-            assertEquals(List.of("alice start web"), hosts.scripts());
+            assertEquals(List.of("alice start web"), hosts.drainScriptCalls());
         }
     }
 
     @Test
     void aRestartWithAnotherFileIsLikeAReload() {
-        ReloadedHosts hosts = pair("alice 192.0.2.1 a 192.0.2.2", "bob mail");
+        ReloadCluster hosts = startPair("alice 192.0.2.1 a 192.0.2.2", "bob mail");
         String[] lines = {"alice 192.0.2.2 b", "bob mail"};
         hosts.host("alice").write(lines);
         hosts.host("bob").write(lines);
@@ -171,35 +174,37 @@ class ReloadTest {
         hosts.host("bob").restart();
         hosts.run(20);
         assertEquals(
-                List.of("alice stop a", "alice stop 192.0.2.1", "alice start b"), hosts.scripts());
+                List.of("alice stop a", "alice stop 192.0.2.1", "alice start b"),
+                hosts.drainScriptCalls());
     }
 
     /** Each seed is a few changes of the file, read in any order, and restarts in between. */
     @Test
-    void inWhateverOrderTheyReadNothingRunsTwiceAndInTheEndAllRuns() {
+    void randomReloadsOfTwoNodesConvergeAndRunNothingTwice() {
         for (long seed = 1; seed <= 40; seed++) {
-            play(seed, PAIR);
+            runRandomReloads(seed, PAIR);
         }
     }
 
     @Test
-    void norAmongThreeNodes() {
+    void randomReloadsOfThreeNodesConvergeAndRunNothingTwice() {
         for (long seed = 1001; seed <= 1010; seed++) {
-            play(seed, List.of("alice", "bob", "carol"));
+            runRandomReloads(seed, List.of("alice", "bob", "carol"));
         }
     }
 
-    private void play(long seed, List<String> names) {
+    private void runRandomReloads(long seed, List<String> names) {
         Random random = new Random(seed);
         Failback failback = random.nextBoolean() ? Failback.ON : Failback.OFF;
-        ReloadedHosts hosts = new ReloadedHosts(seed, failback, moves, names, file(random, names));
+        ReloadCluster hosts =
+                new ReloadCluster(seed, failback, moves, names, randomHaresources(random, names));
         hosts.run(random.nextInt(30));
         String[] lines = {};
         for (int change = 0; change < 4; change++) {
-            lines = file(random, names);
-            List<ReloadedHosts.Host> order = new ArrayList<>(hosts.hosts());
+            lines = randomHaresources(random, names);
+            List<ReloadCluster.Host> order = new ArrayList<>(hosts.hosts());
             Collections.shuffle(order, random);
-            for (ReloadedHosts.Host host : order) {
+            for (ReloadCluster.Host host : order) {
                 host.write(lines);
                 if (random.nextInt(4) == 0) {
                     host.restart();
@@ -211,17 +216,17 @@ class ReloadTest {
                 hosts.run(random.nextInt(4) * random.nextInt(8));
             }
         }
-        hosts.hosts().forEach(ReloadedHosts.Host::reload);
+        hosts.hosts().forEach(ReloadCluster.Host::reload);
         hosts.run(150);
         String[] last = lines;
         assertEquals(
-                wanted(lines).toString(),
-                withoutHosts(hosts.places(), names).toString(),
-                () -> "seed " + seed + " " + List.of(last) + "\n" + hosts.story());
-        assertTrue(hosts.hosts().stream().allMatch(ReloadedHosts.Host::lives));
+                expectedLocations(lines).toString(),
+                withoutHosts(hosts.resourceLocations(), names).toString(),
+                () -> "seed " + seed + " " + List.of(last) + "\n" + hosts.transcript());
+        assertTrue(hosts.hosts().stream().allMatch(ReloadCluster.Host::isAlive));
     }
 
-    private static Map<String, String> wanted(String... lines) {
+    private static Map<String, String> expectedLocations(String... lines) {
         Map<String, String> wanted = new TreeMap<>();
         for (String line : lines) {
             for (String text : List.of(line.split(" ")).subList(1, line.split(" ").length)) {
@@ -239,8 +244,8 @@ class ReloadTest {
         return all;
     }
 
-    /** Some of six resources, in lines of any node. */
-    private static String[] file(Random random, List<String> names) {
+    /** Returns a haresources file with three to six resources, in lines of random nodes. */
+    private static String[] randomHaresources(Random random, List<String> names) {
         List<String> resources =
                 new ArrayList<>(
                         List.of(

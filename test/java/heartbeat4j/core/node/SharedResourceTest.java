@@ -30,7 +30,7 @@ class SharedResourceTest {
 
     private final List<String> nodes;
     private final GroupMoves moves;
-    private ReloadedHosts hosts;
+    private ReloadCluster hosts;
 
     SharedResourceTest(int size, GroupMoves moves) {
         this.nodes = List.of("alice", "bob", "carol").subList(0, size);
@@ -55,11 +55,11 @@ class SharedResourceTest {
     @Test
     void diskStopsAfterItsLastUserAndStartsOnce() {
         start(WEB, MAIL);
-        hosts.scripts();
+        hosts.drainScriptCalls();
 
         standby();
 
-        List<String> calls = hosts.scripts();
+        List<String> calls = hosts.drainScriptCalls();
         assertEquals(
                 List.of("alice stop disk", "bob start disk"),
                 calls.stream().filter(call -> call.endsWith("disk")).toList());
@@ -73,44 +73,44 @@ class SharedResourceTest {
         String kept = "bob IPaddr2::192.0.2.1 mail";
         start("alice 192.0.2.1 web", kept);
         standby();
-        hosts.scripts();
+        hosts.drainScriptCalls();
 
         reload(kept);
 
-        assertEquals(List.of("bob stop web"), hosts.scripts());
+        assertEquals(List.of("bob stop web"), hosts.drainScriptCalls());
     }
 
     @Test
     void addingALineThatSharesTheDiskStopsNothing() {
         start(WEB);
-        hosts.scripts();
+        hosts.drainScriptCalls();
 
         reload(WEB, "alice 192.0.2.0 disk", "alice 192.0.2.3 disk");
 
         assertEquals(
                 List.of("alice start 192.0.2.0", "alice start 192.0.2.3"),
-                hosts.scripts().stream().sorted().toList());
+                hosts.drainScriptCalls().stream().sorted().toList());
     }
 
     @Test
     void removingALineLeavesTheDiskToTheOther() {
         start(WEB, MAIL);
-        hosts.scripts();
+        hosts.drainScriptCalls();
 
         reload(MAIL);
 
-        assertEquals(List.of("alice stop web", "alice stop 192.0.2.1"), hosts.scripts());
+        assertEquals(List.of("alice stop web", "alice stop 192.0.2.1"), hosts.drainScriptCalls());
     }
 
     @Test
     void linesThatNoLongerShareTheDiskKeepRunningAwayFromTheirNode() {
         start(WEB, MAIL);
         standby();
-        hosts.scripts();
+        hosts.drainScriptCalls();
 
         reload(WEB, MAIL.replace(" disk", ""));
 
-        assertEquals(List.of(), hosts.scripts());
+        assertEquals(List.of(), hosts.drainScriptCalls());
         assertOn("bob", "disk", "web", "mail");
     }
 
@@ -120,23 +120,24 @@ class SharedResourceTest {
 
         reload(WEB, MAIL);
 
-        assertOn(hosts.places().getOrDefault("disk::", "nowhere"), "disk", "web", "mail");
+        assertOn(
+                hosts.resourceLocations().getOrDefault("disk::", "nowhere"), "disk", "web", "mail");
     }
 
     @Test
     void changedMountOptionsWaitForTheOldMount() {
         String mount = "Filesystem::/dev/sdb::/data::ext4";
         start("alice " + mount);
-        hosts.scripts();
+        hosts.drainScriptCalls();
 
         hosts.host("bob").reload("bob " + mount + "::noatime");
         hosts.run(40);
-        assertEquals(List.of(), hosts.scripts());
+        assertEquals(List.of(), hosts.drainScriptCalls());
 
         reload("bob " + mount + "::noatime");
         assertEquals(
                 List.of("stop", "start"),
-                hosts.scripts().stream().map(call -> call.split(" ")[1]).toList());
+                hosts.drainScriptCalls().stream().map(call -> call.split(" ")[1]).toList());
     }
 
     @Test
@@ -151,17 +152,17 @@ class SharedResourceTest {
     }
 
     private void start(String... lines) {
-        hosts = new ReloadedHosts(1, Failback.OFF, Optional.of(moves), nodes, lines);
+        hosts = new ReloadCluster(1, Failback.OFF, Optional.of(moves), nodes, lines);
         hosts.run(20);
     }
 
     private void standby() {
-        hosts.host("alice").order(new Event.OperatorCommand.Standby(Holdings.ALL));
+        hosts.host("alice").sendCommand(new Event.OperatorCommand.Standby(Holdings.ALL));
         hosts.run(20);
     }
 
     private void reload(String... lines) {
-        for (ReloadedHosts.Host host : hosts.hosts()) {
+        for (ReloadCluster.Host host : hosts.hosts()) {
             host.reload(lines);
             hosts.run(20);
         }
@@ -169,7 +170,7 @@ class SharedResourceTest {
 
     private void assertOn(String node, String... services) {
         for (String service : services) {
-            assertEquals(node, hosts.places().get(service + "::"), hosts::story);
+            assertEquals(node, hosts.resourceLocations().get(service + "::"), hosts::transcript);
         }
     }
 }

@@ -1,12 +1,12 @@
 package heartbeat4j.core.node;
 
 import static heartbeat4j.core.Fixture.ETH0;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.OUR_UUID;
 import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.THEIRS;
+import static heartbeat4j.core.Fixture.THEIR_GENERATION;
 import static heartbeat4j.core.Fixture.fromBob;
-import static heartbeat4j.core.Fixture.lines;
+import static heartbeat4j.core.Fixture.logLines;
 import static heartbeat4j.core.Fixture.millis;
 import static heartbeat4j.core.Fixture.seconds;
 import static heartbeat4j.core.Fixture.status;
@@ -45,20 +45,20 @@ import java.util.TreeMap;
 class TwoNodesTest {
     private static final String ALONE = "Groups move independently.";
     private static final String TOGETHER = "The groups of a node move together.";
-    private static final String OLD = "Groups move as with Heartbeat 3.";
-    private static final ConfigDigest SPEAKS =
+    private static final String HEARTBEAT3_MODE = "Groups move as with Heartbeat 3.";
+    private static final ConfigDigest ALONE_DIGEST =
             new ConfigDigest(
                     new TreeMap<>(
                             Map.of(
                                     ConfigDigest.GROUPS,
                                     "x",
                                     ConfigDigest.MOVES,
-                                    ConfigChecksums.sum(GroupMoves.ALONE.name()))),
+                                    ConfigChecksums.checksum(GroupMoves.ALONE.name()))),
                     Optional.empty());
 
-    private final Policy policy = Fixture.policy(Failback.ON).with(GroupMoves.ALONE);
+    private final Policy policy = Fixture.policy(Failback.ON).withMoves(GroupMoves.ALONE);
     private final Node node =
-            new Node(START, policy, OUR_UUID, OURS, List.of(), PreviousGeneration.NONE);
+            new Node(START, policy, OUR_UUID, OUR_GENERATION, List.of(), PreviousGeneration.NONE);
     private final List<Action> actions = new ArrayList<>();
     private Moment now = START;
 
@@ -66,23 +66,26 @@ class TwoNodesTest {
         for (Action action : node.step(now, event)) {
             actions.add(action);
             if (action instanceof Action.RunScript job) {
-                step(Fixture.ended(job));
+                step(Fixture.scriptSucceeded(job));
             }
         }
     }
 
-    private void hears(Generation life, long sequence, String state, ConfigDigest files) {
+    private void receiveHeartbeat(
+            Generation generation, long sequence, String state, ConfigDigest digest) {
         now = now.plus(millis(10));
-        Body beat = status(state).withFiles(files);
-        step(new Event.MessageArrived(fromBob(life, sequence, beat), ETH0));
+        Body beat = status(state).withFiles(digest);
+        step(new Event.MessageArrived(fromBob(generation, sequence, beat), ETH0));
         step(new Event.TimePassed());
     }
 
-    private List<String> said() {
-        return lines(actions).stream().filter(List.of(ALONE, TOGETHER, OLD)::contains).toList();
+    private List<String> loggedModes() {
+        return logLines(actions).stream()
+                .filter(List.of(ALONE, TOGETHER, HEARTBEAT3_MODE)::contains)
+                .toList();
     }
 
-    private Optional<String> refusal() {
+    private Optional<String> requestMove() {
         RequestId request = new RequestId(7);
         Event.OperatorCommand move =
                 new Event.OperatorCommand.Move(
@@ -94,28 +97,29 @@ class TwoNodesTest {
     }
 
     @Test
-    void theOtherNodesHeartbeatsTellHowGroupsMoveInEachOfItsLives() {
+    void moveModeIsNegotiatedForEachGenerationOfThePeer() {
         step(new Event.TimePassed());
-        hears(THEIRS, 1, Peer.UP, ConfigDigest.NONE);
-        assertEquals(List.of(OLD), said());
-        assertTrue(refusal().orElseThrow().contains("move together: bob runs"), "refused");
+        receiveHeartbeat(THEIR_GENERATION, 1, Peer.UP, ConfigDigest.NONE);
+        assertEquals(List.of(HEARTBEAT3_MODE), loggedModes());
+        assertTrue(requestMove().orElseThrow().contains("move together: bob runs"), "refused");
 
-        hears(new Generation(THEIRS.number() + 1), 1, Peer.UP, SPEAKS);
-        assertEquals(List.of(OLD, ALONE), said());
+        receiveHeartbeat(new Generation(THEIR_GENERATION.number() + 1), 1, Peer.UP, ALONE_DIGEST);
+        assertEquals(List.of(HEARTBEAT3_MODE, ALONE), loggedModes());
 
-        hears(new Generation(THEIRS.number() + 2), 1, Peer.UP, ConfigDigest.NONE);
-        assertEquals(List.of(OLD, ALONE, OLD), said());
+        receiveHeartbeat(
+                new Generation(THEIR_GENERATION.number() + 2), 1, Peer.UP, ConfigDigest.NONE);
+        assertEquals(List.of(HEARTBEAT3_MODE, ALONE, HEARTBEAT3_MODE), loggedModes());
     }
 
     @Test
-    void whoeverIsAloneSaysWhatEitherKindOfNodeUnderstands() {
+    void loneNodeSendsBothAClaimAndAnOwnershipReport() {
         for (int beat = 0; beat < 40; beat++) {
             now = now.plus(seconds(1));
             step(new Event.TimePassed());
         }
 
         Body.Status last =
-                Fixture.sent(actions).stream()
+                Fixture.sentBodies(actions).stream()
                         .filter(Body.Status.class::isInstance)
                         .map(Body.Status.class::cast)
                         .toList()
@@ -128,16 +132,16 @@ class TwoNodesTest {
                         .toList());
     }
 
-    /** Both join when the switch between them does, but one of them is the first. */
+    /** Both nodes join when the network switch between them comes up, but one is always first. */
     @Test
-    void whatBelongsToANodeThatIsAboutToJoinIsLeftToIt() {
+    void groupsOfAJoiningPeerAreNotAcquired() {
         step(new Event.TimePassed());
-        OwnershipReport joins =
+        OwnershipReport joiningReport =
                 new OwnershipReport(
                         false,
                         true,
                         seconds(10),
-                        List.of(new OwnershipReport.Echo(NodeName.of("alice"), OURS, 1)),
+                        List.of(new OwnershipReport.Echo(NodeName.of("alice"), OUR_GENERATION, 1)),
                         List.of());
         Body.Status beat =
                 new Body.Status(
@@ -145,20 +149,20 @@ class TwoNodesTest {
                                 OptionalLong.of(10_000),
                                 true,
                                 Optional.empty(),
-                                Optional.of(joins))
-                        .withFiles(SPEAKS);
+                                Optional.of(joiningReport))
+                        .withFiles(ALONE_DIGEST);
 
-        step(new Event.MessageArrived(fromBob(THEIRS, 1, beat), ETH0));
+        step(new Event.MessageArrived(fromBob(THEIR_GENERATION, 1, beat), ETH0));
         now = now.plus(millis(10));
         step(new Event.TimePassed());
 
         assertEquals(
                 List.of(new GroupName("ip::")),
-                lastSaid().entries().stream().map(OwnershipReport.Entry::group).toList());
+                lastSentReport().entries().stream().map(OwnershipReport.Entry::group).toList());
     }
 
-    private OwnershipReport lastSaid() {
-        return Fixture.sent(actions).stream()
+    private OwnershipReport lastSentReport() {
+        return Fixture.sentBodies(actions).stream()
                 .filter(Body.Status.class::isInstance)
                 .map(body -> ((Body.Status) body).ownership())
                 .toList()
@@ -167,31 +171,31 @@ class TwoNodesTest {
     }
 
     @Test
-    void aReloadThatWantsItOtherwiseIsFollowedAtOnce() {
+    void reloadChangesTheMoveModeImmediately() {
         step(new Event.TimePassed());
-        hears(THEIRS, 1, Peer.UP, SPEAKS);
-        assertEquals(List.of(), said());
+        receiveHeartbeat(THEIR_GENERATION, 1, Peer.UP, ALONE_DIGEST);
+        assertEquals(List.of(), loggedModes());
 
-        step(new Event.PolicyChanged(policy.with(GroupMoves.TOGETHER)));
-        assertEquals(List.of(TOGETHER), said());
+        step(new Event.PolicyChanged(policy.withMoves(GroupMoves.TOGETHER)));
+        assertEquals(List.of(TOGETHER), loggedModes());
 
         step(new Event.PolicyChanged(policy));
-        assertEquals(List.of(TOGETHER, ALONE), said());
+        assertEquals(List.of(TOGETHER, ALONE), loggedModes());
     }
 
     @Test
-    void whileThePeerIsDeadTheRulesStayUntilItIsBack() {
+    void moveModeDoesNotChangeWhileThePeerIsDead() {
         step(new Event.TimePassed());
-        hears(THEIRS, 1, Peer.UP, SPEAKS);
+        receiveHeartbeat(THEIR_GENERATION, 1, Peer.UP, ALONE_DIGEST);
         for (int beat = 0; beat < 6; beat++) {
             now = now.plus(seconds(1));
             step(new Event.TimePassed());
         }
 
-        step(new Event.PolicyChanged(policy.with(GroupMoves.TOGETHER)));
-        assertEquals(List.of(), said());
+        step(new Event.PolicyChanged(policy.withMoves(GroupMoves.TOGETHER)));
+        assertEquals(List.of(), loggedModes());
 
-        hears(THEIRS, 2, Peer.UP, SPEAKS);
-        assertEquals(List.of(TOGETHER), said());
+        receiveHeartbeat(THEIR_GENERATION, 2, Peer.UP, ALONE_DIGEST);
+        assertEquals(List.of(TOGETHER), loggedModes());
     }
 }

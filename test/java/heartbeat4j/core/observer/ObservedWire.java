@@ -25,42 +25,42 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A cluster of which only the packets exist. */
+/** Feeds an observer the packets of a scripted cluster. */
 final class ObservedWire {
     final Observer observer;
     final List<String> log = new ArrayList<>();
     final Map<NodeName, Long> sequences = new TreeMap<>();
     private final Map<NodeName, Long> generations = new TreeMap<>();
-    final Map<NodeName, String> beating = new TreeMap<>();
-    final TreeSet<NodeName> unheard = new TreeSet<>();
+    final Map<NodeName, String> heartbeatStates = new TreeMap<>();
+    final TreeSet<NodeName> partitioned = new TreeSet<>();
     Moment now = START;
 
     ObservedWire(Failback failback) {
         observer = new Observer(now, Fixture.policy(failback));
     }
 
-    /** Time passes in steps of a quarter second; who beats beats every second. */
+    /** Advances time in steps of 250 ms. Each running node sends one heartbeat a second. */
     ObservedWire run(double seconds) {
         long steps = Math.round(seconds * 4);
         for (long i = 0; i < steps; i++) {
             now = now.plus(millis(250));
             if (now.since(START).toMillis() % 1000 == 0) {
-                beating.forEach((node, state) -> say(node, status(state)));
+                heartbeatStates.forEach((node, state) -> send(node, status(state)));
             }
-            if (now.reached(observer.wakeAt())) {
-                note(observer.timePassed(now));
+            if (now.hasReached(observer.wakeAt())) {
+                recordNotices(observer.onTimePassed(now));
             }
         }
         return this;
     }
 
-    ObservedWire say(NodeName node, Body body) {
+    ObservedWire send(NodeName node, Body body) {
         long sequence = sequences.merge(node, 1L, Long::sum);
-        return say(node, sequence, body);
+        return send(node, sequence, body);
     }
 
-    ObservedWire say(NodeName node, long sequence, Body body) {
-        if (unheard.contains(node)) {
+    ObservedWire send(NodeName node, long sequence, Body body) {
+        if (partitioned.contains(node)) {
             return this;
         }
         Generation generation = new Generation(generations.getOrDefault(node, 7L));
@@ -69,48 +69,48 @@ final class ObservedWire {
                         Fixture.header(node, generation, sequence, Optional.empty()),
                         body,
                         List.of());
-        note(observer.received(now, message, ETH0));
+        recordNotices(observer.onMessage(now, message, ETH0));
         // The same packet over the second link.
-        note(observer.received(now, message, ETH1));
+        recordNotices(observer.onMessage(now, message, ETH1));
         return this;
     }
 
-    /** A daemon starts: init, up, then active as soon as the other one was heard. */
+    /** Starts a new generation of the node, which sends the states "init" and "up". */
     ObservedWire start(NodeName node) {
         generations.merge(node, 8L, (before, _) -> before + 1);
         sequences.put(node, 0L);
-        say(node, status("init"));
-        say(node, status("up"));
-        beating.put(node, "up");
+        send(node, status("init"));
+        send(node, status("up"));
+        heartbeatStates.put(node, "up");
         return this;
     }
 
     ObservedWire activate(NodeName node) {
-        beating.put(node, "active");
-        return say(node, status("active")).say(node, new Body.Starting());
+        heartbeatStates.put(node, "active");
+        return send(node, status("active")).send(node, new Body.Starting());
     }
 
     ObservedWire kill(NodeName node) {
-        beating.remove(node);
+        heartbeatStates.remove(node);
         return this;
     }
 
-    ObservedWire holds(NodeName node, Holdings holdings, boolean stable, String info) {
-        return say(
+    ObservedWire sendReport(NodeName node, Holdings holdings, boolean stable, String info) {
+        return send(
                 node,
                 new Body.ResourceReport(
                         holdings, true, Optional.of(stable), info, Optional.empty()));
     }
 
-    ObservedWire asks(NodeName node, Holdings scope, Step step) {
-        return say(node, new Body.AskResources(scope, step));
+    ObservedWire sendStandbyStep(NodeName node, Holdings scope, Step step) {
+        return send(node, new Body.AskResources(scope, step));
     }
 
     private static Body.Status status(String state) {
         return new Body.Status(state, OptionalLong.of(5000), true, Optional.empty());
     }
 
-    private void note(List<Notice> notices) {
+    private void recordNotices(List<Notice> notices) {
         for (Notice notice : notices) {
             log.add(notice.level().word() + ": " + notice.line());
         }
@@ -120,11 +120,11 @@ final class ObservedWire {
         return log.stream().filter(line -> line.contains("Difference")).toList();
     }
 
-    void forget() {
+    void clearLog() {
         log.clear();
     }
 
-    String wanted(GroupName group) {
+    String expectedOwner(GroupName group) {
         return observer.observation(now).groups().stream()
                 .filter(view -> view.name().equals(group))
                 .map(view -> view.wanted().map(NodeName::text).orElse("-"))

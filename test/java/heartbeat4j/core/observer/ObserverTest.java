@@ -22,30 +22,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Two C nodes as they were seen on a wire, and what an observer makes of it. */
+/** Tests what the observer reports for message sequences of two Heartbeat 3 nodes. */
 class ObserverTest {
-    /** Both started together; C waits its ten seconds. */
-    private static ObservedWire started(Failback failback) {
+    /** Starts both nodes together. Heartbeat 3 waits ten seconds before it acquires resources. */
+    private static ObservedWire coldStart(Failback failback) {
         ObservedWire wire = new ObservedWire(failback);
         wire.start(ALICE).start(BOB).run(0.5);
         wire.activate(BOB).activate(ALICE);
-        wire.holds(ALICE, Holdings.NONE, false, "").run(0.5);
-        wire.holds(BOB, Holdings.NONE, false, "").run(10);
-        wire.holds(ALICE, Holdings.LOCAL, true, "");
-        wire.holds(BOB, Holdings.NONE, false, "").holds(BOB, Holdings.LOCAL, true, "");
-        wire.holds(ALICE, Holdings.LOCAL, true, "req_our_resources()").run(1);
+        wire.sendReport(ALICE, Holdings.NONE, false, "").run(0.5);
+        wire.sendReport(BOB, Holdings.NONE, false, "").run(10);
+        wire.sendReport(ALICE, Holdings.LOCAL, true, "");
+        wire.sendReport(BOB, Holdings.NONE, false, "").sendReport(BOB, Holdings.LOCAL, true, "");
+        wire.sendReport(ALICE, Holdings.LOCAL, true, "req_our_resources()").run(1);
         return wire;
     }
 
-    private static ObservedWire quiet(Failback failback) {
-        ObservedWire wire = started(failback);
-        wire.forget();
+    private static ObservedWire stableCluster(Failback failback) {
+        ObservedWire wire = coldStart(failback);
+        wire.clearLog();
         return wire;
     }
 
     @Test
     void tenSecondsOfWaitingAtAColdStartAreADifference() {
-        ObservedWire wire = started(Failback.ON);
+        ObservedWire wire = coldStart(Failback.ON);
 
         assertEquals(
                 List.of(
@@ -61,22 +61,22 @@ class ObserverTest {
     }
 
     @Test
-    void quietClusterGivesNothingToSay() {
-        ObservedWire wire = quiet(Failback.ON);
+    void stableClusterLogsNothing() {
+        ObservedWire wire = stableCluster(Failback.ON);
 
         wire.run(600);
 
         assertEquals(List.of(), wire.log);
-        assertEquals("alice", wire.wanted(Fixture.WEB));
-        assertEquals("bob", wire.wanted(Fixture.MAIL));
+        assertEquals("alice", wire.expectedOwner(Fixture.WEB));
+        assertEquals("bob", wire.expectedOwner(Fixture.MAIL));
     }
 
     @Test
-    void takeoverAfterDeadtimeIsForeseenAndConfirmed() {
-        ObservedWire wire = quiet(Failback.OFF);
+    void takeoverAfterDeadtimeIsPredictedAndConfirmed() {
+        ObservedWire wire = stableCluster(Failback.OFF);
 
         wire.run(1).kill(ALICE).run(5.25);
-        wire.holds(BOB, Holdings.ALL, true, "req_our_resources()").run(5);
+        wire.sendReport(BOB, Holdings.ALL, true, "req_our_resources()").run(5);
 
         assertEquals(
                 List.of(
@@ -89,8 +89,8 @@ class ObserverTest {
     }
 
     @Test
-    void takeoverThatComesLateIsTold() {
-        ObservedWire wire = quiet(Failback.OFF);
+    void lateTakeoverIsReported() {
+        ObservedWire wire = stableCluster(Failback.OFF);
 
         wire.kill(ALICE).run(10);
         assertEquals(
@@ -100,17 +100,17 @@ class ObserverTest {
                 wire.differences());
         assertEquals(1, wire.observer.observation(wire.now).differences().size());
 
-        wire.holds(BOB, Holdings.ALL, true, "").run(1);
+        wire.sendReport(BOB, Holdings.ALL, true, "").run(1);
         assertTrue(
                 wire.differences().getLast().contains("bob took group ip 1"), wire.log::toString);
         assertEquals(List.of(), wire.observer.observation(wire.now).differences());
     }
 
     @Test
-    void takeoverFromALiveNodeIsTold() {
-        ObservedWire wire = quiet(Failback.OFF);
+    void takeoverFromALiveNodeIsReported() {
+        ObservedWire wire = stableCluster(Failback.OFF);
 
-        wire.holds(BOB, Holdings.ALL, true, "").run(10);
+        wire.sendReport(BOB, Holdings.ALL, true, "").run(10);
 
         assertEquals(
                 List.of(
@@ -124,36 +124,39 @@ class ObserverTest {
             value = Failback.class,
             names = {"ON", "OFF"})
     void handOverByAnOperatorIsNoDifferenceAndStays(Failback failback) {
-        ObservedWire wire = quiet(failback);
+        ObservedWire wire = stableCluster(failback);
 
         handOverAll(wire);
         wire.run(60);
 
         assertEquals(List.of(), wire.differences());
-        assertEquals("bob", wire.wanted(Fixture.WEB));
+        assertEquals("bob", wire.expectedOwner(Fixture.WEB));
         assertTrue(
                 wire.log.contains("info: Completed: alice handing over [all]"), wire.log::toString);
     }
 
     private static void handOverAll(ObservedWire wire) {
-        wire.asks(ALICE, Holdings.ALL, Step.ME).run(0.5).asks(BOB, Holdings.ALL, Step.OTHER);
-        wire.holds(ALICE, Holdings.NONE, false, "standby").run(20);
-        wire.asks(ALICE, Holdings.ALL, Step.DONE).run(20);
-        // C lets the report overtake its own last word.
+        wire.sendStandbyStep(ALICE, Holdings.ALL, Step.ME)
+                .run(0.5)
+                .sendStandbyStep(BOB, Holdings.ALL, Step.OTHER);
+        wire.sendReport(ALICE, Holdings.NONE, false, "standby").run(20);
+        wire.sendStandbyStep(ALICE, Holdings.ALL, Step.DONE).run(20);
+        // Heartbeat 3 sends the resource report ahead of "done", which has the lower sequence
+        // number.
         long done = wire.sequences.merge(BOB, 1L, Long::sum);
-        wire.holds(BOB, Holdings.ALL, true, "");
-        wire.say(BOB, done, new Body.AskResources(Holdings.ALL, Step.DONE)).run(0.5);
-        wire.holds(ALICE, Holdings.NONE, true, "").run(0.5);
-        wire.holds(BOB, Holdings.ALL, true, "");
+        wire.sendReport(BOB, Holdings.ALL, true, "");
+        wire.send(BOB, done, new Body.AskResources(Holdings.ALL, Step.DONE)).run(0.5);
+        wire.sendReport(ALICE, Holdings.NONE, true, "").run(0.5);
+        wire.sendReport(BOB, Holdings.ALL, true, "");
     }
 
     @Test
-    void orderlyStopIsTakenOverAtOnce() {
-        ObservedWire wire = quiet(Failback.OFF);
+    void cleanShutdownIsFollowedByAnImmediateTakeover() {
+        ObservedWire wire = stableCluster(Failback.OFF);
 
-        wire.holds(ALICE, Holdings.NONE, false, "shutdown").run(30);
-        wire.say(ALICE, new Body.ShutdownDone()).run(0.5);
-        wire.holds(BOB, Holdings.ALL, true, "req_our_resources()").run(2);
+        wire.sendReport(ALICE, Holdings.NONE, false, "shutdown").run(30);
+        wire.send(ALICE, new Body.ShutdownDone()).run(0.5);
+        wire.sendReport(BOB, Holdings.ALL, true, "req_our_resources()").run(2);
         wire.kill(ALICE).run(60);
 
         assertEquals(List.of(), wire.differences());
@@ -166,33 +169,36 @@ class ObserverTest {
 
     @Test
     void returnWithFailbackOffMovesNothing() {
-        ObservedWire wire = returned(Failback.OFF);
+        ObservedWire wire = clusterAfterRejoin(Failback.OFF);
 
         wire.run(60);
 
         assertEquals(List.of(), wire.differences());
-        assertEquals("bob", wire.wanted(Fixture.WEB));
+        assertEquals("bob", wire.expectedOwner(Fixture.WEB));
     }
 
     @Test
     void returnWithFailbackOnIsExpectedToBeHandedBack() {
-        ObservedWire wire = returned(Failback.ON);
+        ObservedWire wire = clusterAfterRejoin(Failback.ON);
         wire.run(1);
-        assertEquals("alice", wire.wanted(Fixture.WEB));
+        assertEquals("alice", wire.expectedOwner(Fixture.WEB));
 
-        wire.asks(BOB, Holdings.FOREIGN, Step.ME).asks(ALICE, Holdings.FOREIGN, Step.OTHER);
-        wire.holds(BOB, Holdings.LOCAL, false, "standby").run(1);
-        wire.asks(BOB, Holdings.FOREIGN, Step.DONE).run(1);
-        wire.holds(ALICE, Holdings.LOCAL, true, "");
-        wire.asks(ALICE, Holdings.FOREIGN, Step.DONE).holds(BOB, Holdings.LOCAL, true, "").run(9);
+        wire.sendStandbyStep(BOB, Holdings.FOREIGN, Step.ME)
+                .sendStandbyStep(ALICE, Holdings.FOREIGN, Step.OTHER);
+        wire.sendReport(BOB, Holdings.LOCAL, false, "standby").run(1);
+        wire.sendStandbyStep(BOB, Holdings.FOREIGN, Step.DONE).run(1);
+        wire.sendReport(ALICE, Holdings.LOCAL, true, "");
+        wire.sendStandbyStep(ALICE, Holdings.FOREIGN, Step.DONE)
+                .sendReport(BOB, Holdings.LOCAL, true, "")
+                .run(9);
 
         assertEquals(List.of(), wire.differences());
-        assertEquals("alice", wire.wanted(Fixture.WEB));
+        assertEquals("alice", wire.expectedOwner(Fixture.WEB));
     }
 
     @Test
-    void failbackThatDoesNotComeIsTold() {
-        ObservedWire wire = returned(Failback.ON);
+    void missingFailbackIsReported() {
+        ObservedWire wire = clusterAfterRejoin(Failback.ON);
 
         wire.run(10);
 
@@ -204,22 +210,24 @@ class ObserverTest {
     }
 
     /** alice was killed, bob took everything, alice is back. */
-    private static ObservedWire returned(Failback failback) {
-        ObservedWire wire = quiet(failback);
-        wire.kill(ALICE).run(5.5).holds(BOB, Holdings.ALL, true, "").run(10);
-        wire.start(ALICE).run(0.5).activate(ALICE).holds(BOB, Holdings.ALL, true, "");
-        wire.holds(ALICE, Holdings.NONE, false, "").holds(ALICE, Holdings.NONE, true, "");
-        wire.holds(BOB, Holdings.ALL, true, "");
+    private static ObservedWire clusterAfterRejoin(Failback failback) {
+        ObservedWire wire = stableCluster(failback);
+        wire.kill(ALICE).run(5.5).sendReport(BOB, Holdings.ALL, true, "").run(10);
+        wire.start(ALICE).run(0.5).activate(ALICE).sendReport(BOB, Holdings.ALL, true, "");
+        wire.sendReport(ALICE, Holdings.NONE, false, "").sendReport(ALICE, Holdings.NONE, true, "");
+        wire.sendReport(BOB, Holdings.ALL, true, "");
         return wire;
     }
 
     @Test
     void restartWithinDeadtimeMovesNothing() {
-        ObservedWire wire = quiet(Failback.ON);
+        ObservedWire wire = stableCluster(Failback.ON);
 
         wire.kill(ALICE).run(1).start(ALICE).run(1).activate(ALICE);
-        wire.holds(BOB, Holdings.LOCAL, true, "").run(0.5).holds(ALICE, Holdings.NONE, false, "");
-        wire.holds(ALICE, Holdings.LOCAL, true, "").run(60);
+        wire.sendReport(BOB, Holdings.LOCAL, true, "")
+                .run(0.5)
+                .sendReport(ALICE, Holdings.NONE, false, "");
+        wire.sendReport(ALICE, Holdings.LOCAL, true, "").run(60);
 
         assertEquals(List.of(), wire.differences());
         assertTrue(wire.log.contains("info: Heartbeat restart on node alice"), wire.log::toString);
@@ -227,10 +235,10 @@ class ObserverTest {
 
     @Test
     void requestToADeadNodeIsADifference() {
-        ObservedWire wire = quiet(Failback.OFF);
-        wire.kill(ALICE).run(5.5).holds(BOB, Holdings.ALL, true, "").run(10);
+        ObservedWire wire = stableCluster(Failback.OFF);
+        wire.kill(ALICE).run(5.5).sendReport(BOB, Holdings.ALL, true, "").run(10);
 
-        wire.asks(BOB, Holdings.ALL, Step.ME).run(20);
+        wire.sendStandbyStep(BOB, Holdings.ALL, Step.ME).run(20);
 
         assertEquals(
                 List.of("WARN: Difference: bob waits for alice to answer its handover request"),
@@ -241,15 +249,15 @@ class ObserverTest {
 
     @Test
     void restartOfBothAfterAPartitionIsADifference() {
-        ObservedWire wire = quiet(Failback.OFF);
-        wire.unheard.add(ALICE);
-        wire.run(6).holds(BOB, Holdings.ALL, true, "").run(10);
+        ObservedWire wire = stableCluster(Failback.OFF);
+        wire.partitioned.add(ALICE);
+        wire.run(6).sendReport(BOB, Holdings.ALL, true, "").run(10);
         assertEquals(List.of(), wire.differences());
 
-        wire.unheard.clear();
-        wire.holds(ALICE, Holdings.ALL, true, "").run(2);
-        wire.holds(BOB, Holdings.NONE, false, "shutdown").run(0.5);
-        wire.holds(ALICE, Holdings.NONE, false, "shutdown").run(0.5);
+        wire.partitioned.clear();
+        wire.sendReport(ALICE, Holdings.ALL, true, "").run(2);
+        wire.sendReport(BOB, Holdings.NONE, false, "shutdown").run(0.5);
+        wire.sendReport(ALICE, Holdings.NONE, false, "shutdown").run(0.5);
 
         assertEquals(
                 List.of(
@@ -260,11 +268,11 @@ class ObserverTest {
 
     @Test
     void silenceOfAllNodesIsNotTakenForTheirDeath() {
-        ObservedWire wire = quiet(Failback.OFF);
+        ObservedWire wire = stableCluster(Failback.OFF);
 
-        wire.unheard.addAll(List.of(ALICE, BOB));
+        wire.partitioned.addAll(List.of(ALICE, BOB));
         wire.run(30);
-        wire.unheard.clear();
+        wire.partitioned.clear();
         wire.run(30);
 
         assertEquals(
@@ -277,10 +285,10 @@ class ObserverTest {
     }
 
     @Test
-    void nothingIsJudgedOfNodesThatHaveAnnouncedNothing() {
+    void nodesWithoutAResourceReportAreNotCompared() {
         ObservedWire wire = new ObservedWire(Failback.ON);
-        wire.beating.put(ALICE, "active");
-        wire.beating.put(BOB, "active");
+        wire.heartbeatStates.put(ALICE, "active");
+        wire.heartbeatStates.put(BOB, "active");
         wire.run(60).kill(ALICE).run(60);
 
         assertEquals(List.of(), wire.differences());
@@ -288,19 +296,19 @@ class ObserverTest {
     }
 
     @Test
-    void anotherDeadtimeThanOurFileHasIsTold() {
-        ObservedWire wire = quiet(Failback.ON);
+    void deadtimeMismatchIsReported() {
+        ObservedWire wire = stableCluster(Failback.ON);
 
         Body status = new Body.Status("active", OptionalLong.of(30_000), true, Optional.empty());
-        wire.say(ALICE, status).say(ALICE, status);
+        wire.send(ALICE, status).send(ALICE, status);
 
         assertEquals(
                 List.of("WARN: alice advertises a deadtime of 30 s; ha.cf here has 5 s"), wire.log);
     }
 
     @Test
-    void observerThatWasItselfStalledAccusesNobody() {
-        ObservedWire wire = quiet(Failback.OFF);
+    void stalledObserverDeclaresNoNodeDead() {
+        ObservedWire wire = stableCluster(Failback.OFF);
 
         wire.now = wire.now.plus(Duration.ofSeconds(20));
         wire.run(30);
@@ -314,12 +322,12 @@ class ObserverTest {
 
     @Test
     void oldAndForeignMessagesChangeNothing() {
-        ObservedWire wire = quiet(Failback.OFF);
+        ObservedWire wire = stableCluster(Failback.OFF);
 
-        wire.say(ALICE, 3, new Body.ShutdownDone());
-        wire.say(NodeName.of("carol"), new Body.ShutdownDone()).run(10);
+        wire.send(ALICE, 3, new Body.ShutdownDone());
+        wire.send(NodeName.of("carol"), new Body.ShutdownDone()).run(10);
 
         assertEquals(List.of(), wire.log);
-        assertEquals("alice", wire.wanted(Fixture.WEB));
+        assertEquals("alice", wire.expectedOwner(Fixture.WEB));
     }
 }

@@ -3,9 +3,9 @@ package heartbeat4j.core.ownership;
 import static heartbeat4j.core.Fixture.ALICE;
 import static heartbeat4j.core.Fixture.BOB;
 import static heartbeat4j.core.Fixture.CAROL;
-import static heartbeat4j.core.Fixture.THEIRS;
+import static heartbeat4j.core.Fixture.THEIR_GENERATION;
 import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.voting.Chamber.word;
+import static heartbeat4j.core.voting.VotingFixture.entry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,56 +30,59 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Heartbeats say the same of many groups in few words, to those who have the same list. */
+/** Tests the run-length encoding of ownership reports between nodes with the same groups. */
 class ReportCompactorTest {
     private static Policy policy(String name, int groups) {
-        return Fixture.three(
+        return Fixture.threeNodePolicy(
                         IntStream.range(0, groups)
                                 .mapToObj(i -> Fixture.group(i % 2 == 0 ? ALICE : BOB, name + i))
                                 .toList())
-                .with(GroupMoves.ALONE);
+                .withMoves(GroupMoves.ALONE);
     }
 
-    private static Body.Status beat(List<OwnershipReport.Entry> words) {
+    private static Body.Status heartbeat(List<OwnershipReport.Entry> entries) {
         return Fixture.status(Peer.ACTIVE)
-                .withOwnership(new OwnershipReport(true, true, seconds(8), List.of(), words));
+                .withOwnership(new OwnershipReport(true, true, seconds(8), List.of(), entries));
     }
 
-    private static Body.Status atHome(Policy policy) {
-        return beat(
+    private static Body.Status votesForPreferredNodes(Policy policy) {
+        return heartbeat(
                 policy.groups().stream()
-                        .map(it -> word(it.name(), Stance.IDLE, it.preferred()))
+                        .map(it -> entry(it.name(), Stance.IDLE, it.preferred()))
                         .toList());
     }
 
-    private static Message overTheWire(Body.Status beat) {
+    private static Message roundTrip(Body.Status heartbeat) {
         return ((Decoded.Accepted<Message>)
-                        MessageCodec.decode(MessageCodec.encode(Fixture.fromBob(THEIRS, 1, beat))))
+                        MessageCodec.decode(
+                                MessageCodec.encode(
+                                        Fixture.fromBob(THEIR_GENERATION, 1, heartbeat))))
                 .value();
     }
 
     @Test
-    void aThousandGroupsAtHomeTakeOneRunForEachNode() {
+    void thousandGroupsOnPreferredNodesEncodeAsOneRunPerNode() {
         Policy policy = policy("web", 1000);
 
-        Body.Status beat = new ReportCompactor(policy).encode(atHome(policy));
+        Body.Status heartbeat = new ReportCompactor(policy).encode(votesForPreferredNodes(policy));
 
         assertTrue(
-                MessageCodec.encode(Fixture.fromBob(THEIRS, 1, beat))
+                MessageCodec.encode(Fixture.fromBob(THEIR_GENERATION, 1, heartbeat))
                         .contains(Field.text("h4j_short", "1f4 idle alice - - 1f4 idle bob - - ")));
-        assertEquals(List.of(), beat.ownership().orElseThrow().entries());
+        assertEquals(List.of(), heartbeat.ownership().orElseThrow().entries());
     }
 
     @Test
-    void whateverIsSaidArrivesInWhateverOrderTheLinesStand() {
+    void entriesRoundTripRegardlessOfLineOrder() {
         Policy policy = policy("web", 40);
         ReportCompactor sender = new ReportCompactor(policy);
         ReportCompactor receiver =
                 new ReportCompactor(
-                        Fixture.three(policy.groups().reversed()).with(GroupMoves.ALONE));
+                        Fixture.threeNodePolicy(policy.groups().reversed())
+                                .withMoves(GroupMoves.ALONE));
         Random random = new Random(1);
         for (int i = 0; i < 100; i++) {
-            List<OwnershipReport.Entry> words =
+            List<OwnershipReport.Entry> entries =
                     policy.groups().stream()
                             .filter(_ -> random.nextInt(4) > 0)
                             .map(
@@ -97,26 +100,28 @@ class ReportCompactorTest {
                                                             .filter(_ -> random.nextBoolean())))
                             .toList();
 
-            Message heard = receiver.decode(overTheWire(sender.encode(beat(words))));
+            Message received = receiver.decode(roundTrip(sender.encode(heartbeat(entries))));
 
             assertEquals(
-                    Set.copyOf(words),
-                    Set.copyOf(((Body.Status) heard.body()).ownership().orElseThrow().entries()));
+                    Set.copyOf(entries),
+                    Set.copyOf(
+                            ((Body.Status) received.body()).ownership().orElseThrow().entries()));
         }
     }
 
     @Test
-    void itIsNotReadByAnotherListOfTheSameLength() {
+    void reportIsNotDecodedWithADifferentGroupList() {
         Policy policy = policy("web", 20);
-        Message message = overTheWire(new ReportCompactor(policy).encode(atHome(policy)));
+        Message message =
+                roundTrip(new ReportCompactor(policy).encode(votesForPreferredNodes(policy)));
 
         assertEquals(message, new ReportCompactor(policy("mail", 20)).decode(message));
     }
 
     @Test
-    void aWordOnAGroupThatIsNotInTheListIsNotLost() {
-        Body.Status beat = atHome(policy("web", 21));
+    void reportWithAnUnlistedGroupIsNotCompacted() {
+        Body.Status heartbeat = votesForPreferredNodes(policy("web", 21));
 
-        assertEquals(beat, new ReportCompactor(policy("web", 20)).encode(beat));
+        assertEquals(heartbeat, new ReportCompactor(policy("web", 20)).encode(heartbeat));
     }
 }

@@ -1,14 +1,14 @@
 package heartbeat4j.core.ownership;
 
 import static heartbeat4j.core.Fixture.ETH0;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.OUR_UUID;
 import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.THEIRS;
+import static heartbeat4j.core.Fixture.THEIR_GENERATION;
 import static heartbeat4j.core.Fixture.fromBob;
-import static heartbeat4j.core.Fixture.lines;
+import static heartbeat4j.core.Fixture.logLines;
 import static heartbeat4j.core.Fixture.millis;
-import static heartbeat4j.core.Fixture.runs;
+import static heartbeat4j.core.Fixture.scriptRuns;
 import static heartbeat4j.core.Fixture.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,9 +36,9 @@ class VotingOwnershipTest {
     private final Node node =
             new Node(
                     START,
-                    Fixture.three(Fixture.GROUPS),
+                    Fixture.threeNodePolicy(Fixture.GROUPS),
                     OUR_UUID,
-                    OURS,
+                    OUR_GENERATION,
                     List.of(),
                     PreviousGeneration.NONE);
     private Moment now = START;
@@ -47,36 +47,40 @@ class VotingOwnershipTest {
         for (Action action : node.step(now, event)) {
             actions.add(action);
             if (action instanceof Action.RunScript job) {
-                step(Fixture.ended(job));
+                step(Fixture.scriptSucceeded(job));
             }
         }
     }
 
     @Test
-    void aNodeThatSpeaksAsHeartbeatIsNamedOnceAndNothingIsStarted() {
+    void heartbeat3PeerIsLoggedOnceAndNothingIsStarted() {
         step(new Event.TimePassed());
         for (int second = 0; second < 30; second++) {
             now = now.plus(millis(1000));
-            step(new Event.MessageArrived(fromBob(THEIRS, second + 1L, status(Peer.ACTIVE)), ETH0));
+            step(
+                    new Event.MessageArrived(
+                            fromBob(THEIR_GENERATION, second + 1L, status(Peer.ACTIVE)), ETH0));
             step(new Event.TimePassed());
         }
 
         assertTrue(node.status(now).state().equals(Peer.ACTIVE), "joined");
         assertEquals(
-                1, lines(actions).stream().filter(l -> l.contains("bob runs Heartbeat 3")).count());
+                1,
+                logLines(actions).stream().filter(l -> l.contains("bob runs Heartbeat 3")).count());
         assertEquals(
                 List.of(),
-                runs(actions).stream().filter(job -> job.verb() != Verb.STATUS).toList());
+                scriptRuns(actions).stream().filter(job -> job.verb() != Verb.STATUS).toList());
         assertEquals(Optional.of(false), node.status(now).quorum().map(Status.Quorate::present));
     }
 
-    /** Each node hears what all others acknowledge: among many that would be most of it. */
+    /** Every node receives all acknowledgements, which would dominate a large cluster's traffic. */
     @Test
-    void withEachFurtherNodeLessIsAcknowledged() {
+    void acknowledgementsAreLessFrequentInLargerClusters() {
         for (long beat = 1; beat <= 60; beat++) {
-            step(new Event.MessageArrived(fromBob(THEIRS, beat, status(Peer.UP)), ETH0));
+            step(new Event.MessageArrived(fromBob(THEIR_GENERATION, beat, status(Peer.UP)), ETH0));
         }
 
-        assertEquals(3, Fixture.sent(actions).stream().filter(Body.Ack.class::isInstance).count());
+        assertEquals(
+                3, Fixture.sentBodies(actions).stream().filter(Body.Ack.class::isInstance).count());
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.time.Duration;
 import java.util.OptionalInt;
 
-/** Which lease is in force with which times. */
+/** Tests which address lease results from keepalive and deadtime. */
 class AddressLeaseTest {
     private static Timing timing(long keepalive, long deadtime) {
         Duration dead = Duration.ofMillis(deadtime);
@@ -39,7 +39,7 @@ class AddressLeaseTest {
         " 100,      1000,    0",
         "2000,  86400000, 3600"
     })
-    void theAutomaticLeaseIsTheLongestThatIsOverBeforeDeadtimeWithHeartbeatsLost(
+    void automaticLeaseExpiresBeforeDeadtimeEvenWithLostHeartbeats(
             long keepalive, long deadtime, int seconds) {
         assertEquals(seconds, new Auto().seconds(timing(keepalive, deadtime)).orElse(0));
     }
@@ -52,13 +52,13 @@ class AddressLeaseTest {
         "1000,      2500,    3",
         "2000,  86400000, 3600"
     })
-    void whereAddressesAreAskedForTheyStayForDeadtime(long keepalive, long deadtime, int seconds) {
+    void leaseFollowsDeadtimeWhenAddressesAreProbed(long keepalive, long deadtime, int seconds) {
         assertEquals(
                 OptionalInt.of(seconds), new Auto().seconds(timing(keepalive, deadtime), true));
     }
 
     @Test
-    void anOrderedLeaseHoldsWhateverDeadtimeIs() {
+    void configuredLeaseIsIndependentOfDeadtime() {
         assertEquals(OptionalInt.of(60), new Fixed(60).seconds(timing(1000, 5000)));
         assertEquals(OptionalInt.empty(), new Off().seconds(timing(1000, 60_000)));
     }

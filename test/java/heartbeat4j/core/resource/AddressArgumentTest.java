@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Optional;
 
-/** Each form of the manual of haresources, and what real files hold besides. */
+/** Tests the address forms of the haresources manual, and others that occur in real files. */
 class AddressArgumentTest {
     @ParameterizedTest
     @CsvSource({
@@ -32,11 +32,17 @@ class AddressArgumentTest {
         "IPaddr2::2001:db8::1/64/eth0:0, 2001:db8::1, 64, eth0, 0, ''"
     })
     void eachPartIsFound(
-            String resource, String address, String mask, String on, String label, String last) {
-        AddressArgument read = AddressArgument.of(Resource.parse(resource)).orElseThrow();
+            String resource,
+            String address,
+            String mask,
+            String interfaceName,
+            String label,
+            String broadcast) {
+        AddressArgument parsed = AddressArgument.of(Resource.parse(resource)).orElseThrow();
 
         boolean v6 = address.contains(":");
-        assertEquals(new AddressArgument(v6, address, mask, on, label, last), read);
+        assertEquals(
+                new AddressArgument(v6, address, mask, interfaceName, label, broadcast), parsed);
     }
 
     @ParameterizedTest
@@ -48,7 +54,7 @@ class AddressArgumentTest {
                 "IPaddr::192.0.2.1::eth0",
                 "IPaddr::192.0.2.1/24::eth0::192.0.2.9"
             })
-    void whatTheScriptsRefuseIsNone(String resource) {
+    void argumentThatTheScriptsRejectIsNotAnAddress(String resource) {
         assertEquals(Optional.empty(), AddressArgument.of(Resource.parse(resource)));
     }
 

@@ -30,20 +30,20 @@ class GroupFinderTest {
         "mail, 2",
         "web, 3"
     })
-    void aGroupIsFoundByWhatOnlyItHasAndItsNameComesFirst(String name, int line) {
-        assertEquals(List.of(GROUPS.get(line)), GroupFinder.matches(GROUPS, name));
+    void groupIsFoundByNameFirstAndThenByAUniqueResource(String name, int line) {
+        assertEquals(List.of(GROUPS.get(line)), GroupFinder.findMatches(GROUPS, name));
     }
 
     @ParameterizedTest
     @CsvSource({"192.0.2", "192.0.2.100", "::", "we"})
     void aPartOfANameMatchesNothing(String name) {
-        assertEquals(List.of(), GroupFinder.matches(GROUPS, name));
+        assertEquals(List.of(), GroupFinder.findMatches(GROUPS, name));
     }
 
     @Test
     void anAmbiguousNameIsExplained() {
         assertEquals(
                 "MailTo occurs in 2 groups; name one of [192.0.2.1/24/eth0, drbddisk::r0]",
-                GroupFinder.problem(GROUPS, "MailTo"));
+                GroupFinder.errorMessage(GROUPS, "MailTo"));
     }
 }

@@ -19,7 +19,7 @@ class ResourceKeyTest {
         "IPv6addr::2001:db8::10/64, IPv6addr::2001:0DB8:0:0:0:0:0:10/64",
         "Filesystem::/dev/sda1::/data, Filesystem::/dev/sda1::::/data"
     })
-    void whatIsWrittenInAnotherWayIsTheSame(String one, String other) {
+    void equivalentNotationsHaveEqualKeys(String one, String other) {
         assertEquals(key(one), key(other));
     }
 
@@ -28,14 +28,14 @@ class ResourceKeyTest {
         "192.0.2.1/24/eth0, 192.0.2.1/24/eth1",
         "192.0.2.1/24/eth0, 192.0.2.1/25/eth0",
     })
-    void anAddressAtAnotherPlaceIsTheSameAddress(String one, String other) {
+    void otherInterfaceOrPrefixChangesTheKeyButNotTheIdentity(String one, String other) {
         assertNotEquals(key(one), key(other));
         assertEquals(key(one).what(), key(other).what());
     }
 
     @ParameterizedTest
     @CsvSource({"192.0.2.1, 192.0.2.11", "nginx, apache2", "Filesystem::a::b, Filesystem::a::c"})
-    void othersDiffer(String one, String other) {
+    void differentResourcesHaveDifferentIdentities(String one, String other) {
         assertNotEquals(key(one).what(), key(other).what());
     }
 }

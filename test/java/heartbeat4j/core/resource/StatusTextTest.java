@@ -22,7 +22,7 @@ class StatusTextTest {
                 "web is running (pid 12)"
             })
     void countsAsRunning(String output) {
-        assertTrue(StatusText.running(new ScriptResult(0, false, output, "")));
+        assertTrue(StatusText.reportsRunning(new ScriptResult(0, false, output, "")));
     }
 
     @ParameterizedTest
@@ -39,22 +39,22 @@ class StatusTextTest {
                 "not\n running, not \nrunning"
             })
     void countsAsStopped(String output) {
-        assertFalse(StatusText.running(new ScriptResult(0, false, output, "")));
+        assertFalse(StatusText.reportsRunning(new ScriptResult(0, false, output, "")));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 7})
-    void exitCodeThatSaysStoppedIsBelievedWhateverTheTextQuotes(int exitCode) {
+    void stoppedExitCodeOverridesTheOutput(int exitCode) {
         String output = "Active: inactive (dead)\nDec 01 host shop[17]: Starting shop: [  OK  ]";
 
-        assertFalse(StatusText.running(new ScriptResult(exitCode, false, output, "")));
+        assertFalse(StatusText.reportsRunning(new ScriptResult(exitCode, false, output, "")));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 4, 5, 127})
-    void otherExitCodesLeaveItToTheText(int exitCode) {
-        assertTrue(StatusText.running(new ScriptResult(exitCode, false, "running", "")));
-        assertFalse(StatusText.running(new ScriptResult(exitCode, false, "stopped", "")));
+    void outputDecidesForOtherExitCodes(int exitCode) {
+        assertTrue(StatusText.reportsRunning(new ScriptResult(exitCode, false, "running", "")));
+        assertFalse(StatusText.reportsRunning(new ScriptResult(exitCode, false, "stopped", "")));
     }
 
     @ParameterizedTest
@@ -65,7 +65,7 @@ class StatusTextTest {
         "0, 3 workers and 2 idle"
     })
     void aStartedServiceIsAlive(int exitCode, String output) {
-        assertTrue(StatusText.alive(new ScriptResult(exitCode, false, output, "")));
+        assertTrue(StatusText.isAlive(new ScriptResult(exitCode, false, output, "")));
     }
 
     @ParameterizedTest
@@ -77,11 +77,11 @@ class StatusTextTest {
         "1, web is dead but its pid file exists"
     })
     void aStartedServiceIsDead(int exitCode, String output) {
-        assertFalse(StatusText.alive(new ScriptResult(exitCode, false, output, "")));
+        assertFalse(StatusText.isAlive(new ScriptResult(exitCode, false, output, "")));
     }
 
     @Test
-    void aStatusThatHadToBeKilledIsNoSignOfLife() {
-        assertFalse(StatusText.alive(new ScriptResult(0, true, "running", "")));
+    void timedOutStatusIsNotAlive() {
+        assertFalse(StatusText.isAlive(new ScriptResult(0, true, "running", "")));
     }
 }

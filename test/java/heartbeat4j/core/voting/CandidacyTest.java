@@ -7,7 +7,7 @@ import static heartbeat4j.core.Fixture.MAIL;
 import static heartbeat4j.core.Fixture.WEB;
 import static heartbeat4j.core.Fixture.millis;
 import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.voting.Chamber.word;
+import static heartbeat4j.core.voting.VotingFixture.entry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -21,87 +21,88 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Optional;
 
-/** When a node asks for a group, owns it, and lets it go. */
+/** Tests when a node requests votes for a group, owns it and releases it. */
 class CandidacyTest {
-    private final Chamber chamber = new Chamber(Fixture.three(Fixture.GROUPS));
+    private final VotingFixture fixture =
+            new VotingFixture(Fixture.threeNodePolicy(Fixture.GROUPS));
 
-    private Stance settle(GroupName group) {
-        Candidacy candidacy = chamber.candidacies.get(group);
-        candidacy.settle(chamber.now, true, false);
+    private Stance evaluate(GroupName group) {
+        Candidacy candidacy = fixture.candidacies.get(group);
+        candidacy.evaluate(fixture.now, true, false);
         return candidacy.stance();
     }
 
-    private void own() {
-        chamber.says(BOB);
-        assertEquals(Stance.ASKING, settle(WEB));
-        chamber.says(BOB, word(WEB, Stance.IDLE, ALICE));
-        assertEquals(Stance.OWNING, settle(WEB));
+    private void acquireWeb() {
+        fixture.receiveReport(BOB);
+        assertEquals(Stance.ASKING, evaluate(WEB));
+        fixture.receiveReport(BOB, entry(WEB, Stance.IDLE, ALICE));
+        assertEquals(Stance.OWNING, evaluate(WEB));
     }
 
     @Test
-    void withoutQuorumNothingIsAskedFor() {
-        assertEquals(Stance.IDLE, settle(WEB));
+    void noVotesAreRequestedWithoutQuorum() {
+        assertEquals(Stance.IDLE, evaluate(WEB));
     }
 
     @Test
-    void aVoteFromBeforeTheQuestionDoesNotCount() {
-        chamber.says(BOB, word(WEB, Stance.IDLE, ALICE));
-        settle(WEB);
+    void voteFromBeforeTheRequestDoesNotCount() {
+        fixture.receiveReport(BOB, entry(WEB, Stance.IDLE, ALICE));
+        evaluate(WEB);
 
-        assertEquals(Stance.ASKING, settle(WEB));
+        assertEquals(Stance.ASKING, evaluate(WEB));
     }
 
     @Test
-    void anOwnerThatIsNotHeardLetsGoBeforeHalfOfItsPatience() {
-        own();
-        chamber.pass(millis(3874));
-        assertEquals(Stance.OWNING, settle(WEB));
+    void unacknowledgedOwnerReleasesBeforeHalfOfTheVoteTimeout() {
+        acquireWeb();
+        fixture.advance(millis(3874));
+        assertEquals(Stance.OWNING, evaluate(WEB));
 
-        chamber.pass(millis(1));
+        fixture.advance(millis(1));
 
-        assertEquals(Stance.RELEASING, settle(WEB));
+        assertEquals(Stance.RELEASING, evaluate(WEB));
     }
 
     @Test
-    void aNodeThatComesBeforeHasOnePatienceToTakeIt() {
-        chamber.says(BOB);
-        assertEquals(Stance.IDLE, settle(MAIL));
+    void preferredNodeHasOneVoteTimeoutToClaimTheGroup() {
+        fixture.receiveReport(BOB);
+        assertEquals(Stance.IDLE, evaluate(MAIL));
 
-        chamber.pass(seconds(8));
-        chamber.says(BOB);
+        fixture.advance(seconds(8));
+        fixture.receiveReport(BOB);
 
-        assertEquals(Stance.ASKING, settle(MAIL));
+        assertEquals(Stance.ASKING, evaluate(MAIL));
     }
 
     @Test
-    void thatTimeBeginsWhenThisNodeTakesPart() {
-        chamber.electorate.updateSelf(false, HealthPenalty.NONE);
-        settle(MAIL);
-        chamber.pass(seconds(9));
+    void waitForThePreferredNodeStartsWhenThisNodeIsReady() {
+        fixture.electorate.updateSelf(false, HealthPenalty.NONE);
+        evaluate(MAIL);
+        fixture.advance(seconds(9));
 
-        chamber.says(BOB);
+        fixture.receiveReport(BOB);
 
-        assertEquals(Stance.IDLE, settle(MAIL));
+        assertEquals(Stance.IDLE, evaluate(MAIL));
     }
 
     @Test
-    void whatAnotherNodeStillStopsIsNotAskedFor() {
-        chamber.says(BOB, word(WEB, Stance.RELEASING, BOB));
+    void noVotesAreRequestedWhileAPeerIsReleasingTheGroup() {
+        fixture.receiveReport(BOB, entry(WEB, Stance.RELEASING, BOB));
 
-        assertEquals(Stance.IDLE, settle(WEB));
+        assertEquals(Stance.IDLE, evaluate(WEB));
     }
 
     @Test
-    void whoLeavesNamesTheFittestOfTheOthers() {
-        own();
-        chamber.says(BOB, 20, word(WEB, Stance.IDLE, ALICE));
-        chamber.says(CAROL);
-        chamber.electorate.updateSelf(false, HealthPenalty.NONE);
+    void leavingOwnerHandsOverToTheHealthiestPeer() {
+        acquireWeb();
+        fixture.receiveReport(BOB, 20, entry(WEB, Stance.IDLE, ALICE));
+        fixture.receiveReport(CAROL);
+        fixture.electorate.updateSelf(false, HealthPenalty.NONE);
 
-        chamber.candidacies.get(WEB).settle(chamber.now, true, true);
+        fixture.candidacies.get(WEB).evaluate(fixture.now, true, true);
 
         assertEquals(
                 Optional.of(CAROL),
-                chamber.candidacies.get(WEB).claim().handover().map(OwnershipReport.Handover::to));
+                fixture.candidacies.get(WEB).claim().handover().map(OwnershipReport.Handover::to));
     }
 }

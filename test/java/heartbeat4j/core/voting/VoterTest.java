@@ -4,7 +4,7 @@ import static heartbeat4j.core.Fixture.BOB;
 import static heartbeat4j.core.Fixture.CAROL;
 import static heartbeat4j.core.Fixture.MAIL;
 import static heartbeat4j.core.Fixture.millis;
-import static heartbeat4j.core.voting.Chamber.word;
+import static heartbeat4j.core.voting.VotingFixture.entry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -17,66 +17,67 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** A node has one vote for a group, and nobody gets it while another one may rely on it. */
+/** Tests that a node's one vote for a group does not move while its holder may rely on it. */
 class VoterTest {
-    private final Chamber chamber = new Chamber(Fixture.three(Fixture.GROUPS));
+    private final VotingFixture fixture =
+            new VotingFixture(Fixture.threeNodePolicy(Fixture.GROUPS));
 
     private Optional<NodeName> vote() {
-        chamber.voter.settle(
-                chamber.now,
+        fixture.voter.updateVotes(
+                fixture.now,
                 List.of(MAIL),
-                chamber.voter.mayChoose(chamber.now),
-                chamber.candidacies);
-        return chamber.voter.vote(MAIL);
+                fixture.voter.mayChoose(fixture.now),
+                fixture.candidacies);
+        return fixture.voter.vote(MAIL);
     }
 
     @Test
-    void ofTwoWhoAskTheOneThatHaresourcesPrefersGetsIt() {
-        chamber.says(CAROL, word(MAIL, Stance.ASKING, CAROL));
-        chamber.says(BOB, word(MAIL, Stance.ASKING, BOB));
+    void preferredOfTwoCandidatesGetsTheVote() {
+        fixture.receiveReport(CAROL, entry(MAIL, Stance.ASKING, CAROL));
+        fixture.receiveReport(BOB, entry(MAIL, Stance.ASKING, BOB));
 
         assertEquals(Optional.of(BOB), vote());
     }
 
     @Test
-    void itStaysWithANodeUntilThatHasStoppedTheGroup() {
-        chamber.says(CAROL, word(MAIL, Stance.OWNING, CAROL));
-        chamber.says(BOB, word(MAIL, Stance.ASKING, BOB));
+    void voteStaysWithTheOwnerUntilItHasStoppedTheGroup() {
+        fixture.receiveReport(CAROL, entry(MAIL, Stance.OWNING, CAROL));
+        fixture.receiveReport(BOB, entry(MAIL, Stance.ASKING, BOB));
         assertEquals(Optional.of(CAROL), vote());
 
-        chamber.says(CAROL, word(MAIL, Stance.RELEASING, CAROL));
+        fixture.receiveReport(CAROL, entry(MAIL, Stance.RELEASING, CAROL));
         assertEquals(Optional.of(CAROL), vote());
 
-        chamber.says(CAROL);
+        fixture.receiveReport(CAROL);
         assertEquals(Optional.of(BOB), vote());
     }
 
     @Test
-    void aDeadOwnerKeepsItForAllOfItsPatience() {
-        chamber.says(BOB, word(MAIL, Stance.OWNING, BOB));
+    void deadOwnerKeepsTheVoteForTheFullVoteTimeout() {
+        fixture.receiveReport(BOB, entry(MAIL, Stance.OWNING, BOB));
         vote();
-        chamber.pass(millis(7999));
-        chamber.says(CAROL, word(MAIL, Stance.ASKING, CAROL));
+        fixture.advance(millis(7999));
+        fixture.receiveReport(CAROL, entry(MAIL, Stance.ASKING, CAROL));
         assertEquals(Optional.of(BOB), vote());
 
-        chamber.pass(millis(1));
+        fixture.advance(millis(1));
 
         assertEquals(Optional.of(CAROL), vote());
     }
 
     @Test
-    void aNewLifeVotesOnlyForOwnersUntilAllHaveTold() {
-        chamber.says(BOB, word(MAIL, Stance.ASKING, BOB));
+    void restartedNodeVotesOnlyForOwnersUntilAllPeersHaveReported() {
+        fixture.receiveReport(BOB, entry(MAIL, Stance.ASKING, BOB));
         assertEquals(Optional.empty(), vote());
 
-        chamber.says(BOB, word(MAIL, Stance.OWNING, BOB));
+        fixture.receiveReport(BOB, entry(MAIL, Stance.OWNING, BOB));
         assertEquals(Optional.of(BOB), vote());
     }
 
     @Test
-    void whereItRunsAlreadyComesBeforeWhereItIsPreferred() {
-        chamber.says(BOB, word(MAIL, Stance.ASKING, BOB));
-        chamber.says(CAROL, word(MAIL, Stance.FOUND, CAROL));
+    void nodeAlreadyRunningTheGroupWinsOverThePreferredNode() {
+        fixture.receiveReport(BOB, entry(MAIL, Stance.ASKING, BOB));
+        fixture.receiveReport(CAROL, entry(MAIL, Stance.FOUND, CAROL));
 
         assertEquals(Optional.of(CAROL), vote());
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
 class AgentMetadataTest {
     private static final Path AGENTS = Path.of("/usr/lib/ocf/resource.d/heartbeat");
 
-    private static Optional<AgentInterface> printed(String xml) {
+    private static Optional<AgentInterface> readMetadata(String xml) {
         return AgentMetadata.read("/bin/sh", List.of("-c", "printf %s \"$0\"", xml));
     }
 
@@ -42,13 +42,13 @@ class AgentMetadataTest {
                         new Parameter("b", false),
                         new Parameter("c", false),
                         new Parameter("d", false)),
-                printed(xml).orElseThrow().parameters());
-        assertEquals(List.of("start"), printed(xml).orElseThrow().actions());
+                readMetadata(xml).orElseThrow().parameters());
+        assertEquals(List.of("start"), readMetadata(xml).orElseThrow().actions());
     }
 
     @Test
     void brokenMetadataDeclaresNothing() {
-        assertEquals(Optional.empty(), printed("<parameters><parameter name=\"a\">"));
+        assertEquals(Optional.empty(), readMetadata("<parameters><parameter name=\"a\">"));
         assertEquals(Optional.empty(), AgentMetadata.read("/nonexistent", List.of()));
     }
 
@@ -61,7 +61,7 @@ class AgentMetadataTest {
             List<String> declared =
                     AgentMetadata.read(AGENTS + "/" + adapter.type(), List.of("meta-data"))
                             .orElseThrow()
-                            .names();
+                            .parameterNames();
 
             assertTrue(declared.containsAll(adapter.parameters()), adapter + ": " + declared);
         }

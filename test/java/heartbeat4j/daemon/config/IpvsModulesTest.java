@@ -31,21 +31,21 @@ class IpvsModulesTest {
         write("lib/modules/6.1.0/modules.builtin", "kernel/net/netfilter/ipvs/ip_vs.ko\n");
         write("lib/modules/6.1.0/modules.dep", "kernel/net/netfilter/ipvs/ip_vs_lblcr.ko.xz:\n");
 
-        assertTrue(IpvsModules.available(root, "ip_vs"));
-        assertTrue(IpvsModules.available(root, "ip_vs_lblcr"));
-        assertFalse(IpvsModules.available(root, "ip_vs_lblc"));
+        assertTrue(IpvsModules.isAvailable(root, "ip_vs"));
+        assertTrue(IpvsModules.isAvailable(root, "ip_vs_lblcr"));
+        assertFalse(IpvsModules.isAvailable(root, "ip_vs_lblc"));
 
         write("proc/sys/kernel/modules_disabled", "1\n");
-        assertTrue(IpvsModules.available(root, "ip_vs"));
-        assertFalse(IpvsModules.available(root, "ip_vs_lblcr"));
+        assertTrue(IpvsModules.isAvailable(root, "ip_vs"));
+        assertFalse(IpvsModules.isAvailable(root, "ip_vs_lblcr"));
     }
 
     @Test
     void withoutAnIndexOnlyARunningIpvsCounts() throws IOException {
-        assertFalse(IpvsModules.available(root, "ip_vs"));
+        assertFalse(IpvsModules.isAvailable(root, "ip_vs"));
 
         write("proc/net/ip_vs", "");
-        assertTrue(IpvsModules.available(root, "ip_vs"));
-        assertTrue(IpvsModules.available(root, "ip_vs_wrr"));
+        assertTrue(IpvsModules.isAvailable(root, "ip_vs"));
+        assertTrue(IpvsModules.isAvailable(root, "ip_vs_wrr"));
     }
 }

@@ -13,7 +13,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** Which address of an interface was there before the others, by the order of the kernel's list. */
+/** Tests that the oldest address of an interface is derived from the order of the kernel's list. */
 class LocalAddressesTest {
     private static final int LINK = 253;
 
@@ -21,7 +21,8 @@ class LocalAddressesTest {
         return new InterfaceState(index, name, Optional.empty(), true, true, name.equals("lo"), "");
     }
 
-    private static InterfaceAddress on(int index, String address, int prefix, int scope) {
+    private static InterfaceAddress interfaceAddress(
+            int index, String address, int prefix, int scope) {
         return new InterfaceAddress(
                 index,
                 InetAddress.ofLiteral(address),
@@ -34,18 +35,18 @@ class LocalAddressesTest {
     }
 
     @Test
-    void firstIsTheFirstOfIpv4AndTheLastOfGlobalIpv6() {
+    void oldestAddressIsTheFirstIpv4AndTheLastGlobalIpv6Entry() {
         List<HostAddress> all =
                 LocalAddresses.of(
                         List.of(state(1, "lo"), state(2, "eth0"), state(3, "eth1")),
                         List.of(
-                                on(1, "127.0.0.1", 8, 254),
-                                on(2, "198.51.100.5", 24, 0),
-                                on(2, "198.51.100.100", 24, 0),
-                                on(3, "192.0.2.5", 24, 0),
-                                on(2, "fd00::100", 64, 0),
-                                on(2, "fd00::5", 64, 0),
-                                on(2, "fe80::5", 64, LINK)));
+                                interfaceAddress(1, "127.0.0.1", 8, 254),
+                                interfaceAddress(2, "198.51.100.5", 24, 0),
+                                interfaceAddress(2, "198.51.100.100", 24, 0),
+                                interfaceAddress(3, "192.0.2.5", 24, 0),
+                                interfaceAddress(2, "fd00::100", 64, 0),
+                                interfaceAddress(2, "fd00::5", 64, 0),
+                                interfaceAddress(2, "fe80::5", 64, LINK)));
 
         assertEquals(
                 List.of("127.0.0.1", "198.51.100.5", "192.0.2.5", "fd00:0:0:0:0:0:0:5"),

@@ -17,96 +17,97 @@ import java.util.Optional;
 import java.util.Set;
 
 class LocalHostFactsTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
-    private LocalHostFacts here() {
-        return new LocalHostFacts(folder, Optional.empty());
+    private LocalHostFacts hostFacts() {
+        return new LocalHostFacts(directory, Optional.empty());
     }
 
     @Test
     void nodeinfoCountsOnlyWithANewline() throws IOException {
-        String own = here().nodeName();
-        Files.writeString(folder.resolve("nodeinfo"), "other");
-        assertEquals(own, here().nodeName());
+        String own = hostFacts().nodeName();
+        Files.writeString(directory.resolve("nodeinfo"), "other");
+        assertEquals(own, hostFacts().nodeName());
 
-        Files.writeString(folder.resolve("nodeinfo"), "other\nrest");
-        assertEquals("other", here().nodeName());
+        Files.writeString(directory.resolve("nodeinfo"), "other\nrest");
+        assertEquals("other", hostFacts().nodeName());
     }
 
     @Test
     void loopbackIsAnInterfaceAndAnotherNameIsNot() {
-        assertTrue(here().networkInterface("lo").orElseThrow().loopback());
-        assertEquals(Optional.empty(), here().networkInterface("nosuch0"));
+        assertTrue(hostFacts().networkInterface("lo").orElseThrow().loopback());
+        assertEquals(Optional.empty(), hostFacts().networkInterface("nosuch0"));
     }
 
     @Test
-    void rootExistsAndNobodyElseByAccident() {
-        assertTrue(here().userExists("root"));
-        assertTrue(here().groupExists("root"));
-        assertFalse(here().userExists("no-such-user"));
-        assertFalse(here().groupExists("no-such-group"));
+    void rootExistsAndUnknownUsersAndGroupsDoNot() {
+        assertTrue(hostFacts().userExists("root"));
+        assertTrue(hostFacts().groupExists("root"));
+        assertFalse(hostFacts().userExists("no-such-user"));
+        assertFalse(hostFacts().groupExists("no-such-group"));
     }
 
     @Test
-    void aUserHasNumbersAndNobodyElseHas() {
-        assertEquals(0, here().user("root").orElseThrow().id());
-        assertTrue(here().user("root").orElseThrow().groups().contains(0));
-        assertEquals(65534, here().user("nobody").orElseThrow().id());
-        assertEquals(Set.of(65534), here().user("nobody").orElseThrow().groups());
-        assertEquals(Optional.empty(), here().user("no-such-user"));
-        assertEquals(Optional.empty(), here().user("-G"));
+    void onlyExistingUsersHaveIds() {
+        assertEquals(0, hostFacts().user("root").orElseThrow().id());
+        assertTrue(hostFacts().user("root").orElseThrow().groups().contains(0));
+        assertEquals(65534, hostFacts().user("nobody").orElseThrow().id());
+        assertEquals(Set.of(65534), hostFacts().user("nobody").orElseThrow().groups());
+        assertEquals(Optional.empty(), hostFacts().user("no-such-user"));
+        assertEquals(Optional.empty(), hostFacts().user("-G"));
     }
 
     @Test
-    void aLinkIsTakenForItselfWithItsTarget() throws IOException {
-        Path file = Files.writeString(folder.resolve("f"), "");
+    void symbolicLinkIsReportedWithItsTargetAndNotFollowed() throws IOException {
+        Path file = Files.writeString(directory.resolve("f"), "");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-x-w-"));
-        Path link = Files.createSymbolicLink(folder.resolve("l"), Path.of("f"));
+        Path link = Files.createSymbolicLink(directory.resolve("l"), Path.of("f"));
 
-        assertEquals(0100752, here().entry(file.toString()).orElseThrow().mode());
-        assertEquals("f", here().entry(link.toString()).orElseThrow().target());
-        assertEquals(Files.getOwner(file).getName(), here().entry(file.toString()).get().owner());
-        assertEquals(Optional.empty(), here().entry(folder + "/nosuch"));
-        assertEquals(Optional.empty(), here().entry("/a\0b"));
+        assertEquals(0100752, hostFacts().entry(file.toString()).orElseThrow().mode());
+        assertEquals("f", hostFacts().entry(link.toString()).orElseThrow().target());
+        assertEquals(
+                Files.getOwner(file).getName(), hostFacts().entry(file.toString()).get().owner());
+        assertEquals(Optional.empty(), hostFacts().entry(directory + "/nosuch"));
+        assertEquals(Optional.empty(), hostFacts().entry("/a\0b"));
     }
 
     @Test
-    void theTextOfAResourceScriptIsThatOfTheOneThatWouldRun() throws IOException {
-        Path script = Files.createDirectory(folder.resolve("resource.d")).resolve("own");
+    void resourceScriptIsReadOnlyIfExecutable() throws IOException {
+        Path script = Files.createDirectory(directory.resolve("resource.d")).resolve("own");
         Files.writeString(script, "text");
-        assertEquals(Optional.empty(), here().resourceScript("own"));
+        assertEquals(Optional.empty(), hostFacts().resourceScript("own"));
 
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
 
-        assertEquals(Optional.of("text"), here().resourceScript("own"));
+        assertEquals(Optional.of("text"), hostFacts().resourceScript("own"));
     }
 
     @Test
-    void filesAreToldApart() throws IOException {
-        Path file = Files.writeString(folder.resolve("f"), "");
-        assertEquals(FileKind.PLAIN, here().file(file.toString()));
+    void fileKindsAreDistinguished() throws IOException {
+        Path file = Files.writeString(directory.resolve("f"), "");
+        assertEquals(FileKind.PLAIN, hostFacts().fileKind(file.toString()));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
-        assertEquals(FileKind.EXECUTABLE, here().file(file.toString()));
-        assertEquals(FileKind.DIRECTORY, here().file(folder.toString()));
-        assertEquals(FileKind.MISSING, here().file(folder + "/nosuch"));
-        assertEquals(FileKind.MISSING, here().file("/a\0b"));
-        assertEquals(FileKind.DEVICE, here().file("/dev/null"));
-        assertEquals(FileKind.TERMINAL, here().file("/dev/tty"));
+        assertEquals(FileKind.EXECUTABLE, hostFacts().fileKind(file.toString()));
+        assertEquals(FileKind.DIRECTORY, hostFacts().fileKind(directory.toString()));
+        assertEquals(FileKind.MISSING, hostFacts().fileKind(directory + "/nosuch"));
+        assertEquals(FileKind.MISSING, hostFacts().fileKind("/a\0b"));
+        assertEquals(FileKind.DEVICE, hostFacts().fileKind("/dev/null"));
+        assertEquals(FileKind.TERMINAL, hostFacts().fileKind("/dev/tty"));
     }
 
     @Test
     void modeOfAuthkeysIsThatOfTheTargetOfALink() throws IOException {
-        assertTrue(here().authkeys().isEmpty());
-        Path target = Files.writeString(folder.resolve("target"), "");
+        assertTrue(hostFacts().authkeys().isEmpty());
+        Path target = Files.writeString(directory.resolve("target"), "");
         Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-r-----"));
-        Files.createSymbolicLink(folder.resolve("authkeys"), target);
+        Files.createSymbolicLink(directory.resolve("authkeys"), target);
 
-        assertEquals(0640, here().authkeys().orElseThrow().mode() & 0777);
+        assertEquals(0640, hostFacts().authkeys().orElseThrow().mode() & 0777);
     }
 
     @Test
     void addressesOfTheHostsFileAreFoundAndInventedNamesAreNot() {
-        assertEquals("127.0.0.1", here().resolve("localhost").orElseThrow().getHostAddress());
-        assertEquals(Optional.empty(), here().resolve("no-such-host.invalid"));
+        assertEquals("127.0.0.1", hostFacts().resolve("localhost").orElseThrow().getHostAddress());
+        assertEquals(Optional.empty(), hostFacts().resolve("no-such-host.invalid"));
     }
 }

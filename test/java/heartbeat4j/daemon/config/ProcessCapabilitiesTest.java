@@ -29,7 +29,7 @@ class ProcessCapabilitiesTest {
     }
 
     @Test
-    void anOrdinaryUserIsToldWhatRootWouldLack() {
+    void boundingSetShowsAnOrdinaryUserWhatRootWouldLack() {
         ProcessCapabilities user = of(1000, "0000000000000000", DOCKER);
 
         assertTrue(user.lacks(NET_RAW));

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectorManagerTest {
     /**
-     * Of what the launcher gives, Java counts a little less: it leaves out one of its two corners.
+     * The JVM reports slightly less heap than the launcher sets: it excludes one survivor space.
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 1000, 10_000, 40_000})

@@ -22,7 +22,7 @@ class FailedScriptsTest {
     private final List<String> log = new ArrayList<>();
     private final FailedScripts failures = new FailedScripts(it -> log.add(it.line()));
 
-    private void ended(String resource, Verb verb, int code, String... output) {
+    private void recordResult(String resource, Verb verb, int code, String... output) {
         failures.record(
                 NOW,
                 new Action.RunScript(
@@ -36,22 +36,22 @@ class FailedScriptsTest {
 
     @Test
     void outputIsKeptUntilTheSameActionSucceeds() {
-        ended("web", Verb.START, 1, "cause");
-        ended("web", Verb.STOP, 0);
-        ended("web", Verb.STATUS, 3, "no pid file");
+        recordResult("web", Verb.START, 1, "cause");
+        recordResult("web", Verb.STOP, 0);
+        recordResult("web", Verb.STATUS, 3, "no pid file");
         assertEquals(
                 List.of("g\tstart of web failed 0 s ago with this output:", "g\t  cause"),
                 failures.lines(NOW));
 
-        ended("web", Verb.START, 0);
+        recordResult("web", Verb.START, 0);
         assertEquals(List.of(), failures.lines(NOW));
     }
 
     @Test
     void retriesAreLoggedOnce() {
         for (int i = 0; i < 3; i++) {
-            ended("web", Verb.STOP, 1, "busy");
-            ended("web", Verb.STATUS, 4, "attempt " + i);
+            recordResult("web", Verb.STOP, 1, "busy");
+            recordResult("web", Verb.STATUS, 4, "attempt " + i);
         }
 
         assertEquals(
@@ -62,7 +62,7 @@ class FailedScriptsTest {
     @Test
     void theOldestFailureIsDropped() {
         for (int i = 0; i <= FailedScripts.FAILURES_MAX; i++) {
-            ended("web::" + i, Verb.START, 1, "cause " + i);
+            recordResult("web::" + i, Verb.START, 1, "cause " + i);
         }
 
         assertEquals("g\t  cause 1", failures.lines(NOW).get(1));

@@ -15,31 +15,34 @@ import java.util.List;
 import java.util.Optional;
 
 class GroupMarkerFilesTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private static Group group(String line) {
         return Group.parse(new GroupName(line.split(" ")[1]), line).orElseThrow();
     }
 
     @Test
-    void theNextDaemonLearnsWhatWasRunningWhateverItsFileSays() {
+    void markerRestoresTheGroupRegardlessOfTheCurrentHaresources() {
         Group web = group("alice 192.0.2.10/24/eth0 Filesystem::/dev/sda1::/data nginx");
-        assertEquals(Optional.empty(), new GroupMarkerFiles(folder).set(web));
+        assertEquals(Optional.empty(), new GroupMarkerFiles(directory).write(web));
 
-        assertEquals(List.of(web), new GroupMarkerFiles(folder).all(List.of(group("alice mail"))));
+        assertEquals(
+                List.of(web),
+                new GroupMarkerFiles(directory).readAll(List.of(group("alice mail"))));
 
-        new GroupMarkerFiles(folder).remove(web.name());
-        assertEquals(List.of(), new GroupMarkerFiles(folder).all(List.of()));
+        new GroupMarkerFiles(directory).remove(web.name());
+        assertEquals(List.of(), new GroupMarkerFiles(directory).readAll(List.of()));
     }
 
     /** Older daemons have left files without content. */
     @Test
-    void aNameAloneStandsForItsLineOrForTheResourceItself() throws IOException {
-        Files.createFile(folder.resolve("192%2E0%2E2%2E10"));
+    void emptyMarkerResolvesToItsConfiguredLineOrToASingleResource() throws IOException {
+        Files.createFile(directory.resolve("192%2E0%2E2%2E10"));
         Group web = group("alice 192.0.2.10 nginx");
 
-        assertEquals(List.of(web), new GroupMarkerFiles(folder).all(List.of(web)));
+        assertEquals(List.of(web), new GroupMarkerFiles(directory).readAll(List.of(web)));
         assertEquals(
-                "nobody 192.0.2.10", new GroupMarkerFiles(folder).all(List.of()).getFirst().line());
+                "nobody 192.0.2.10",
+                new GroupMarkerFiles(directory).readAll(List.of()).getFirst().line());
     }
 }

@@ -20,15 +20,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Judges the files under test/resources/ldirectord. {@code verdicts.txt} has for each what
- * ldirectord 4.12 says, and below it what is said here; {@code -Drewrite} writes the latter anew,
- * to be read before it is committed.
+ * Validates the files under test/resources/ldirectord. For each file, {@code verdicts.txt} has the
+ * verdict of ldirectord 4.12, followed by our output. {@code -Drewrite} updates our output; review
+ * it before committing.
  */
 class DirectorFileTest {
-    private static final Path FOLDER = Path.of("test/resources/ldirectord");
-    private static final Path VERDICTS = FOLDER.resolve("verdicts.txt");
+    private static final Path DIRECTORY = Path.of("test/resources/ldirectord");
+    private static final Path VERDICTS = DIRECTORY.resolve("verdicts.txt");
 
-    /** Whose verdict is another one than ldirectord's, and why. */
+    /** The files for which our verdict differs from ldirectord's, with the reason. */
     private static final Map<String, String> DIFFERENT =
             new TreeMap<>(
                     Map.of(
@@ -76,7 +76,7 @@ class DirectorFileTest {
     }
 
     @Test
-    void filesAreJudgedAndSaidInWords() throws IOException {
+    void problemsAndExplanationsMatchTheRecordedOutput() throws IOException {
         StringBuilder actual = new StringBuilder();
         for (String part : parts()) {
             String[] lines = part.split("\n", 3);
@@ -107,7 +107,7 @@ class DirectorFileTest {
     @Test
     void everyFileHasAVerdict() throws IOException {
         List<String> names = parts().stream().map(part -> part.split("\n")[0]).toList();
-        try (var files = Files.list(FOLDER)) {
+        try (var files = Files.list(DIRECTORY)) {
             List<String> there =
                     files.map(file -> file.getFileName().toString())
                             .filter(name -> name.endsWith(".cf"))
@@ -125,7 +125,7 @@ class DirectorFileTest {
         return List.of(text.substring("=== ".length()).split("\n=== "));
     }
 
-    /** The manual has one whole file, and a line for a server that stands in its place. */
+    /** The manual has one complete file, and one real server line that is substituted into it. */
     @Test
     void samplesOfTheManualAreAccepted() throws IOException {
         Path pages = Path.of("src/site/markdown");
@@ -145,7 +145,7 @@ class DirectorFileTest {
         for (String text : List.of(file, file.replaceFirst(" +real = .*", server))) {
             assertInstanceOf(
                     DirectorFile.Read.Accepted.class,
-                    DirectorFileParser.read(text, new AnyHost()),
+                    DirectorFileParser.read(text, new FakeHostResolver()),
                     text);
         }
     }
@@ -164,7 +164,7 @@ class DirectorFileTest {
             for (String example : examples) {
                 assertInstanceOf(
                         DirectorFile.Read.Accepted.class,
-                        DirectorFileParser.read(fileWith(example), new AnyHost()),
+                        DirectorFileParser.read(fileWith(example), new FakeHostResolver()),
                         example);
             }
             documented.addAll(names);
@@ -195,7 +195,8 @@ class DirectorFileTest {
     }
 
     private static DirectorFile.Read read(String name) throws IOException {
-        String text = Files.readString(FOLDER.resolve(name + ".cf"), StandardCharsets.ISO_8859_1);
-        return DirectorFileParser.read(text, new AnyHost());
+        String text =
+                Files.readString(DIRECTORY.resolve(name + ".cf"), StandardCharsets.ISO_8859_1);
+        return DirectorFileParser.read(text, new FakeHostResolver());
     }
 }

@@ -32,10 +32,10 @@ class ServiceCacheTest {
                 real = 198.51.100.13:80 masq 5
             """;
 
-    private final ServiceCache before = new ServiceCache();
+    private final ServiceCache cache = new ServiceCache();
 
     private DirectorFile.Read read(String text) {
-        return DirectorFileParser.read(text, new AnyHost(), before);
+        return DirectorFileParser.read(text, new FakeHostResolver(), cache);
     }
 
     private List<VirtualService> services(String text) {
@@ -43,7 +43,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void onlyServicesWithOtherLinesAreMadeAnew() {
+    void onlyChangedServicesAreRebuilt() {
         List<VirtualService> old = services(FIRST + SECOND);
 
         List<VirtualService> now = services("\n" + FIRST + SECOND.replace("masq 5", "masq 6"));
@@ -53,7 +53,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void wordForAllServicesMakesAllAnew() {
+    void globalDirectiveRebuildsAllServices() {
         List<VirtualService> old = services(FIRST + SECOND);
 
         List<VirtualService> now = services(FIRST + SECOND + "failurecount = 3\n");
@@ -63,7 +63,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void serviceThatStandsTwiceIsRefusedAlthoughItIsKnown() {
+    void duplicateServiceIsRejectedEvenIfCached() {
         services(FIRST + SECOND);
 
         DirectorFile.Read twice = read(FIRST + SECOND + "\n" + FIRST);
@@ -76,9 +76,9 @@ class ServiceCacheTest {
                         .text());
     }
 
-    /** Each file after each other one. */
+    /** Reads every ordered pair of sample files. */
     @Test
-    void fileMeansTheSameWhateverWasReadBefore() throws IOException {
+    void resultIsIndependentOfTheCacheContents() throws IOException {
         List<String> texts = new ArrayList<>();
         try (var files = Files.list(Path.of("test/resources/ldirectord"))) {
             for (Path file : files.filter(it -> it.toString().endsWith(".cf")).sorted().toList()) {
@@ -90,7 +90,7 @@ class ServiceCacheTest {
                 read(one);
 
                 assertEquals(
-                        file(DirectorFileParser.read(other, new AnyHost())),
+                        file(DirectorFileParser.read(other, new FakeHostResolver())),
                         file(read(other)),
                         one);
             }

@@ -37,12 +37,12 @@ class UnsupportedFeaturesTest {
         }
 
         @Override
-        public boolean has(String file) {
+        public boolean fileExists(String file) {
             return !file.endsWith("/" + missing);
         }
 
         @Override
-        public String didYouMean(String word, Collection<String> known) {
+        public String didYouMean(String word, Collection<String> cache) {
             return "";
         }
     }
@@ -60,9 +60,9 @@ class UnsupportedFeaturesTest {
                 + "\n\tchecktype = on\n";
     }
 
-    private static DirectorFile read(String text, String missing, ServiceCache known) {
+    private static DirectorFile read(String text, String missing, ServiceCache cache) {
         return ((DirectorFile.Read.Accepted)
-                        DirectorFileParser.read(text, new HostWithout(missing), known))
+                        DirectorFileParser.read(text, new HostWithout(missing), cache))
                 .file();
     }
 
@@ -74,7 +74,7 @@ class UnsupportedFeaturesTest {
             String[] parts = expected.split(" ", 2);
             assertEquals(parts[0], limits.getFirst().severity().name(), limits::toString);
             assertTrue(limits.getFirst().text().contains(parts[1]), limits::toString);
-            assertEquals(!parts[0].equals("ERROR"), file.supported());
+            assertEquals(!parts[0].equals("ERROR"), file.isSupported());
         }
     }
 
@@ -154,10 +154,10 @@ class UnsupportedFeaturesTest {
 
     @Test
     void unchangedServiceIsValidatedAgainWhenAnotherOneChangesTheDataPlane() {
-        ServiceCache known = new ServiceCache();
+        ServiceCache cache = new ServiceCache();
         String text = text("-", "80; masq; scheduler = random");
-        assertFinding(null, read(text, "-", known));
+        assertFinding(null, read(text, "-", cache));
 
-        assertFinding("ERROR only nftables", read(text + text("-", "81; ipip"), "-", known));
+        assertFinding("ERROR only nftables", read(text + text("-", "81; ipip"), "-", cache));
     }
 }

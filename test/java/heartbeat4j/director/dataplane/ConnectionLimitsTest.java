@@ -33,11 +33,11 @@ class ConnectionLimitsTest {
                             .toList(),
                     Optional.empty());
 
-    private final ConnectionLimits full = new ConnectionLimits();
+    private final ConnectionLimits limits = new ConnectionLimits();
 
-    private List<Integer> weights(int each) {
-        full.count(service, _ -> each);
-        return full.without(share).members().stream().map(Member::weight).toList();
+    private List<Integer> weights(int connectionsPerServer) {
+        limits.update(service, _ -> connectionsPerServer);
+        return limits.withoutFullServers(share).members().stream().map(Member::weight).toList();
     }
 
     @Test
@@ -51,9 +51,9 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void nothingChangesWhereNobodyIsFull() {
+    void distributionIsUnchangedIfNoServerIsFull() {
         weights(10);
 
-        assertSame(share, full.without(share));
+        assertSame(share, limits.withoutFullServers(share));
     }
 }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A program on a server says how much that wants to do. */
+/** Tests agent checks, with which a real server reports its own weight and state. */
 class AgentTest {
     private static final String SERVICE =
             """
@@ -32,34 +32,34 @@ class AgentTest {
                 agentport = %d
             """;
 
-    /** What the server gets after each line that its agent says. */
-    private static List<String> after(String... lines) throws Exception {
+    /** Returns the state and weight of the server after each reply of its agent. */
+    private static List<String> statesAfterReplies(String... lines) throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"));
                 ProbeRunner probes =
                         new ProbeRunner((_, _, _) -> new ProgramRunner.ProgramResult(true, ""))) {
-            Thread.ofPlatform().daemon().start(() -> speak(server, lines));
+            Thread.ofPlatform().daemon().start(() -> serveReplies(server, lines));
             DirectorFile file =
                     ServerHealthTrackerTest.file(SERVICE.formatted(server.getLocalPort()));
             VirtualService service = file.services().getFirst();
             RealServer real = service.servers().getFirst();
-            ServerHealthTracker verdicts = new ServerHealthTracker(file);
+            ServerHealthTracker tracker = new ServerHealthTracker(file);
             List<String> seen = new java.util.ArrayList<>();
             for (int i = 0; i < lines.length; i++) {
                 CompletableFuture<CheckResult> answer = new CompletableFuture<>();
                 probes.run(real.agent().orElseThrow(), answer::complete);
-                verdicts.onResult(
+                tracker.onResult(
                         new Moment(0), real.agent().get(), answer.get(60, TimeUnit.SECONDS));
                 int weight =
-                        verdicts.shares().getFirst().members().stream()
+                        tracker.distributions().getFirst().members().stream()
                                 .mapToInt(TrafficDistribution.Member::weight)
                                 .sum();
-                seen.add(verdicts.state(service, real) + " " + weight);
+                seen.add(tracker.displayState(service, real) + " " + weight);
             }
             return seen;
         }
     }
 
-    private static void speak(ServerSocket server, String... lines) {
+    private static void serveReplies(ServerSocket server, String... lines) {
         for (String line : lines) {
             try (Socket client = server.accept()) {
                 client.getOutputStream().write(line.getBytes(StandardCharsets.UTF_8));
@@ -70,21 +70,28 @@ class AgentTest {
     }
 
     @Test
-    void weightIsAShareOfThatInTheFile() throws Exception {
+    void weightIsAPercentageOfTheConfiguredWeight() throws Exception {
         assertEquals(
                 List.of("in 20", "in 1", "in 0", "in 80"),
-                after("50%\n", "1%\n", "0%\n", "200%\n"));
+                statesAfterReplies("50%\n", "1%\n", "0%\n", "200%\n"));
     }
 
     @Test
-    void eachWordStaysUntilAnotherTakesItBack() throws Exception {
+    void agentStatePersistsUntilALaterReplyRevertsIt() throws Exception {
         assertEquals(
                 List.of("drained 0", "drained 0", "in 20", "out 0", "out 0", "in 20"),
-                after("drain\n", "50%\n", "ready\n", "down # 9% left\n", "ready\n", "up, ready\n"));
+                statesAfterReplies(
+                        "drain\n",
+                        "50%\n",
+                        "ready\n",
+                        "down # 9% left\n",
+                        "ready\n",
+                        "up, ready\n"));
     }
 
     @Test
     void silentAgentChangesNothing() throws Exception {
-        assertEquals(List.of("in 10", "in 10", "in 10"), after("25%\n", "", "nonsense\n"));
+        assertEquals(
+                List.of("in 10", "in 10", "in 10"), statesAfterReplies("25%\n", "", "nonsense\n"));
     }
 }

@@ -26,14 +26,15 @@ class AlternatingCheckTest {
     void fullCheckComesFirstAndAfterEveryFailure(String results, String expected) {
         CheckSchedule schedule = new CheckSchedule();
         Moment now = new Moment(0);
-        schedule.plan(now, ServerHealthTrackerTest.file(FILE));
+        schedule.configure(now, ServerHealthTrackerTest.file(FILE));
         StringBuilder checks = new StringBuilder();
 
         for (int i = 0; i < results.length(); i++) {
             now = now.plus(Duration.ofHours(1));
-            ServerCheck due = schedule.due(now).getFirst();
+            ServerCheck due = schedule.takeDueChecks(now).getFirst();
             checks.append(schedule.nextVariant(due) instanceof ServerCheck.Connect ? 'c' : 'F');
-            schedule.ended(due, new CheckResult(results.charAt(i) == '+', "", Duration.ZERO));
+            schedule.onCheckFinished(
+                    due, new CheckResult(results.charAt(i) == '+', "", Duration.ZERO));
         }
 
         assertEquals(expected, checks.toString());

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.director.config.AnyHost;
 import heartbeat4j.director.config.DirectorFileParser;
+import heartbeat4j.director.config.FakeHostResolver;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.Endpoint;
@@ -44,10 +44,10 @@ public class ServerHealthTrackerTest {
             """;
 
     private final DirectorFile file = file(TWO_SERVERS);
-    private final ServerHealthTracker verdicts = new ServerHealthTracker(file);
+    private final ServerHealthTracker tracker = new ServerHealthTracker(file);
 
     public static DirectorFile file(String text) {
-        DirectorFile.Read read = DirectorFileParser.read(text, new AnyHost());
+        DirectorFile.Read read = DirectorFileParser.read(text, new FakeHostResolver());
         return assertInstanceOf(DirectorFile.Read.Accepted.class, read, read::toString).file();
     }
 
@@ -55,252 +55,255 @@ public class ServerHealthTrackerTest {
         return file.services().getFirst().servers().get(index);
     }
 
-    private List<String> answered(int server, CheckResult answer) {
-        return verdicts
-                .onResult(START, server(verdicts.file(), server).healthCheck(), answer)
+    private List<String> recordResult(int server, CheckResult result) {
+        return tracker
+                .onResult(START, server(tracker.file(), server).healthCheck(), result)
                 .stream()
                 .map(ServiceEvent::text)
                 .toList();
     }
 
-    /** "11:5 12:3", or the fallback. */
-    private String shared() {
-        TrafficDistribution share = verdicts.shares().getFirst();
+    /**
+     * Formats the members as "LAST_OCTET:WEIGHT", such as "11:5 12:3", followed by any fallback.
+     */
+    private String formatWeights() {
+        TrafficDistribution share = tracker.distributions().getFirst();
         String members =
                 String.join(
                         " ",
                         share.members().stream()
-                                .map(m -> last(m.endpoint()) + ":" + m.weight())
+                                .map(m -> lastOctet(m.endpoint()) + ":" + m.weight())
                                 .toList());
-        return members + share.fallback().map(f -> " -> " + last(f.endpoint())).orElse("");
+        return members + share.fallback().map(f -> " -> " + lastOctet(f.endpoint())).orElse("");
     }
 
-    private static int last(Endpoint endpoint) {
+    private static int lastOctet(Endpoint endpoint) {
         return endpoint.address().getAddress()[3];
     }
 
     @Test
-    void serverGetsNothingBeforeItsFirstGoodAnswer() {
-        assertEquals("11:0 12:0 -> 99", shared());
+    void serverGetsNoTrafficBeforeItsFirstSuccessfulCheck() {
+        assertEquals("11:0 12:0 -> 99", formatWeights());
 
-        List<String> news = answered(0, GOOD);
+        List<String> events = recordResult(0, GOOD);
 
-        assertEquals("11:5 12:0", shared());
+        assertEquals("11:5 12:0", formatWeights());
         assertEquals(
                 List.of(
                         "real server 198.51.100.11:80 of 192.0.2.100:80 tcp is up:"
                                 + " HTTP 200 after 3 ms",
                         "service 192.0.2.100:80 tcp is up"),
-                news);
+                events);
     }
 
     @Test
-    void serverIsOutAfterItsLastFailureAndTheReasonIsSaid() {
-        answered(0, GOOD);
-        answered(1, GOOD);
+    void serverIsRemovedAfterFailurecountFailuresWithAReason() {
+        recordResult(0, GOOD);
+        recordResult(1, GOOD);
 
-        assertEquals(List.of(), answered(0, BAD));
-        assertEquals("11:5 12:3", shared());
+        assertEquals(List.of(), recordResult(0, BAD));
+        assertEquals("11:5 12:3", formatWeights());
 
         assertEquals(
                 List.of(
                         "real server 198.51.100.11:80 of 192.0.2.100:80 tcp is down:"
                                 + " HTTP 500 after 12 ms,"
                                 + " 2 of 2 failures"),
-                answered(0, BAD));
-        assertEquals("12:3", shared());
+                recordResult(0, BAD));
+        assertEquals("12:3", formatWeights());
     }
 
     @Test
     void firstFailureAfterAStartDoesNotEndTheConnectionsOfAServer() {
-        answered(1, GOOD);
+        recordResult(1, GOOD);
 
-        answered(0, BAD);
-        assertEquals("11:0 12:3", shared());
+        recordResult(0, BAD);
+        assertEquals("11:0 12:3", formatWeights());
 
-        answered(0, BAD);
-        assertEquals("12:3", shared());
+        recordResult(0, BAD);
+        assertEquals("12:3", formatWeights());
     }
 
     @Test
-    void oneGoodAnswerForgetsTheFailuresBefore() {
-        answered(0, GOOD);
-        answered(0, BAD);
-        answered(0, GOOD);
-        answered(0, BAD);
+    void oneSuccessResetsTheFailureCount() {
+        recordResult(0, GOOD);
+        recordResult(0, BAD);
+        recordResult(0, GOOD);
+        recordResult(0, BAD);
 
-        assertEquals("11:5 12:0", shared());
+        assertEquals("11:5 12:0", formatWeights());
     }
 
     @Test
-    void sorryServerTakesOverWithTheLastOneAndGivesBack() {
-        answered(0, GOOD);
-        answered(0, BAD);
+    void fallbackIsUsedOnlyWhileNoServerIsUp() {
+        recordResult(0, GOOD);
+        recordResult(0, BAD);
 
-        List<String> news = answered(0, BAD);
+        List<String> events = recordResult(0, BAD);
 
-        assertEquals("12:0 -> 99", shared());
+        assertEquals("12:0 -> 99", formatWeights());
         assertEquals(
                 "service 192.0.2.100:80 tcp has no available real server;"
                         + " new connections go to 198.51.100.99:80"
                         + " masq",
-                news.getLast());
-        answered(1, GOOD);
-        assertEquals("12:3", shared());
+                events.getLast());
+        recordResult(1, GOOD);
+        assertEquals("12:3", formatWeights());
     }
 
     @Test
-    void drainedServerKeepsWhatItHasUntilTheOrderEnds() {
-        answered(0, GOOD);
-        answered(1, GOOD);
+    void drainedServerHasWeightZeroUntilTheOverrideEnds() {
+        recordResult(0, GOOD);
+        recordResult(1, GOOD);
         Moment end = START.plus(Duration.ofMinutes(30));
 
-        verdicts.setOverrides(Map.of(server(file, 0).endpoint(), new WeightOverride(0, end)));
-        assertEquals("11:0 12:3", shared());
+        tracker.setOverrides(Map.of(server(file, 0).endpoint(), new WeightOverride(0, end)));
+        assertEquals("11:0 12:3", formatWeights());
 
-        verdicts.setOverrides(Map.of());
-        assertEquals("11:5 12:3", shared());
+        tracker.setOverrides(Map.of());
+        assertEquals("11:5 12:3", formatWeights());
     }
 
     @Test
-    void weightOfAnOperatorOutlivesAReload() {
-        answered(0, GOOD);
-        verdicts.setOverrides(
+    void weightOverrideSurvivesAReload() {
+        recordResult(0, GOOD);
+        tracker.setOverrides(
                 Map.of(server(file, 0).endpoint(), new WeightOverride(9, Moment.NEVER)));
 
-        verdicts.reloaded(file(TWO_SERVERS.replace("masq 5", "masq 6")));
-        assertEquals("11:9 12:0", shared());
+        tracker.reconfigure(file(TWO_SERVERS.replace("masq 5", "masq 6")));
+        assertEquals("11:9 12:0", formatWeights());
 
-        verdicts.setOverrides(Map.of());
-        assertEquals("11:6 12:0", shared());
+        tracker.setOverrides(Map.of());
+        assertEquals("11:6 12:0", formatWeights());
     }
 
     @Test
-    void reloadKeepsWhatIsKnownAndANewServerWaits() {
-        answered(0, GOOD);
-        answered(1, BAD);
-        answered(1, BAD);
+    void reloadKeepsCheckResultsAndANewServerAwaitsItsCheck() {
+        recordResult(0, GOOD);
+        recordResult(1, BAD);
+        recordResult(1, BAD);
 
-        verdicts.reloaded(file(TWO_SERVERS + "    real = 198.51.100.13:80 masq 1\n"));
+        tracker.reconfigure(file(TWO_SERVERS + "    real = 198.51.100.13:80 masq 1\n"));
 
-        assertEquals("11:5 13:0", shared());
-        answered(2, GOOD);
-        assertEquals("11:5 13:1", shared());
+        assertEquals("11:5 13:0", formatWeights());
+        recordResult(2, GOOD);
+        assertEquals("11:5 13:1", formatWeights());
     }
 
     @Test
-    void maintainedServerGetsNothingNew() {
-        answered(0, GOOD);
-        answered(1, GOOD);
+    void serverInMaintenanceGetsNoNewConnections() {
+        recordResult(0, GOOD);
+        recordResult(1, GOOD);
 
-        verdicts.maintained(Set.of(server(file, 1).endpoint()));
+        tracker.setServersInMaintenance(Set.of(server(file, 1).endpoint()));
 
-        assertEquals("11:5 12:0", shared());
+        assertEquals("11:5 12:0", formatWeights());
     }
 
     @Test
     void quiescentServerKeepsItsConnectionsWhenItFails() {
-        verdicts.reloaded(file("quiescent = yes\n" + TWO_SERVERS));
-        answered(0, GOOD);
-        answered(1, GOOD);
-        answered(0, BAD);
-        answered(0, BAD);
+        tracker.reconfigure(file("quiescent = yes\n" + TWO_SERVERS));
+        recordResult(0, GOOD);
+        recordResult(1, GOOD);
+        recordResult(0, BAD);
+        recordResult(0, BAD);
 
-        assertEquals("11:0 12:3", shared());
+        assertEquals("11:0 12:3", formatWeights());
     }
 
     @Test
-    void weightNoughtInTheFileMeansNoNewConnections() {
-        verdicts.reloaded(file(TWO_SERVERS.replace("masq 3", "masq 0")));
-        answered(0, GOOD);
-        answered(1, GOOD);
+    void configuredWeightZeroMeansNoNewConnections() {
+        tracker.reconfigure(file(TWO_SERVERS.replace("masq 3", "masq 0")));
+        recordResult(0, GOOD);
+        recordResult(1, GOOD);
 
-        assertEquals("11:5 12:0", shared());
+        assertEquals("11:5 12:0", formatWeights());
     }
 
     @Test
-    void quorumIsWonAboveItsBandAndLostBelow() {
-        verdicts.reloaded(file(TWO_SERVERS + "    quorum = 5\n    hysteresis = 2\n"));
+    void quorumChangesWithHysteresis() {
+        tracker.reconfigure(file(TWO_SERVERS + "    quorum = 5\n    hysteresis = 2\n"));
 
-        answered(0, GOOD);
-        assertEquals("11:0 12:0 -> 99", shared(), "5 is less than 5 + 2");
-        answered(1, GOOD);
-        assertEquals("11:5 12:3", shared());
-        answered(0, BAD);
-        answered(0, BAD);
-        assertEquals("12:3", shared(), "3 is not less than 5 - 2");
-        answered(1, BAD);
-        answered(1, BAD);
-        assertEquals(" -> 99", shared());
-        answered(1, GOOD);
-        assertEquals("12:0 -> 99", shared());
+        recordResult(0, GOOD);
+        assertEquals("11:0 12:0 -> 99", formatWeights(), "5 is less than 5 + 2");
+        recordResult(1, GOOD);
+        assertEquals("11:5 12:3", formatWeights());
+        recordResult(0, BAD);
+        recordResult(0, BAD);
+        assertEquals("12:3", formatWeights(), "3 is not less than 5 - 2");
+        recordResult(1, BAD);
+        recordResult(1, BAD);
+        assertEquals(" -> 99", formatWeights());
+        recordResult(1, GOOD);
+        assertEquals("12:0 -> 99", formatWeights());
     }
 
     @Test
-    void failedServerReturnsAfterSoManySuccesses() {
+    void failedServerReturnsAfterRisecountSuccesses() {
         String three = TWO_SERVERS.replace("masq 3", "masq risecount:3 3");
-        verdicts.reloaded(file("risecount = 2\n" + three));
-        for (CheckResult answer : List.of(GOOD, BAD, BAD, GOOD)) {
-            answered(0, answer);
-            answered(1, answer);
+        tracker.reconfigure(file("risecount = 2\n" + three));
+        for (CheckResult result : List.of(GOOD, BAD, BAD, GOOD)) {
+            recordResult(0, result);
+            recordResult(1, result);
         }
-        assertEquals(" -> 99", shared());
+        assertEquals(" -> 99", formatWeights());
 
-        answered(0, GOOD);
-        answered(1, GOOD);
-        assertEquals("11:5", shared());
-        answered(1, GOOD);
-        assertEquals("11:5 12:3", shared());
+        recordResult(0, GOOD);
+        recordResult(1, GOOD);
+        assertEquals("11:5", formatWeights());
+        recordResult(1, GOOD);
+        assertEquals("11:5 12:3", formatWeights());
     }
 
-    /** There may be thousands: nothing is worked out anew for them. */
+    /** There may be thousands of other services, so their distributions must not be recomputed. */
     @Test
-    void answerLeavesOtherServicesAlone() {
+    void checkResultDoesNotRecomputeOtherServices() {
         String second = "virtual = 192.0.2.101:80\n    real = 198.51.100.21:80 masq\n";
-        verdicts.reloaded(file(TWO_SERVERS + second));
-        TrafficDistribution other = verdicts.shares().get(1);
+        tracker.reconfigure(file(TWO_SERVERS + second));
+        TrafficDistribution other = tracker.distributions().get(1);
 
-        answered(0, GOOD);
+        recordResult(0, GOOD);
 
-        assertEquals("11:5 12:0", shared());
-        assertSame(other, verdicts.shares().get(1));
+        assertEquals("11:5 12:0", formatWeights());
+        assertSame(other, tracker.distributions().get(1));
     }
 
     @Test
-    void eachServerIsLookedAtInItsOwnTime() {
+    void eachServerIsCheckedAtItsOwnInterval() {
         String own = TWO_SERVERS.replace("masq 3", "masq checkinterval:1 3");
         CheckSchedule schedule = new CheckSchedule();
-        schedule.plan(START, file("checkinterval = 10\n" + own));
-        Map<ServerCheck, Integer> looks = new HashMap<>();
+        schedule.configure(START, file("checkinterval = 10\n" + own));
+        Map<ServerCheck, Integer> checkCounts = new HashMap<>();
 
         for (int i = 0; i < 600; i++) {
-            for (ServerCheck check : schedule.due(START.plus(Duration.ofMillis(100L * i)))) {
-                looks.merge(check, 1, Integer::sum);
-                schedule.ended(check, GOOD);
+            for (ServerCheck check :
+                    schedule.takeDueChecks(START.plus(Duration.ofMillis(100L * i)))) {
+                checkCounts.merge(check, 1, Integer::sum);
+                schedule.onCheckFinished(check, GOOD);
             }
         }
 
-        assertTrue(looks.get(server(file, 0).healthCheck()) <= 7, looks::toString);
-        assertTrue(looks.get(server(file, 1).healthCheck()) >= 59, looks::toString);
+        assertTrue(checkCounts.get(server(file, 0).healthCheck()) <= 7, checkCounts::toString);
+        assertTrue(checkCounts.get(server(file, 1).healthCheck()) >= 59, checkCounts::toString);
     }
 
     @Test
     void oneCheckCountsInAllServicesOfItsServer() {
         String second = "virtual = 192.0.2.101:80\n    real = 198.51.100.11:80 masq\n";
-        verdicts.reloaded(file(TWO_SERVERS + second));
+        tracker.reconfigure(file(TWO_SERVERS + second));
 
-        List<String> news = answered(0, GOOD);
+        List<String> events = recordResult(0, GOOD);
 
-        assertEquals(4, news.size(), news::toString);
+        assertEquals(4, events.size(), events::toString);
     }
 
-    /** Whatever happens, the shares are what a look at the last answers says. */
+    /** Compares the distributions with a simple model of the latest check results. */
     @Property(tries = 100, seed = "1", shrinking = ShrinkingMode.OFF)
-    void sharesFollowFromTheAnswersAlone(@ForAll Random random) {
+    void distributionsDependOnlyOnCheckResults(@ForAll Random random) {
         DirectorFile any =
                 file("failurecount = " + (1 + random.nextInt(3)) + "\n" + services(random));
-        ServerHealthTracker judge = new ServerHealthTracker(any);
-        Map<ServerCheck, Boolean> in = new HashMap<>();
+        ServerHealthTracker randomTracker = new ServerHealthTracker(any);
+        Map<ServerCheck, Boolean> healthy = new HashMap<>();
         Map<ServerCheck, Integer> failures = new HashMap<>();
         List<RealServer> servers =
                 any.services().stream().flatMap(s -> s.servers().stream()).toList();
@@ -308,16 +311,16 @@ public class ServerHealthTrackerTest {
         for (int i = 0; i < 200; i++) {
             RealServer server = servers.get(random.nextInt(servers.size()));
             boolean good = random.nextInt(3) > 0;
-            judge.onResult(START, server.healthCheck(), good ? GOOD : BAD);
+            randomTracker.onResult(START, server.healthCheck(), good ? GOOD : BAD);
             int failed = good ? 0 : failures.merge(server.healthCheck(), 1, Integer::sum);
             failures.put(server.healthCheck(), failed);
-            boolean before = in.getOrDefault(server.healthCheck(), false);
-            if (good || failed >= server.fall() || in.containsKey(server.healthCheck())) {
-                in.put(server.healthCheck(), good || (before && failed < server.fall()));
+            boolean before = healthy.getOrDefault(server.healthCheck(), false);
+            if (good || failed >= server.fall() || healthy.containsKey(server.healthCheck())) {
+                healthy.put(server.healthCheck(), good || (before && failed < server.fall()));
             }
 
-            for (TrafficDistribution share : judge.shares()) {
-                agrees(share, in);
+            for (TrafficDistribution share : randomTracker.distributions()) {
+                assertDistribution(share, healthy);
             }
         }
     }
@@ -338,12 +341,13 @@ public class ServerHealthTrackerTest {
         return text.toString();
     }
 
-    private static void agrees(TrafficDistribution share, Map<ServerCheck, Boolean> in) {
+    private static void assertDistribution(
+            TrafficDistribution share, Map<ServerCheck, Boolean> healthy) {
         Map<Endpoint, Integer> expected = new HashMap<>();
         for (RealServer server : share.service().servers()) {
-            if (!in.containsKey(server.healthCheck())) {
+            if (!healthy.containsKey(server.healthCheck())) {
                 expected.put(server.endpoint(), 0);
-            } else if (in.get(server.healthCheck())) {
+            } else if (healthy.get(server.healthCheck())) {
                 expected.put(server.endpoint(), server.weight());
             }
         }
@@ -351,27 +355,27 @@ public class ServerHealthTrackerTest {
         share.members().forEach(member -> actual.put(member.endpoint(), member.weight()));
         assertEquals(expected, actual);
         boolean none = expected.values().stream().allMatch(weight -> weight == 0);
-        boolean sorry = none && share.service().fallback().isPresent();
-        assertEquals(sorry, share.fallback().isPresent());
-        assertEquals(none && !sorry, share.refuses());
+        boolean usesFallback = none && share.service().fallback().isPresent();
+        assertEquals(usesFallback, share.fallback().isPresent());
+        assertEquals(none && !usesFallback, share.refusesConnections());
     }
 
     @Test
-    void looksAreSpreadOverTheIntervalAndNoneIsLate() {
+    void checksAreSpreadOverTheIntervalAndNoneIsLate() {
         StringBuilder text = new StringBuilder("checkinterval = 10\nvirtual = 192.0.2.100:80\n");
         text.append("    real = 198.51.100.1->198.51.100.100:80 masq\n");
         CheckSchedule schedule = new CheckSchedule();
-        schedule.plan(START, file(text.toString()));
+        schedule.configure(START, file(text.toString()));
         Map<ServerCheck, Moment> last = new HashMap<>();
         Duration tick = Duration.ofMillis(100);
         int most = 0;
 
         for (Moment now = START; now.nanos() < 60_000_000_000L; now = now.plus(tick)) {
-            List<ServerCheck> due = schedule.due(now);
+            List<ServerCheck> due = schedule.takeDueChecks(now);
             for (ServerCheck check : due) {
                 Moment before = last.put(check, now);
                 assertTrue(before == null || now.since(before).toMillis() <= 10_100);
-                schedule.ended(check, GOOD);
+                schedule.onCheckFinished(check, GOOD);
             }
             if (now.nanos() > 20_000_000_000L) {
                 most = Math.max(most, due.size());
@@ -383,40 +387,41 @@ public class ServerHealthTrackerTest {
     }
 
     @Test
-    void lookThatHangsDelaysNoOther() {
+    void hangingCheckDelaysNoOther() {
         CheckSchedule schedule = new CheckSchedule();
-        schedule.plan(START, file);
-        List<ServerCheck> first = schedule.due(START.plus(Duration.ofSeconds(1)));
-        schedule.ended(first.get(1), GOOD);
+        schedule.configure(START, file);
+        List<ServerCheck> first = schedule.takeDueChecks(START.plus(Duration.ofSeconds(1)));
+        schedule.onCheckFinished(first.get(1), GOOD);
 
         assertEquals(2, first.size());
-        assertEquals(List.of(first.get(1)), schedule.due(START.plus(Duration.ofSeconds(20))));
+        assertEquals(
+                List.of(first.get(1)), schedule.takeDueChecks(START.plus(Duration.ofSeconds(20))));
     }
 
     @Test
-    void deadServersLeavePlacesToTheOthers() {
+    void checksOfDeadServersDoNotStarveOtherChecks() {
         CheckResult none = new CheckResult(false, "no answer", Duration.ofSeconds(5));
         CheckSchedule schedule = new CheckSchedule();
-        schedule.plan(
+        schedule.configure(
                 START,
                 file(
                         """
                         virtual = 192.0.2.100:80
                             real = 198.51.100.1->198.51.103.232:80 masq
                         """));
-        List<ServerCheck> all = schedule.due(START.plus(Duration.ofSeconds(5)));
+        List<ServerCheck> all = schedule.takeDueChecks(START.plus(Duration.ofSeconds(5)));
         ServerCheck alive = all.getLast();
-        all.forEach(check -> schedule.ended(check, check == alive ? GOOD : none));
+        all.forEach(check -> schedule.onCheckFinished(check, check == alive ? GOOD : none));
 
-        List<ServerCheck> next = schedule.due(START.plus(Duration.ofSeconds(60)));
+        List<ServerCheck> next = schedule.takeDueChecks(START.plus(Duration.ofSeconds(60)));
 
         assertEquals(1000, all.size());
         assertEquals(CheckSchedule.SLOW_MAX + 1, next.size());
         assertTrue(next.contains(alive));
 
-        next.forEach(check -> schedule.ended(check, none));
+        next.forEach(check -> schedule.onCheckFinished(check, none));
 
-        List<ServerCheck> last = schedule.due(START.plus(Duration.ofSeconds(61)));
+        List<ServerCheck> last = schedule.takeDueChecks(START.plus(Duration.ofSeconds(61)));
         assertEquals(1000 - CheckSchedule.SLOW_MAX - 1, last.size());
         assertTrue(last.stream().noneMatch(next::contains));
     }

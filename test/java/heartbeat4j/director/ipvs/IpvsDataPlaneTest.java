@@ -95,7 +95,7 @@ class IpvsDataPlaneTest {
     }
 
     private void startDaemon() {
-        plane = new IpvsDataPlane(DataPlaneFixture.host(run, () -> now, log), kernel, sysctls);
+        plane = new IpvsDataPlane(DataPlaneFixture.context(run, () -> now, log), kernel, sysctls);
     }
 
     /** The files are named 0, 1 and so on. */
@@ -106,14 +106,14 @@ class IpvsDataPlaneTest {
         }
         plane.configure(files);
         kernel.changes.clear();
-        return DataPlaneFixture.shares(files);
+        return DataPlaneFixture.distributions(files);
     }
 
-    private void use(String... texts) {
+    private void configureAndApply(String... texts) {
         plane.apply(configure(texts));
     }
 
-    private void pass(int millis) {
+    private void advance(int millis) {
         for (int i = 0; i < millis; i += 100) {
             now = now.plus(Duration.ofMillis(100));
             plane.reconcile();
@@ -130,18 +130,18 @@ class IpvsDataPlaneTest {
 
     @Test
     void restartKeepsTheWeightOfAServerThatHasNoHealthCheckResultYet() {
-        use(WEB);
+        configureAndApply(WEB);
         startDaemon();
 
-        use(WEB.replace("checktype = on", "checktype = connect"));
+        configureAndApply(WEB.replace("checktype = on", "checktype = connect"));
 
         assertEquals(List.of(), kernel.changes);
     }
 
     @Test
     void withoutFilesNoProgramRuns() {
-        use();
-        pass(10_000);
+        configureAndApply();
+        advance(10_000);
         plane.remove();
 
         assertEquals(0, kernel.processes);
@@ -150,14 +150,15 @@ class IpvsDataPlaneTest {
 
     @Test
     void uncheckedServerIsAMemberWithWeightZero() {
-        use(MAIL.replace("= on", "= connect"));
+        configureAndApply(MAIL.replace("= on", "= connect"));
 
         assertEquals("-a -t 198.51.100.100:25 -r 192.0.2.7:25 -m -w 0", kernel.saved().getLast());
     }
 
     @Test
     void valuesThatIpvsWouldRejectAreLeftOutOrCapped() {
-        use(WEB.replace("l:5", "l:11").replace("600", "9999999\n    schedflags = sh-port"));
+        configureAndApply(
+                WEB.replace("l:5", "l:11").replace("600", "9999999\n    schedflags = sh-port"));
 
         assertEquals("-A -t 198.51.100.100:80 -s wrr -p 2678400", kernel.changes.getFirst());
         assertTrue(kernel.changes.get(2).endsWith(" -x 10 -y 0"), kernel.changes::toString);
@@ -166,9 +167,9 @@ class IpvsDataPlaneTest {
     @Test
     void fallbackIsAddedBeforeTheLastServerGoes() {
         String text = MAIL + "    fallback = 127.0.0.1:2525\n";
-        use(text);
+        configureAndApply(text);
 
-        use(text.replace("= on", "= off"));
+        configureAndApply(text.replace("= on", "= off"));
 
         assertEquals(
                 List.of(
@@ -178,14 +179,14 @@ class IpvsDataPlaneTest {
     }
 
     @Test
-    void restartedDaemonChangesNothingButWhatLeftTheFile() {
-        use(WEB + MAIL);
+    void restartedDaemonOnlyDeletesServicesRemovedFromTheFile() {
+        configureAndApply(WEB + MAIL);
         plane.close();
 
         startDaemon();
         List<TrafficDistribution> shares = configure(WEB);
         plane.adopt("0");
-        pass(10_000);
+        advance(10_000);
         assertEquals(List.of(), kernel.changes);
         plane.apply(shares);
 
@@ -194,10 +195,10 @@ class IpvsDataPlaneTest {
 
     @Test
     void daemonWithoutIpvsFilesRemovesWhatTheEarlierOneLeft() {
-        use(MAIL);
+        configureAndApply(MAIL);
 
         startDaemon();
-        use();
+        configureAndApply();
 
         assertEquals(List.of(), kernel.saved());
         assertEquals(Map.of(), kernel.daemons);
@@ -213,13 +214,13 @@ class IpvsDataPlaneTest {
                 "-e -t 198.51.100.100:80 -r 192.0.2.8:80 -m -w 1 -x 99 -y 5"
             })
     void alteredServiceIsRestoredWithinASecond(String damage) {
-        use(WEB);
-        pass(1300);
+        configureAndApply(WEB);
+        advance(1300);
         Set<String> before = Set.copyOf(kernel.saved());
         kernel.changes.clear();
 
         assertTrue(kernel.execute(damage));
-        pass(1000);
+        advance(1000);
 
         assertFalse(kernel.changes.isEmpty());
         assertEquals(before, Set.copyOf(kernel.saved()));
@@ -228,22 +229,22 @@ class IpvsDataPlaneTest {
 
     @Test
     void unchangedKernelIsListedOnlyEveryFiveSeconds() {
-        use(MAIL);
+        configureAndApply(MAIL);
         kernel.processes = 0;
 
-        pass(21_000);
+        advance(21_000);
 
         assertEquals(4, kernel.processes);
     }
 
     @Test
     void syncDaemonsAreRestartedOnceWhenTheirInterfaceIsRecreated() {
-        use(MAIL);
+        configureAndApply(MAIL);
         Map<String, String> before = Map.copyOf(kernel.daemons);
         kernel.changes.clear();
 
         kernel.interfaceIndex++;
-        pass(20_000);
+        advance(20_000);
 
         assertEquals(
                 List.of("--stop-daemon backup", "--stop-daemon master"),
@@ -258,7 +259,7 @@ class IpvsDataPlaneTest {
         kernel.execute("--start-daemon master --mcast-interface eth9 --syncid 9");
         List<String> foreign = kernel.saved();
 
-        use(MAIL);
+        configureAndApply(MAIL);
         assertEquals(
                 List.of("another program synchronises IPVS connections on eth9 with sync ID 9"),
                 plane.status().notes());
@@ -271,10 +272,10 @@ class IpvsDataPlaneTest {
     @Test
     void failureIsAnErrorWhenItLastsAndEndsWithTheNextSuccess() {
         kernel.rejects = command -> command.startsWith("-a");
-        use(MAIL);
+        configureAndApply(MAIL);
         assertEquals(Optional.empty(), plane.status().error());
 
-        pass(3000);
+        advance(3000);
         assertEquals(
                 Optional.of(
                         "IPVS services cannot be updated: \"ipvsadm -a -t 198.51.100.100:25 -r"
@@ -284,7 +285,7 @@ class IpvsDataPlaneTest {
         assertEquals(1, log.stream().filter(it -> it.contains("cannot be updated")).count());
 
         kernel.rejects = _ -> false;
-        pass(1500);
+        advance(1500);
         assertEquals(Optional.empty(), plane.status().error());
         assertEquals(MAIL_SAVED, kernel.saved());
     }
@@ -329,7 +330,7 @@ class IpvsDataPlaneTest {
 
     @Test
     void standbyAcceptsPacketsEvenIfItsOwnCheckOfItselfFails() {
-        use(SELF.replace("= on", "= off"));
+        configureAndApply(SELF.replace("= on", "= off"));
 
         assertEquals(
                 "-a -t 198.51.100.101:80 -r 198.51.100.5:80 -g -w 1", kernel.saved().getLast());
@@ -337,16 +338,16 @@ class IpvsDataPlaneTest {
 
     @Test
     void syncUsesTheServersNetworkUnlessTheFileSaysOtherwise() {
-        use(MAIL);
+        configureAndApply(MAIL);
         assertEquals(Set.of("backup", "master"), kernel.daemons.keySet());
         assertTrue(kernel.daemons.get("master").startsWith("mcast=eth1,"));
 
-        use("ipvs_sync = eth0\nipvs_syncid = 7\n" + MAIL);
+        configureAndApply("ipvs_sync = eth0\nipvs_syncid = 7\n" + MAIL);
         assertEquals(
                 Map.of("backup", "mcast=eth0, syncid=7", "master", "mcast=eth0, syncid=7"),
                 kernel.daemons);
 
-        use("ipvs_sync = no\n" + MAIL);
+        configureAndApply("ipvs_sync = no\n" + MAIL);
         assertEquals(Map.of(), kernel.daemons);
         assertEquals(List.of(), plane.status().warnings());
     }
@@ -355,14 +356,14 @@ class IpvsDataPlaneTest {
     void syncOnAnInterfaceWithoutIpv4UsesAnIpv6Group() {
         kernel.addresses.add(new IpvsKernel.Address("eth2", InetAddress.ofLiteral("fe80::5"), 64));
 
-        use("ipvs_sync = eth2\n" + MAIL);
+        configureAndApply("ipvs_sync = eth2\n" + MAIL);
 
         assertTrue(kernel.changes.getLast().endsWith(" --mcast-group ff02::81"));
     }
 
     @Test
     void missingSyncInterfaceAndConflictingFilesAreWarnings() {
-        use("ipvs_sync = eth7\n" + MAIL, "ipvs_sync = eth0\n" + WEB);
+        configureAndApply("ipvs_sync = eth7\n" + MAIL, "ipvs_sync = eth0\n" + WEB);
 
         List<String> warnings = plane.status().warnings();
         assertEquals(2, warnings.size(), warnings::toString);
@@ -373,7 +374,7 @@ class IpvsDataPlaneTest {
 
     @Test
     void laterDaemonRestoresTheSysctlsAndLeavesNoFile() throws IOException {
-        use(MAIL);
+        configureAndApply(MAIL);
         assertTrue(sysctls().entrySet().stream().noneMatch(SYSCTLS.entrySet()::contains));
 
         startDaemon();
@@ -389,7 +390,7 @@ class IpvsDataPlaneTest {
 
     @Test
     void directRoutingDoesNotEnableIpForwarding() throws IOException {
-        use(SELF);
+        configureAndApply(SELF);
 
         assertEquals("0", sysctls().get(FORWARD));
     }
@@ -398,7 +399,7 @@ class IpvsDataPlaneTest {
     @ValueSource(booleans = {false, true})
     void serviceWithoutCleanStopOutlivesTheDaemon(boolean restarted) throws IOException {
         String text = WEB + MAIL + "    cleanstop = no\n";
-        use(text);
+        configureAndApply(text);
         if (restarted) {
             startDaemon();
             var _ = configure(text);
@@ -412,22 +413,22 @@ class IpvsDataPlaneTest {
 
     @Test
     void ftpHelperIsLoadedForMasqServicesOnPort21() {
-        use(MAIL);
+        configureAndApply(MAIL);
         assertFalse(kernel.ftp);
 
-        use(MAIL.replace(":25", ":21"));
+        configureAndApply(MAIL.replace(":25", ":21"));
         assertTrue(kernel.ftp);
     }
 
     @Test
     void serverAtItsThresholdIsFull() {
-        use(WEB);
+        configureAndApply(WEB);
         kernel.connections = 10;
 
-        pass(1000);
+        advance(1000);
 
         assertEquals(
                 List.of("192.0.2.8:80"),
-                plane.status().full().stream().map(it -> it.endpoint().toString()).toList());
+                plane.status().fullServers().stream().map(it -> it.endpoint().toString()).toList());
     }
 }

@@ -66,14 +66,15 @@ class IpvsListingTest {
     @Test
     void listedServicesNeedNoChange() {
         IpvsListing listing = new IpvsListing();
-        OUTPUT.lines().forEach(listing::add);
+        OUTPUT.lines().forEach(listing::parseLine);
         List<TrafficDistribution> shares =
-                DataPlaneFixture.shares(Map.of("a", DataPlaneFixture.file(FILE)));
+                DataPlaneFixture.distributions(Map.of("a", DataPlaneFixture.file(FILE)));
 
         assertEquals(3, shares.size());
         for (TrafficDistribution share : shares) {
             String key = IpvsService.key(share.service().virtual());
-            assertEquals(List.of(), IpvsService.of(share).changes(key, listing.service(key)));
+            assertEquals(
+                    List.of(), IpvsService.of(share).updateCommands(key, listing.service(key)));
         }
         Endpoint server = shares.get(1).members().getFirst().endpoint();
         assertEquals(6, listing.connections("-u 198.51.100.100:53", server));

@@ -28,36 +28,39 @@ class LeastConnectionsTest {
                 scheduler = wlc
             """;
 
-    private static TrafficDistribution share(int weight) {
+    private static TrafficDistribution distribution(int weight) {
         DirectorFile file = ServerHealthTrackerTest.file(SERVICE.formatted(weight));
-        ServerHealthTracker verdicts = new ServerHealthTracker(file);
+        ServerHealthTracker tracker = new ServerHealthTracker(file);
         file.services()
                 .getFirst()
                 .servers()
                 .forEach(
                         server ->
-                                verdicts.onResult(
+                                tracker.onResult(
                                         new Moment(0),
                                         server.healthCheck(),
                                         new CheckResult(true, "", Duration.ZERO)));
-        return verdicts.shares().getFirst();
+        return tracker.distributions().getFirst();
     }
 
-    /** So many connections are open after a minute, second by second. */
-    private static Map<Integer, Double> play(int weight, int arrivals, double... endsPerSecond) {
-        LeastConnections least = new LeastConnections();
-        TrafficDistribution share = share(weight);
+    /** Simulates one minute in steps of a second; returns the open connections of each server. */
+    private static Map<Integer, Double> simulate(
+            int weight, int arrivals, double... endsPerSecond) {
+        LeastConnections scheduler = new LeastConnections();
+        TrafficDistribution share = distribution(weight);
         Map<Endpoint, Double> open = new HashMap<>();
         Map<Integer, Double> last = new HashMap<>();
         for (int second = 0; second < 60; second++) {
             TrafficDistribution now =
-                    least.step(share, server -> open.getOrDefault(server, 0.0).intValue());
-            double whole = now.members().stream().mapToInt(Member::weight).sum();
+                    scheduler.adjust(share, server -> open.getOrDefault(server, 0.0).intValue());
+            double totalWeight = now.members().stream().mapToInt(Member::weight).sum();
             for (int i = 0; i < 3; i++) {
                 Member member = now.members().get(i);
                 double before = open.getOrDefault(member.endpoint(), 0.0);
-                double there = before + arrivals * member.weight() / whole;
-                open.put(member.endpoint(), there - Math.min(there * 0.95, endsPerSecond[i]));
+                double afterArrivals = before + arrivals * member.weight() / totalWeight;
+                open.put(
+                        member.endpoint(),
+                        afterArrivals - Math.min(afterArrivals * 0.95, endsPerSecond[i]));
                 last.put(i, open.get(member.endpoint()));
             }
         }
@@ -65,26 +68,26 @@ class LeastConnectionsTest {
     }
 
     @Test
-    void slowServerDoesNotDrown() {
-        Map<Integer, Double> open = play(1, 150, 200, 200, 25);
+    void slowServerIsNotOverloaded() {
+        Map<Integer, Double> open = simulate(1, 150, 200, 200, 25);
 
         assertTrue(open.get(2) < 60, open::toString);
     }
 
     @Test
-    void heavyServerHasMore() {
-        Map<Integer, Double> open = play(3, 300, 90, 90, 90);
+    void serverWithAHigherWeightHasMoreConnections() {
+        Map<Integer, Double> open = simulate(3, 300, 90, 90, 90);
 
         assertTrue(open.get(0) > 2 * open.get(1), open::toString);
     }
 
     @Test
-    void aloneOneGetsAll() {
-        TrafficDistribution share = share(0);
+    void singleActiveServerKeepsItsWeight() {
+        TrafficDistribution share = distribution(0);
         TrafficDistribution one =
                 new TrafficDistribution(
                         share.service(), share.members().subList(0, 2), share.fallback());
 
-        assertEquals(one, new LeastConnections().step(one, _ -> 5));
+        assertEquals(one, new LeastConnections().adjust(one, _ -> 5));
     }
 }

@@ -26,7 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The kernel takes the tables of all kinds of services, in a network of their own. */
+/** Tests in a network namespace that the kernel accepts the tables for every kind of service. */
 class NftTableIT {
     private static final CheckResult GOOD = new CheckResult(true, "good", Duration.ZERO);
 
@@ -88,13 +88,13 @@ class NftTableIT {
     }
 
     private static List<TrafficDistribution> allGood(DirectorFile file) {
-        ServerHealthTracker verdicts = new ServerHealthTracker(file);
+        ServerHealthTracker tracker = new ServerHealthTracker(file);
         for (VirtualService service : file.services()) {
             for (RealServer server : service.servers()) {
-                verdicts.onResult(new Moment(0), server.healthCheck(), GOOD);
+                tracker.onResult(new Moment(0), server.healthCheck(), GOOD);
             }
         }
-        return verdicts.shares();
+        return tracker.distributions();
     }
 
     @ParameterizedTest
@@ -102,16 +102,22 @@ class NftTableIT {
     void tablesAreMadeChangedAndRemoved(String scheduler) {
         DirectorFile file = ServerHealthTrackerTest.file(ALL_KINDS.formatted(scheduler));
         NftTable table = table(file);
-        List<TrafficDistribution> none = new ServerHealthTracker(file).shares();
+        List<TrafficDistribution> none = new ServerHealthTracker(file).distributions();
         List<TrafficDistribution> all = allGood(file);
         try (NftProcess nft = nft()) {
-            assertEquals(Optional.empty(), nft.transaction(table.fullRules(none)));
-            assertEquals(Optional.empty(), nft.transaction(table.grace(_ -> false, "30s")));
-            assertEquals(Optional.empty(), nft.transaction(table.change(table, none, all)));
-            assertEquals(Optional.empty(), nft.transaction(table.grace(_ -> true, "30s")));
-            assertEquals(Optional.empty(), nft.transaction(table.change(table, all, none)));
-            assertEquals(Optional.empty(), nft.transaction(table.fullRules(all)));
-            assertEquals(Optional.empty(), nft.transaction(NftTable.remove()));
+            assertEquals(Optional.empty(), nft.runTransaction(table.fullRules(none)));
+            assertEquals(
+                    Optional.empty(),
+                    nft.runTransaction(table.ownershipCommands(_ -> false, "30s")));
+            assertEquals(
+                    Optional.empty(), nft.runTransaction(table.updateCommands(table, none, all)));
+            assertEquals(
+                    Optional.empty(),
+                    nft.runTransaction(table.ownershipCommands(_ -> true, "30s")));
+            assertEquals(
+                    Optional.empty(), nft.runTransaction(table.updateCommands(table, all, none)));
+            assertEquals(Optional.empty(), nft.runTransaction(table.fullRules(all)));
+            assertEquals(Optional.empty(), nft.runTransaction(NftTable.removalCommands()));
         }
     }
 
@@ -136,29 +142,29 @@ class NftTableIT {
     }
 
     @Test
-    void refusalIsSaidAndChangesNothing() {
+    void rejectedTransactionIsReportedAndChangesNothing() {
         try (NftProcess nft = nft()) {
-            assertEquals(Optional.empty(), nft.transaction("add table inet own"));
+            assertEquals(Optional.empty(), nft.runTransaction("add table inet own"));
 
             String refused =
-                    nft.transaction("add chain inet own here\nadd rule inet other c accept")
+                    nft.runTransaction("add chain inet own here\nadd rule inet other c accept")
                             .orElseThrow();
 
             assertTrue(refused.contains("No such file or directory"), refused);
-            assertTrue(nft.transaction("list chain inet own here").isPresent());
+            assertTrue(nft.runTransaction("list chain inet own here").isPresent());
         }
     }
 
     @Test
-    void endOfTheProgramIsSaid() {
+    void exitOfNftIsReported() {
         try (NftProcess nft = new NftProcess(List.of("false"))) {
-            assertTrue(nft.transaction("add table inet own").isPresent());
+            assertTrue(nft.runTransaction("add table inet own").isPresent());
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"wrr", "wlc", "sh"})
-    void tablesOfOneFileBecomeThoseOfTheNext(String scheduler) {
+    void tablesAreUpdatedIncrementallyAcrossReloads(String scheduler) {
         String text = ALL_KINDS.formatted(scheduler);
         List<String> files =
                 List.of(
@@ -175,7 +181,7 @@ class NftTableIT {
         NftTable table = table(file);
         List<TrafficDistribution> shares = allGood(file);
         try (NftProcess nft = nft()) {
-            assertEquals(Optional.empty(), nft.transaction(table.fullRules(shares)));
+            assertEquals(Optional.empty(), nft.runTransaction(table.fullRules(shares)));
             for (String next : files) {
                 DirectorFile changed = ServerHealthTrackerTest.file(next);
                 NftTable after = next(table, changed);
@@ -183,16 +189,20 @@ class NftTableIT {
                 assertTrue(after.canUpdateFrom(table), next);
 
                 assertEquals(
-                        Optional.empty(), nft.transaction(after.change(table, shares, wanted)));
+                        Optional.empty(),
+                        nft.runTransaction(after.updateCommands(table, shares, wanted)));
 
-                assertEquals("", after.change(after, wanted, wanted), next);
+                assertEquals("", after.updateCommands(after, wanted, wanted), next);
                 table = after;
                 shares = wanted;
             }
         }
     }
 
-    /** In a network of its own, without what has lost its use. */
+    /**
+     * Applies the transactions in a new network namespace, and returns the sorted lines of the
+     * ruleset without empty chains.
+     */
     private static List<String> ruleset(String... transactions) throws Exception {
         Path file = Files.createTempFile("tables", ".nft");
         StringBuilder script = new StringBuilder();
@@ -218,7 +228,7 @@ class NftTableIT {
     }
 
     @Test
-    void reloadLeavesWhatTheNewFileWouldHaveMadeAtOnce() throws Exception {
+    void incrementalUpdateEqualsAFullRewrite() throws Exception {
         String text = ALL_KINDS.formatted("wlc");
         DirectorFile first = ServerHealthTrackerTest.file(text);
         DirectorFile second =
@@ -233,13 +243,13 @@ class NftTableIT {
         List<String> changed =
                 ruleset(
                         former.fullRules(allGood(first)),
-                        table.change(former, allGood(first), allGood(second)));
+                        table.updateCommands(former, allGood(first), allGood(second)));
 
         assertEquals(ruleset(table.fullRules(allGood(second))), changed);
     }
 
     @Test
-    void oneOtherServerCostsOneChange() {
+    void addingAServerLeavesOtherRulesUntouched() {
         String text = ALL_KINDS.formatted("wrr");
         DirectorFile file = ServerHealthTrackerTest.file(text);
         NftTable table = table(file);
@@ -248,7 +258,7 @@ class NftTableIT {
                         text.replaceFirst(
                                 "(?m)^(.*192.0.2.11:80.*)$", "$1\n    real = 192.0.2.13:80 masq"));
 
-        String change = next(table, more).change(table, allGood(file), allGood(more));
+        String change = next(table, more).updateCommands(table, allGood(file), allGood(more));
 
         assertTrue(change.contains("192.0.2.13 . 80"), change);
         assertFalse(change.contains("192.0.2.11 . 80"), change);

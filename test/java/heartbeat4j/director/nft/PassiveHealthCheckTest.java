@@ -10,53 +10,53 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Servers 1 and 2, as connection tracking tells of them. */
+/** Feeds the check with conntrack events for the servers with the marks 1 and 2. */
 class PassiveHealthCheckTest {
     private final List<String> dead = new ArrayList<>();
-    private final PassiveHealthCheck traffic =
-            new PassiveHealthCheck((mark, why) -> dead.add(mark + ": " + why));
+    private final PassiveHealthCheck check =
+            new PassiveHealthCheck((mark, reason) -> dead.add(mark + ": " + reason));
     private Moment now = new Moment(0);
     private int id;
 
-    private void pass(int millis) {
+    private void advance(int millis) {
         now = now.plus(Duration.ofMillis(millis));
-        traffic.timePassed(now);
+        check.checkTimeouts(now);
     }
 
-    private int begins(int mark) {
-        traffic.onEvent(now, mark, ++id, false, false);
+    private int openConnection(int mark) {
+        check.onEvent(now, mark, ++id, false, false);
         return id;
     }
 
-    private void isRefused(int mark) {
-        traffic.onEvent(now, mark, begins(mark), false, true);
+    private void refuseConnection(int mark) {
+        check.onEvent(now, mark, openConnection(mark), false, true);
     }
 
-    private void isAnswered(int mark, int after) {
-        int connection = begins(mark);
-        pass(after);
-        traffic.onEvent(now, mark, connection, true, false);
+    private void answerConnection(int mark, int delayMillis) {
+        int connection = openConnection(mark);
+        advance(delayMillis);
+        check.onEvent(now, mark, connection, true, false);
     }
 
     @Test
     void serverThatRefusesClientsInARowIsDead() {
-        isRefused(1);
-        isRefused(2);
-        isRefused(1);
+        refuseConnection(1);
+        refuseConnection(2);
+        refuseConnection(1);
         assertEquals(List.of(), dead);
 
-        isRefused(1);
+        refuseConnection(1);
 
         assertEquals(List.of("1: 3 consecutive client connections were refused"), dead);
     }
 
     @Test
-    void oneAnswerBetweenThemShowsThatItLives() {
-        isRefused(1);
-        isRefused(1);
-        isAnswered(1, 1);
-        isRefused(1);
-        isRefused(1);
+    void oneAnsweredConnectionResetsTheFailureCount() {
+        refuseConnection(1);
+        refuseConnection(1);
+        answerConnection(1, 1);
+        refuseConnection(1);
+        refuseConnection(1);
 
         assertEquals(List.of(), dead);
     }
@@ -64,52 +64,52 @@ class PassiveHealthCheckTest {
     @Test
     void serverThatLeavesClientsWithoutAnAnswerIsDead() {
         for (int i = 0; i < 50; i++) {
-            isAnswered(1, 1);
+            answerConnection(1, 1);
         }
-        begins(1);
-        begins(1);
-        begins(1);
-        pass(49);
+        openConnection(1);
+        openConnection(1);
+        openConnection(1);
+        advance(49);
         assertEquals(List.of(), dead);
 
-        pass(1);
+        advance(1);
 
         assertEquals(List.of("1: 3 consecutive client connections timed out"), dead);
     }
 
     @Test
-    void distantServerHasMoreTime() {
-        isAnswered(1, 150);
-        begins(1);
-        begins(1);
-        begins(1);
+    void timeoutGrowsWithTheRoundTripTime() {
+        answerConnection(1, 150);
+        openConnection(1);
+        openConnection(1);
+        openConnection(1);
 
-        pass(700);
+        advance(700);
         assertEquals(List.of(), dead);
 
-        pass(300);
+        advance(300);
         assertEquals(1, dead.size());
     }
 
     @Test
-    void lastWordsToADeadServerAreNoAnswersOfIt() {
-        isAnswered(1, 1);
-        begins(1);
-        begins(1);
-        begins(1);
-        traffic.onEvent(now, 1, 1, true, false);
-        traffic.onEvent(now, 1, 1000, true, true);
+    void eventsOfOldConnectionsDoNotCountAsReplies() {
+        answerConnection(1, 1);
+        openConnection(1);
+        openConnection(1);
+        openConnection(1);
+        check.onEvent(now, 1, 1, true, false);
+        check.onEvent(now, 1, 1000, true, true);
 
-        pass(1000);
+        advance(1000);
 
         assertEquals(1, dead.size());
     }
 
     @Test
-    void endOfAnOldConnectionSaysNothing() {
+    void closedOldConnectionsDoNotCountAsRefusals() {
         for (int i = 0; i < 9; i++) {
-            traffic.onEvent(now, 1, 1000 + i, false, true);
-            traffic.onEvent(now, 1, 2000 + i, true, true);
+            check.onEvent(now, 1, 1000 + i, false, true);
+            check.onEvent(now, 1, 2000 + i, true, true);
         }
         assertEquals(List.of(), dead);
     }

@@ -37,28 +37,28 @@ class ServerMarksTest {
         // These two servers compete for the same mark.
         List<VirtualService> now =
                 services(WEB + DNS.replace("\treal", "\treal = 192.0.2.2 masq\n\treal"));
-        ServerMarks reloaded = ServerMarks.NONE.next(services(DNS)).next(now);
+        ServerMarks reloaded = ServerMarks.NONE.assign(services(DNS)).assign(now);
         Path file = directory.resolve("marks");
         reloaded.write(file);
 
-        ServerMarks restarted = ServerMarks.read(file).next(now);
+        ServerMarks restarted = ServerMarks.read(file).assign(now);
 
         for (VirtualService service : now) {
-            assertEquals(reloaded.of(service.virtual()), restarted.of(service.virtual()));
+            assertEquals(reloaded.marksOf(service.virtual()), restarted.marksOf(service.virtual()));
             assertEquals(reloaded.number(service.virtual()), restarted.number(service.virtual()));
         }
     }
 
     @Test
     void onlyRemovedUdpServersLoseTheirFlowsAlsoAfterARestart() throws IOException {
-        ServerMarks before = ServerMarks.NONE.next(services(WEB + DNS));
+        ServerMarks before = ServerMarks.NONE.assign(services(WEB + DNS));
         Path file = directory.resolve("marks");
         before.write(file);
 
-        assertEquals(List.of(), ServerMarks.read(file).removedUdp(before));
+        assertEquals(List.of(), ServerMarks.read(file).removedUdpMarks(before));
         assertEquals(
-                List.copyOf(before.of(services(DNS).getFirst().virtual()).values()),
-                ServerMarks.read(file).removedUdp(ServerMarks.NONE));
+                List.copyOf(before.marksOf(services(DNS).getFirst().virtual()).values()),
+                ServerMarks.read(file).removedUdpMarks(ServerMarks.NONE));
     }
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Of which servers a stray packet can be brought to its client. */
+/** Tests for which servers a packet without a conntrack entry can still be mapped to a service. */
 class SharedServersTest {
     private static String service(String virtual, String real) {
         return "virtual = %s\n    real = %s\n    checktype = on\n".formatted(virtual, real);
@@ -25,24 +25,24 @@ class SharedServersTest {
 
     private static List<String> lost(String text) {
         return new SharedServers(ServerHealthTrackerTest.file(text))
-                .lost().stream().map(Endpoint::toString).toList();
+                .unrecoverableServers().stream().map(Endpoint::toString).toList();
     }
 
     @Test
-    void clientIsAskedForSomeServicesButNotForAnyNumber() {
+    void serverSharedByTooManyServicesCannotBeMapped() {
         assertEquals(List.of(), lost(services(1)));
         assertEquals(List.of(), lost(services(SharedServers.SERVICES_MAX)));
         assertEquals(List.of("192.0.2.7:80"), lost(services(SharedServers.SERVICES_MAX + 1)));
     }
 
     @Test
-    void whatAMarkStandsForIsNotKnown() {
+    void serverSharedWithAFirewallMarkServiceCannotBeMapped() {
         assertEquals(
                 List.of("192.0.2.7:80"), lost(services(1) + service("7", "192.0.2.7:80 masq")));
     }
 
     @Test
-    void answersThatDoNotPassTheDirectorAreNobodysConcern() {
+    void directRoutingAndUdpServicesDoNotCountAsSharing() {
         assertEquals(
                 List.of(),
                 lost(services(1) + service("198.51.100.200:80", "192.0.2.7:80 gate") + UDP));

@@ -47,7 +47,7 @@ class SlotsTest {
     }
 
     @Test
-    void everybodyGetsSomeWhereWeightsAreFarApart() {
+    void everyServerGetsASlotEvenWithExtremeWeights() {
         for (int[] slots :
                 List.of(
                         Slots.roundRobin(parts(60_000, 20_001, 1), COUNT),
@@ -59,7 +59,7 @@ class SlotsTest {
     }
 
     @Test
-    void onlyTheNumbersOfAServerMoveWhenItGoes() {
+    void removingAServerReassignsOnlyItsSlots() {
         int[] before = Slots.rendezvous(parts(5, 3, 2), COUNT);
 
         int[] after = Slots.rendezvous(parts(5, 3, 2).subList(0, 2), COUNT);
@@ -71,7 +71,7 @@ class SlotsTest {
     }
 
     @Test
-    void nobodyHasAnyWhereNobodyIs() {
+    void noServersYieldNoSlotsAndEmptySlotsAreOmitted() {
         assertEquals(0, Slots.roundRobin(List.of(), COUNT).length);
         assertEquals(List.of("1 : 0x00000007"), Slots.elements(new int[] {0, 7, 0}, false));
         assertEquals(List.of("1-2 : 0x00000007"), Slots.elements(new int[] {0, 7, 7}, true));

@@ -79,27 +79,31 @@ class CheckSupervisorTest {
         assertEquals(-1, in.read());
     }
 
-    /** The healthy server answers only at the end, so its check is part of the failures. */
+    /**
+     * The healthy server replies only at the end, so its check is pending when the process crashes.
+     */
     @Test
     void onlyTheServerThatExhaustsTheMemoryFails() throws Exception {
-        CompletableFuture<CheckResult> poisonous = new CompletableFuture<>();
+        CompletableFuture<CheckResult> oversized = new CompletableFuture<>();
         CompletableFuture<CheckResult> healthy = new CompletableFuture<>();
         try (ServerSocket redis = new ServerSocket(0, 50, LOCAL);
                 ServerSocket mail = new ServerSocket(0, 50, LOCAL);
                 CheckSupervisor checks = supervisor(CheckProcess.command(), 300)) {
             serve(redis, "$2000000000\r\n");
-            String patient = "\nchecktimeout = 600";
+            String longTimeout = "\nchecktimeout = 600";
             checks.run(
-                    check(redis.getLocalPort(), "service = redis" + patient), poisonous::complete);
-            checks.run(check(mail.getLocalPort(), "service = smtp" + patient), healthy::complete);
+                    check(redis.getLocalPort(), "service = redis" + longTimeout),
+                    oversized::complete);
+            checks.run(
+                    check(mail.getLocalPort(), "service = smtp" + longTimeout), healthy::complete);
 
             assertEquals(
                     "the response exhausts the memory of the health check process",
-                    poisonous.get(90, TimeUnit.SECONDS).text());
+                    oversized.get(90, TimeUnit.SECONDS).text());
             serve(mail, "220 ready\r\n");
 
-            assertFalse(poisonous.get().good());
-            assertTrue(healthy.get(90, TimeUnit.SECONDS).good());
+            assertFalse(oversized.get().healthy());
+            assertTrue(healthy.get(90, TimeUnit.SECONDS).healthy());
             assertTrue(log.toString().contains("has failed (out of memory)"), log::toString);
         }
     }
@@ -158,14 +162,14 @@ class CheckSupervisorTest {
         DirectorFile file = file(80, "checkinterval = 10\nchecktimeout = 3");
         Moment start = new Moment(0);
         CheckSchedule schedule = new CheckSchedule();
-        schedule.plan(start, file);
-        ServerCheck check = schedule.due(start).getFirst();
+        schedule.configure(start, file);
+        ServerCheck check = schedule.takeDueChecks(start).getFirst();
         Moment late = start.plus(Duration.ofSeconds(19));
 
-        assertEquals(Set.of(), schedule.stale(start.plus(Duration.ofSeconds(18))));
-        assertEquals(Set.of(check), schedule.stale(late));
-        schedule.refresh(late, check);
-        assertEquals(Set.of(), schedule.stale(late));
+        assertEquals(Set.of(), schedule.staleChecks(start.plus(Duration.ofSeconds(18))));
+        assertEquals(Set.of(check), schedule.staleChecks(late));
+        schedule.recordResultTime(late, check);
+        assertEquals(Set.of(), schedule.staleChecks(late));
     }
 
     @Test

@@ -49,27 +49,27 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** Looks at servers that the tests open on the loopback interface. */
+/** Probes servers that the tests start on the loopback interface. */
 @Tag("slow")
 class ProbeRunnerTest {
     private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
 
     private final ProbeRunner probes =
             new ProbeRunner(
-                    (line, further, _) ->
+                    (line, arguments, _) ->
                             new ProgramRunner.ProgramResult(
-                                    line.endsWith("good"), String.join(" ", further)));
+                                    line.endsWith("good"), String.join(" ", arguments)));
 
     private HttpServer web;
 
     @BeforeEach
     void start() throws IOException {
         web = HttpServer.create(new InetSocketAddress(LOCAL, 0), 0);
-        page("/health", 200, "all is ok", "");
-        page("/broken", 500, "", "");
-        page("/moved", 302, "", "/health");
-        page("/named", 302, "", "http://www.example.org/health");
-        page("/circle", 302, "", "/circle");
+        servePage("/health", 200, "all is ok", "");
+        servePage("/broken", 500, "", "");
+        servePage("/moved", 302, "", "/health");
+        servePage("/named", 302, "", "http://www.example.org/health");
+        servePage("/circle", 302, "", "/circle");
         web.start();
     }
 
@@ -79,7 +79,7 @@ class ProbeRunnerTest {
         probes.close();
     }
 
-    private void page(String path, int code, String text, String to) {
+    private void servePage(String path, int code, String text, String to) {
         web.createContext(
                 path,
                 exchange -> {
@@ -94,13 +94,13 @@ class ProbeRunnerTest {
                 });
     }
 
-    private CheckResult look(ServerCheck check) throws Exception {
+    private CheckResult probe(ServerCheck check) throws Exception {
         CompletableFuture<CheckResult> answer = new CompletableFuture<>();
         probes.run(check, answer::complete);
         return answer.get(60, TimeUnit.SECONDS);
     }
 
-    /** As the file says it. */
+    /** Returns the health check that these ldirectord.cf lines define for a server on the port. */
     private ServerCheck check(int port, String lines) {
         String text =
                 "virtual = 192.0.2.100:80\n    real = 127.0.0.1:%d masq\n".formatted(port)
@@ -113,21 +113,21 @@ class ProbeRunnerTest {
                 .healthCheck();
     }
 
-    private CheckResult page(String lines) throws Exception {
-        return look(check(web.getAddress().getPort(), lines));
+    private CheckResult probeWebServer(String lines) throws Exception {
+        return probe(check(web.getAddress().getPort(), lines));
     }
 
     @Test
-    void pageIsGoodByItsCodeAndItsText() throws Exception {
-        assertEquals("HTTP 200", page("request = \"health\"").text());
-        assertTrue(page("request = \"health\"\nreceive = \"ok\"").good());
+    void httpCheckEvaluatesStatusCodeAndBody() throws Exception {
+        assertEquals("HTTP 200", probeWebServer("request = \"health\"").text());
+        assertTrue(probeWebServer("request = \"health\"\nreceive = \"ok\"").healthy());
 
-        CheckResult other = page("request = \"health\"\nreceive = \"fine\"");
-        assertFalse(other.good());
+        CheckResult other = probeWebServer("request = \"health\"\nreceive = \"fine\"");
+        assertFalse(other.healthy());
         assertEquals("HTTP 200, but the page does not match \"fine\"", other.text());
 
-        CheckResult broken = page("request = \"broken\"");
-        assertFalse(broken.good());
+        CheckResult broken = probeWebServer("request = \"broken\"");
+        assertFalse(broken.healthy());
         assertEquals("HTTP 500", broken.text());
     }
 
@@ -167,7 +167,7 @@ class ProbeRunnerTest {
                     exchange.close();
                 });
 
-        assertTrue(page("request = \"/query?SELECT 1|{a}%41 5%\"").good());
+        assertTrue(probeWebServer("request = \"/query?SELECT 1|{a}%41 5%\"").healthy());
         assertEquals("SELECT 1|{a}A 5%", query.get());
     }
 
@@ -180,22 +180,22 @@ class ProbeRunnerTest {
                 "(?<=begin)([^y]|y)*end "
             })
     void repeatedChoiceMatchesAcrossALongPage(String receive) throws Exception {
-        page("/long", 200, "begin" + "x\n".repeat(1_500_000) + "end", "");
+        servePage("/long", 200, "begin" + "x\n".repeat(1_500_000) + "end", "");
 
-        CheckResult answer = page("request = \"long\"\nreceive = \"" + receive + '"');
+        CheckResult answer = probeWebServer("request = \"long\"\nreceive = \"" + receive + '"');
 
-        assertTrue(answer.good(), answer.text());
+        assertTrue(answer.healthy(), answer.text());
     }
 
     @Test
     void groupOfVaryingLengthRepeatsAsOftenAsInPerlAndThenGivesAResult() throws Exception {
-        page("/perl", 200, "begin" + "x\n".repeat(32_767) + "end", "");
-        page("/long", 200, "begin" + "x\n".repeat(3_000_000) + "end", "");
+        servePage("/perl", 200, "begin" + "x\n".repeat(32_767) + "end", "");
+        servePage("/long", 200, "begin" + "x\n".repeat(3_000_000) + "end", "");
         String receive = "\nreceive = \"begin(.|\\r?\\n)*end\"";
 
-        assertTrue(page("request = \"perl\"" + receive).good());
-        CheckResult answer = page("request = \"long\"" + receive);
-        assertFalse(answer.good());
+        assertTrue(probeWebServer("request = \"perl\"" + receive).healthy());
+        CheckResult answer = probeWebServer("request = \"long\"" + receive);
+        assertFalse(answer.healthy());
         assertTrue(answer.text().contains("write (?s).*"), answer.text());
     }
 
@@ -218,17 +218,19 @@ class ProbeRunnerTest {
         ServerCheck ping = check(80, "checktype = ping\ncheckcount = 3\nchecktimeout = 2");
 
         assertEquals(new ServerCheck.Ping(LOCAL, 3, Duration.ofSeconds(2)), ping);
-        assertEquals(Duration.ofSeconds(6), ping.limit());
+        assertEquals(Duration.ofSeconds(6), ping.totalTimeout());
     }
 
     @Test
     void failedHandshakeNamesItsCause() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
-            Thread.ofPlatform().daemon().start(() -> answer(server, "220 mail ready\r\n", ""));
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(() -> serveResponse(server, "220 mail ready\r\n", ""));
 
             assertEquals(
                     "TLS handshake failed: the server does not speak TLS on this port",
-                    look(check(server.getLocalPort(), "service = https")).text());
+                    probe(check(server.getLocalPort(), "service = https")).text());
         }
     }
 
@@ -243,14 +245,14 @@ class ProbeRunnerTest {
     void endlessResponseIsCutOff(String lines, String start, String repeated, String result)
             throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
-            Thread.ofPlatform().daemon().start(() -> answer(server, start, repeated));
+            Thread.ofPlatform().daemon().start(() -> serveResponse(server, start, repeated));
 
-            assertEquals(result, look(check(server.getLocalPort(), lines)).text());
+            assertEquals(result, probe(check(server.getLocalPort(), lines)).text());
         }
     }
 
     /** Answers one client, with up to 100,000 blocks of the repeated text; "~" ends a line. */
-    private static void answer(ServerSocket server, String start, String repeated) {
+    private static void serveResponse(ServerSocket server, String start, String repeated) {
         byte[] block = repeated.repeat(1000).replace("~", "\r\n").getBytes(StandardCharsets.UTF_8);
         try (Socket client = server.accept()) {
             client.getOutputStream()
@@ -275,7 +277,7 @@ class ProbeRunnerTest {
             try (Socket first = server.accept()) {
                 assertEquals(1, first.getInputStream().readAllBytes().length);
             }
-            answer(server, "fine~", "");
+            serveResponse(server, "fine~", "");
 
             assertEquals("answer \"fine\"", answer.get(60, TimeUnit.SECONDS).text());
         }
@@ -283,7 +285,7 @@ class ProbeRunnerTest {
 
     @Test
     void endlessBacktrackingFreesItsThreadAtTheTimeout() throws Exception {
-        page("/many", 200, "a".repeat(5000), "");
+        servePage("/many", 200, "a".repeat(5000), "");
         String lines = "request = \"many\"\nreceive = \"a*a*a*a*a*a*b\"\nnegotiatetimeout = 1";
         int port = web.getAddress().getPort();
         CompletableFuture<CheckResult> endless = new CompletableFuture<>();
@@ -296,7 +298,7 @@ class ProbeRunnerTest {
             // On a busy machine the time may be over before the page has come.
             String reason = endless.get(60, TimeUnit.SECONDS).text();
             assertTrue(reason.matches("no match for receive within the timeout|no answer"), reason);
-            assertTrue(next.get(60, TimeUnit.SECONDS).good());
+            assertTrue(next.get(60, TimeUnit.SECONDS).healthy());
         }
     }
 
@@ -307,53 +309,53 @@ class ProbeRunnerTest {
     }
 
     @Test
-    void whatIsFoundIsOneLine() throws Exception {
+    void resultTextIsASingleLine() throws Exception {
         List<String> words = List.of("530-Not you\r\nBcc: all@example.org\r\n530 Never");
 
         CheckResult refused =
-                look(new ServerCheck.Program("bad", words, false, Duration.ofMinutes(1)));
+                probe(new ServerCheck.Program("bad", words, false, Duration.ofMinutes(1)));
 
         assertEquals("530-Not you  Bcc: all@example.org  530 Never", refused.text());
     }
 
     @Test
-    void serverIsAskedForTheNameOfItsService() throws Exception {
+    void virtualhostIsSentAsTheHostHeader() throws Exception {
         String name = "virtualhost = \"www.example.org\"\nreceive = \"www.example.org$\"\n";
 
-        assertTrue(page(name + "request = \"health\"").good());
-        assertTrue(page(name + "request = \"named\"").good());
+        assertTrue(probeWebServer(name + "request = \"health\"").healthy());
+        assertTrue(probeWebServer(name + "request = \"named\"").healthy());
     }
 
     @Test
     void redirectionsAreFollowedButNotForEver() throws Exception {
-        assertTrue(page("request = \"moved\"\nreceive = \"ok\"").good());
-        assertFalse(page("request = \"circle\"").good());
+        assertTrue(probeWebServer("request = \"moved\"\nreceive = \"ok\"").healthy());
+        assertFalse(probeWebServer("request = \"circle\"").healthy());
     }
 
     @Test
-    void closedPortIsSaidInWords() throws Exception {
+    void closedPortIsReportedAsConnectionRefused() throws Exception {
         int closed;
         try (ServerSocket once = new ServerSocket(0, 1, LOCAL)) {
             closed = once.getLocalPort();
         }
 
-        assertEquals("connection refused", look(check(closed, "checktype = connect")).text());
-        assertEquals("connection refused", look(check(closed, "request = \"x\"")).text());
+        assertEquals("connection refused", probe(check(closed, "checktype = connect")).text());
+        assertEquals("connection refused", probe(check(closed, "request = \"x\"")).text());
     }
 
     @Test
-    void silentServerIsBadWhenItsTimeIsOver() throws Exception {
+    void silentServerFailsAtTheTimeout() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 5, LOCAL)) {
             for (String service : List.of("http", "https", "smtp")) {
                 CheckResult answer =
-                        look(
+                        probe(
                                 check(
                                         silent.getLocalPort(),
                                         "negotiatetimeout = 1\nservice = " + service));
 
-                assertFalse(answer.good());
+                assertFalse(answer.healthy());
                 assertEquals("no answer", answer.text());
-                assertTrue(answer.took().compareTo(Duration.ofSeconds(30)) < 0, "" + answer);
+                assertTrue(answer.duration().compareTo(Duration.ofSeconds(30)) < 0, "" + answer);
             }
         }
     }
@@ -363,17 +365,19 @@ class ProbeRunnerTest {
         try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
             Thread.ofPlatform().daemon().start(() -> greet(server));
 
-            CheckResult mail = look(check(server.getLocalPort(), "service = smtp"));
+            CheckResult mail = probe(check(server.getLocalPort(), "service = smtp"));
             CheckResult other =
-                    look(check(server.getLocalPort(), "service = nntp\nrequest = \"x\""));
+                    probe(check(server.getLocalPort(), "service = nntp\nrequest = \"x\""));
             CheckResult line =
-                    look(
+                    probe(
                             check(
                                     server.getLocalPort(),
                                     "service = simpletcp\nrequest = \"a\\n\"\nreceive = \"mail\""));
 
             assertEquals("greeting \"220 mail ready\"", mail.text());
-            assertTrue(mail.good() && other.good() && line.good(), mail + " " + other + " " + line);
+            assertTrue(
+                    mail.healthy() && other.healthy() && line.healthy(),
+                    mail + " " + other + " " + line);
         }
     }
 
@@ -391,14 +395,14 @@ class ProbeRunnerTest {
     @Test
     void programGetsTheServiceAndTheServer() throws Exception {
         CheckResult answer =
-                look(check(8080, "checktype = external\ncheckcommand = \"/bin/good\""));
+                probe(check(8080, "checktype = external\ncheckcommand = \"/bin/good\""));
 
-        assertTrue(answer.good());
+        assertTrue(answer.healthy());
         assertEquals("192.0.2.100 80 127.0.0.1 8080", answer.text());
     }
 
     @Test
-    void serverIsNotBadBecauseAnotherIsSilent() throws Exception {
+    void checkQueuedBehindASlowOneStillSucceeds() throws Exception {
         CountDownLatch silence = new CountDownLatch(1);
         ProgramRunner first =
                 (_, _, _) -> {
@@ -408,9 +412,9 @@ class ProbeRunnerTest {
         ServerCheck check = check(8080, "checktype = external\ncheckcommand = \"/bin/good\"");
         CompletableFuture<CheckResult> one = new CompletableFuture<>();
         CompletableFuture<CheckResult> other = new CompletableFuture<>();
-        try (ProbeRunner narrow = new ProbeRunner(first, 1)) {
-            narrow.run(check, one::complete);
-            narrow.run(check, other::complete);
+        try (ProbeRunner oneThread = new ProbeRunner(first, 1)) {
+            oneThread.run(check, one::complete);
+            oneThread.run(check, other::complete);
             silence.countDown();
 
             assertEquals("fine", one.get(60, TimeUnit.SECONDS).text());
@@ -471,9 +475,9 @@ class ProbeRunnerTest {
 
     private String login(ServerSocket server, String service, String start, String repeated)
             throws Exception {
-        Thread.ofPlatform().daemon().start(() -> answer(server, start, repeated));
+        Thread.ofPlatform().daemon().start(() -> serveResponse(server, start, repeated));
         String lines = "login = \"a\"\npasswd = \"secret\"\nservice = " + service;
-        return look(check(server.getLocalPort(), lines)).text();
+        return probe(check(server.getLocalPort(), lines)).text();
     }
 
     private static SSLContext tls(Path directory) throws Exception {
@@ -513,10 +517,10 @@ class ProbeRunnerTest {
                 String lines = "service = ftp\nnegotiatetimeout = 2";
 
                 probes.run(check(server.getLocalPort(), lines), answer::complete);
-                answer(server, "220-", "x");
+                serveResponse(server, "220-", "x");
             }
 
-            assertFalse(answer.get(60, TimeUnit.SECONDS).good());
+            assertFalse(answer.get(60, TimeUnit.SECONDS).healthy());
         }
     }
 }

@@ -108,6 +108,7 @@ class ReceivePatternTest {
                 };
 
         assertThrows(
-                IllegalStateException.class, () -> pattern.begins(page, 0, page.length, pause));
+                IllegalStateException.class,
+                () -> pattern.findInBlock(page, 0, page.length, pause));
     }
 }

@@ -22,14 +22,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/**
- * What the daemon does with an address, beside what the shipped script does with the same words.
- */
+/** Compares the built-in address handling with the bundled script, for the same arguments. */
 class AddressActionsIT extends ScriptNetwork {
     private static final int LEASE = 600;
 
-    /** What both are to leave in the same state. */
-    private static final String LOOK =
+    /** Prints the network state that must be equal after both implementations. */
+    private static final String DUMP_NETWORK =
             """
             for what in "-4 addr" "-6 addr" "-4 route" "-6 route" "link"; do
                 ip -n "$0" -o $what show
@@ -39,13 +37,13 @@ class AddressActionsIT extends ScriptNetwork {
             """;
 
     @BeforeEach
-    void announceNothing() {
+    void disableAnnouncements() {
         environment = new TreeMap<>(environment);
         environment.put("HA_ADDRESS_ANNOUNCE", "no");
     }
 
     @BeforeEach
-    void makeItRich() throws Exception {
+    void addRoutesAndInterfaces() throws Exception {
         ip("-n", namespace, "route", "add", "default", "via", "192.0.2.1");
         ip("-n", namespace, "route", "add", "10.0.0.0/8", "via", "198.51.100.1");
         ip("-n", namespace, "route", "add", "10.9.0.0/16", "dev", "eth1");
@@ -95,12 +93,12 @@ class AddressActionsIT extends ScriptNetwork {
                 "IPv6addr::2001:db8::10/64/spare",
                 "IPv6addr::2001:db8::5"
             })
-    void scriptAndDaemonLeaveTheSame(String text) throws Exception {
+    void scriptAndBuiltInImplementationProduceTheSameState(String text) throws Exception {
         boolean simple = text.equals("198.51.100.10") || text.startsWith("IPv6addr");
         for (boolean leased : simple ? List.of(false, true) : List.of(true)) {
             environment.put("HA_ADDRESS_LEASE", leased ? "" + LEASE : "");
-            List<String> byScript = steps(text, leased, verb -> byScript(text, verb));
-            List<String> byDaemon = steps(text, leased, verb -> byDaemon(text, verb, leased));
+            List<String> byScript = runSteps(text, leased, verb -> runScript(text, verb));
+            List<String> byDaemon = runSteps(text, leased, verb -> runBuiltIn(text, verb, leased));
 
             assertEquals(String.join("\n", byScript), String.join("\n", byDaemon));
         }
@@ -110,23 +108,23 @@ class AddressActionsIT extends ScriptNetwork {
         ScriptResult run(Verb verb) throws Exception;
     }
 
-    /** Some steps twice, and what there is after them. */
-    private List<String> steps(String text, boolean leased, Call call) throws Exception {
+    /** Runs start and stop twice each, and status; returns the results and the network states. */
+    private List<String> runSteps(String text, boolean leased, Call call) throws Exception {
         List<String> seen = new ArrayList<>();
         for (Verb verb :
                 List.of(Verb.START, Verb.START, Verb.STATUS, Verb.STOP, Verb.STOP, Verb.STATUS)) {
             ScriptResult result = call.run(verb);
             seen.add("%s %s: %d %s".formatted(text, verb, result.exitCode(), result.output()));
             if (verb != Verb.STATUS) {
-                seen.add(network(leased));
+                seen.add(dumpNetwork(leased));
             }
         }
-        removeAll(text);
+        restoreNetwork(text);
         return seen;
     }
 
-    /** The host's own address may have been named; both begin with the same. */
-    private void removeAll(String text) throws Exception {
+    /** Restores the initial state, including the host's own address if the test has removed it. */
+    private void restoreNetwork(String text) throws Exception {
         if (text.endsWith("198.51.100.5")) {
             ip("-n", namespace, "addr", "add", "198.51.100.5/24", "brd", "+", "dev", "eth0");
             ip("-n", namespace, "route", "replace", "10.0.0.0/8", "via", "198.51.100.1");
@@ -139,10 +137,12 @@ class AddressActionsIT extends ScriptNetwork {
         ip("netns", "exec", namespace, "sysctl", "-w", forget);
     }
 
-    /** Without what differs from run to run. */
-    private String network(boolean leased) throws Exception {
+    /**
+     * Returns the network state without link-local addresses and remaining lifetimes, which vary.
+     */
+    private String dumpNetwork(boolean leased) throws Exception {
         String shown =
-                ScriptCall.run(folder, environment, List.of("sh", "-c", LOOK, namespace))
+                ScriptCall.run(directory, environment, List.of("sh", "-c", DUMP_NETWORK, namespace))
                         .output()
                         .lines()
                         .filter(line -> !line.contains("fe80::"))
@@ -152,35 +152,35 @@ class AddressActionsIT extends ScriptNetwork {
                 : shown;
     }
 
-    private ScriptResult byScript(String text, Verb verb) throws Exception {
+    private ScriptResult runScript(String text, Verb verb) throws Exception {
         Resource resource = Resource.parse(text);
-        List<String> words = new ArrayList<>(resource.arguments());
-        words.add(verb.word());
-        ScriptCall call = script(resource.script(), words.toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(resource.arguments());
+        arguments.add(verb.word());
+        ScriptCall call = script(resource.script(), arguments.toArray(String[]::new));
         String output = verb == Verb.STATUS ? call.output() : "";
         return new ScriptResult(call.exitCode(), false, output, "");
     }
 
-    /** As the daemon does: what is left to the script is done by it. */
-    private ScriptResult byDaemon(String text, Verb verb, boolean leased) throws Exception {
+    /** Runs the built-in implementation, and falls back to the script where the daemon would. */
+    private ScriptResult runBuiltIn(String text, Verb verb, boolean leased) throws Exception {
         Optional<AddressResource> address = AddressResource.of(Resource.parse(text));
         if (address.isEmpty()) {
-            return byScript(text, verb);
+            return runScript(text, verb);
         }
-        return switch (answer(address.get(), verb, leased ? LEASE : 0)) {
+        return switch (execute(address.get(), verb, leased ? LEASE : 0)) {
             case AddressActions.Answer.Done(ScriptResult result) -> result;
-            case AddressActions.Answer.ForScript _ -> byScript(text, verb);
+            case AddressActions.Answer.ForScript _ -> runScript(text, verb);
         };
     }
 
-    private AddressActions.Answer answer(AddressResource address, Verb verb, int lease)
+    private AddressActions.Answer execute(AddressResource address, Verb verb, int lease)
             throws Exception {
         Duration left = Duration.ofSeconds(lease);
-        Optional<AddressActions.Lease> promise =
+        Optional<AddressActions.Lease> addressLease =
                 lease == 0
                         ? Optional.empty()
                         : Optional.of(new AddressActions.Lease(lease, BootClock.now().plus(left)));
-        AddressActions.Task task = new AddressActions.Task(verb, address, () -> promise);
+        AddressActions.Task task = new AddressActions.Task(verb, address, () -> addressLease);
         return inNetwork(netlink -> AddressActions.execute(netlink, List.of(task))).getFirst();
     }
 
@@ -193,16 +193,16 @@ class AddressActionsIT extends ScriptNetwork {
     void usualAddressesNeedNoScript(String text, int lease) throws Exception {
         for (Verb verb : List.of(Verb.STATUS, Verb.START, Verb.STATUS, Verb.STOP)) {
             assertInstanceOf(
-                    AddressActions.Answer.Done.class, answer(address(text), verb, lease), text);
+                    AddressActions.Answer.Done.class, execute(address(text), verb, lease), text);
         }
     }
 
     @Test
-    void whoComesTooLateAddsNothing() throws Exception {
-        AddressActions.Lease over = new AddressActions.Lease(5, BootClock.now());
+    void addressIsNotAddedAfterItsLeaseHasExpired() throws Exception {
+        AddressActions.Lease expired = new AddressActions.Lease(5, BootClock.now());
         AddressActions.Task task =
                 new AddressActions.Task(
-                        Verb.START, address("198.51.100.10"), () -> Optional.of(over));
+                        Verb.START, address("198.51.100.10"), () -> Optional.of(expired));
 
         List<AddressActions.Answer> answers =
                 inNetwork(netlink -> AddressActions.execute(netlink, List.of(task)));
@@ -216,16 +216,16 @@ class AddressActionsIT extends ScriptNetwork {
                                 "not adding 198.51.100.10/24: no recent heartbeat has renewed"
                                         + " its lease")),
                 answers.getFirst());
-        assertTrue(!shown("-4").contains("198.51.100.10/"), shown("-4"));
+        assertTrue(!listAddresses("-4").contains("198.51.100.10/"), listAddresses("-4"));
     }
 
-    /** An address that the kernel does not use, or not yet, is the script's business. */
+    /** The daemon delegates an address that is tentative or a duplicate to the script. */
     @Test
-    void whatIsOutOfTheOrdinaryIsLeftToTheScript() throws Exception {
+    void tentativeAddressIsDelegatedToTheScript() throws Exception {
         ip("-n", namespace, "addr", "add", "2001:db8::10/64", "dev", "eth0");
 
         assertEquals(
                 new AddressActions.Answer.ForScript(""),
-                answer(address("IPv6addr::2001:db8::10"), Verb.STATUS, 0));
+                execute(address("IPv6addr::2001:db8::10"), Verb.STATUS, 0));
     }
 }

@@ -43,14 +43,14 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
     })
     void addressGetsItsPrefixBroadcastAndLabel(String argument, String address, String label)
             throws Exception {
-        // Both lead elsewhere, through a gateway.
+        // These two networks are not on-link; they are reached through a gateway.
         ip("-n", namespace, "route", "add", "10.0.0.0/8", "via", "198.51.100.1");
         ip("-n", namespace, "route", "add", "192.0.3.0/24", "nexthop", "via", "192.0.2.1");
 
         ScriptCall call = script("IPaddr2", argument, "start");
 
         assertEquals(0, call.exitCode(), call.output());
-        String shown = shown("-4");
+        String shown = listAddresses("-4");
         assertTrue(shown.contains("inet " + address + " scope"), shown);
         assertTrue(
                 shown.lines()
@@ -61,7 +61,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
                 shown);
     }
 
-    /** What the daemon asks and announces is where the script puts the address. */
+    /** The daemon must probe and announce on the interface to which the script adds the address. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -78,7 +78,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
                 "IPv6addr::2001:db8:9::10",
                 "IPv6addr::2001:db8::10/eth1"
             })
-    void scriptAndDaemonFindTheSamePlace(String text) throws Exception {
+    void scriptAndDaemonChooseTheSameInterfaceAndPrefix(String text) throws Exception {
         ip("-n", namespace, "route", "add", "default", "via", "192.0.2.1");
         ip("-n", namespace, "route", "add", "10.0.0.0/8", "via", "198.51.100.1");
         ip("-n", namespace, "route", "add", "10.9.0.0/16", "dev", "eth1");
@@ -88,55 +88,56 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
         ip("-n", namespace, "-6", "route", "add", "2001:db8:9::/64", "dev", "eth1");
         Resource resource = Resource.parse(text);
         AddressResource address = AddressResource.of(resource).orElseThrow();
-        InterfaceSelector meant =
+        InterfaceSelector expected =
                 inNetwork(address.address(), network -> placeOf(address, network));
 
-        List<String> words = new ArrayList<>(resource.arguments());
-        words.add("start");
-        ScriptCall call = script(resource.script(), words.toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(resource.arguments());
+        arguments.add("start");
+        ScriptCall call = script(resource.script(), arguments.toArray(String[]::new));
 
         assertEquals(0, call.exitCode(), call.output());
-        List<InterfaceAddress> there =
+        List<InterfaceAddress> assigned =
                 inNetwork(address.address(), network -> network.occurrences(address));
-        assertEquals(1, there.size(), there.toString());
+        assertEquals(1, assigned.size(), assigned.toString());
         assertEquals(
-                meant,
-                new InterfaceSelector.Found(there.getFirst().index(), there.getFirst().prefix()));
+                expected,
+                new InterfaceSelector.Found(
+                        assigned.getFirst().index(), assigned.getFirst().prefix()));
     }
 
     private static InterfaceSelector placeOf(AddressResource address, NetworkSnapshot network) {
-        return address.place(network.interfaces(), network.routes());
+        return address.selectInterface(network.interfaces(), network.routes());
     }
 
-    /** As with lxcfs, which shows a container the time since its own start. */
+    /** Simulates lxcfs, where /proc/uptime counts from the start of the container. */
     @ParameterizedTest
     @CsvSource({"IPaddr2, 198.51.100.10", "IPv6addr, 2001:db8:0:0:0:0:0:10"})
     void theEndOfALeaseIsTheSameInAContainer(String script, String argument) throws Exception {
-        Path uptime = Files.writeString(folder.resolve("uptime"), "5.00 5.00\n");
+        Path uptime = Files.writeString(directory.resolve("uptime"), "5.00 5.00\n");
         long now = BootClock.now().nanos() / 10_000_000;
         environment = new TreeMap<>(environment);
         environment.put("HA_ADDRESS_ANNOUNCE", "no");
         environment.put("HA_ADDRESS_LEASE", "3000");
         environment.put("HA_ADDRESS_UNTIL", "" + (now + 100_000));
         String command = "mount --bind %s /proc/uptime && exec %s %s start";
-        List<String> contained = new ArrayList<>(inside());
+        List<String> contained = new ArrayList<>(namespacePrefix());
         contained.addAll(List.of("unshare", "--mount", "sh", "-c"));
         contained.add(command.formatted(uptime, ScriptCall.RESOURCES.resolve(script), argument));
 
-        ScriptCall call = ScriptCall.run(folder, environment, contained);
+        ScriptCall call = ScriptCall.run(directory, environment, contained);
 
         assertEquals(0, call.exitCode(), call.output());
         AddressResource address =
                 AddressResource.of(Resource.parse(script + "::" + argument)).orElseThrow();
-        List<InterfaceAddress> there =
+        List<InterfaceAddress> assigned =
                 inNetwork(address.address(), view -> view.occurrences(address));
-        Lifetime lifetime = there.getFirst().lifetime();
+        Lifetime lifetime = assigned.getFirst().lifetime();
         assertTrue(800 < lifetime.validSeconds(), lifetime.toString());
         assertTrue(lifetime.validSeconds() <= 1000, lifetime.toString());
     }
 
     @Test
-    void aLeaseDoesNotEndTheRouteThatARouterHasToldThisHost() throws Exception {
+    void leaseDoesNotShortenARouteFromARouterAdvertisement() throws Exception {
         ip("-n", namespace, "addr", "del", "2001:db8::5/64", "dev", "eth0");
         String add = "-n %s addr add 2001:db8::5/64 dev eth0 valid_lft 3000 preferred_lft 3000";
         ip(add.formatted(namespace).split(" "));
@@ -150,15 +151,16 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
         assertEquals(0, call.exitCode() + alone.exitCode() + second.exitCode(), call.output());
         String shared = route("2001:db8::/64");
         assertTrue(shared.matches("(?s).* expires (29\\d\\d|3000)sec .*"), shared);
-        // The others have a network of their own, which lives as long as they do.
+        // The other two addresses have their own prefix route, which expires with their lease.
         String own = route("2001:db8:1::/64");
         assertTrue(own.matches("(?s).* expires (\\d\\d|100)sec .*"), own);
-        assertEquals(1, shown("-6").lines().filter(l -> l.contains("noprefixroute")).count());
+        assertEquals(
+                1, listAddresses("-6").lines().filter(l -> l.contains("noprefixroute")).count());
     }
 
     @ParameterizedTest
     @CsvSource({"'', false", "100, true"})
-    void theHostGoesOnSpeakingFromItsOwnAddress(String lease, boolean ends) throws Exception {
+    void hostKeepsItsOwnIpv6SourceAddress(String lease, boolean expires) throws Exception {
         environment = new TreeMap<>(environment);
         environment.put("HA_ADDRESS_LEASE", lease);
 
@@ -166,18 +168,18 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
 
         AddressResource address =
                 AddressResource.of(Resource.parse("IPv6addr::2001:db8::10/64/eth0")).orElseThrow();
-        InterfaceAddress there =
+        InterfaceAddress assigned =
                 inNetwork(address.address(), view -> view.occurrences(address)).getFirst();
-        assertEquals(ends, !there.permanent());
-        assertEquals(0, there.withLifetime(Lifetime.ofSeconds(5)).lifetime().preferredSeconds());
+        assertEquals(expires, !assigned.isPermanent());
+        assertEquals(0, assigned.withLifetime(Lifetime.ofSeconds(5)).lifetime().preferredSeconds());
         List<String> source = List.of("ip", "-n", namespace, "-6", "route", "get", "2001:db8::99");
-        String route = ScriptCall.run(folder, Map.of(), source).output();
+        String route = ScriptCall.run(directory, Map.of(), source).output();
         assertTrue(route.contains(" src 2001:db8::5 "), route);
     }
 
     private String route(String to) throws Exception {
         List<String> command = List.of("ip", "-n", namespace, "-6", "route", "show", to);
-        return ScriptCall.run(folder, Map.of(), command).output();
+        return ScriptCall.run(directory, Map.of(), command).output();
     }
 
     @ParameterizedTest
@@ -186,12 +188,13 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
         "IPaddr,   198.51.100.10,         198.51.100.10/32",
         "IPv6addr, 2001:db8:0:0:0:0:0:10, 2001:db8::10/128"
     })
-    void whatTheLoopbackInterfaceHasStaysThere(String script, String argument, String onLo)
+    void sameAddressOnLoopbackIsLeftAlone(String script, String argument, String onLo)
             throws Exception {
         ip("-n", namespace, "addr", "add", onLo, "dev", "lo");
         assertEquals(3, script(script, argument, "status").exitCode());
 
-        ScriptCall.assertKeepsLsbContract(folder, environment, inside(), script, argument);
+        ScriptCall.assertKeepsLsbContract(
+                directory, environment, namespacePrefix(), script, argument);
 
         script(script, argument, "start");
         String address = onLo.replaceFirst("/.*", "/");
@@ -202,7 +205,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
     }
 
     private List<String> interfacesOf(String address, String family) throws Exception {
-        return shown(family)
+        return listAddresses(family)
                 .lines()
                 .filter(line -> line.contains(" " + address))
                 .map(line -> line.split("\\s+")[1])

@@ -15,14 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Which floating addresses the kernel would speak from. */
+/** Tests which virtual IPs the kernel would choose as the source address. */
 class AddressOrderTest {
-    /** Those that end in 100 or more. */
-    private static boolean floats(InetAddress address) {
+    /** In this test, an address whose last octet is at least 100 is a virtual IP. */
+    private static boolean isVirtualIp(InetAddress address) {
         return Byte.toUnsignedInt(address.getAddress()[3]) >= 100;
     }
 
-    /** An address of the list; a star marks one whose network had another one first. */
+    /** Parses ADDRESS/PREFIX; a trailing star marks a secondary address. */
     private static InterfaceAddress read(String text) {
         String[] parts = text.replace("*", "").split("/");
         return new InterfaceAddress(
@@ -38,7 +38,7 @@ class AddressOrderTest {
 
     @ParameterizedTest
     @CsvSource({
-        // alone, or behind, as after an ordinary start
+        // The virtual IP is alone or follows the host's address, as after a normal start.
         "10.0.0.100/24,                                               ''",
         "10.0.0.5/24 10.0.0.100/24*,                                  ''",
         "10.0.0.5/24 10.1.0.100/24 10.0.0.6/24*,                      ''",
@@ -50,7 +50,7 @@ class AddressOrderTest {
         "10.1.0.100/24 10.0.0.5/24,                                   10.1.0.100",
         "10.1.0.100/32 10.0.0.5/24,                                   10.1.0.100",
         "10.1.0.100/24 10.2.0.100/24 10.0.0.5/24,                     10.1.0.100 10.2.0.100",
-        // what a host gives itself while it has no address is none of its own
+        // A link-local address does not count as the host's own.
         "10.0.0.100/24 169.254.1.5/16,                                ''"
     })
     void floatingAddressesBeforeTheHostsOwnAreAhead(String list, String ahead) {
@@ -61,12 +61,14 @@ class AddressOrderTest {
 
         List<String> found =
                 all.stream()
-                        .filter(a -> floats(a.address()))
-                        .filter(a -> AddressOrder.isAhead(a, all, AddressOrderTest::floats))
+                        .filter(a -> isVirtualIp(a.address()))
+                        .filter(a -> AddressOrder.isAhead(a, all, AddressOrderTest::isVirtualIp))
                         .map(a -> a.address().getHostAddress())
                         .toList();
 
         assertEquals(ahead, String.join(" ", found));
-        assertTrue(found.isEmpty() || AddressOrder.needsReordering(all, AddressOrderTest::floats));
+        assertTrue(
+                found.isEmpty()
+                        || AddressOrder.needsReordering(all, AddressOrderTest::isVirtualIp));
     }
 }

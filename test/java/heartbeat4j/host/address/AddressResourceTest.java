@@ -80,12 +80,12 @@ class AddressResourceTest {
                 "IPv6addr::2001:db8:::1",
                 "IPv6addr::198.51.100.10"
             })
-    void whatIsNoAddressIsNone(String text) {
+    void otherResourcesAndMalformedAddressesAreRejected(String text) {
         assertEquals(Optional.empty(), AddressResource.of(Resource.parse(text)));
     }
 
     @Test
-    void itIsWhereTheOperatorNamedTheInterfaceAndElseAnywhere() {
+    void addressIsSearchedOnTheNamedInterfaceOrElseOnAll() {
         InterfaceAddress here =
                 InterfaceAddress.of(2, Ip.of("198.51.100.10"), 24, Lifetime.FOREVER);
         InterfaceAddress there =
@@ -101,7 +101,7 @@ class AddressResourceTest {
     }
 
     @Test
-    void whatTheLoopbackInterfaceHasIsNotItUnlessThatIsNamed() {
+    void loopbackIsIgnoredUnlessItIsNamed() {
         InterfaceState lo = new InterfaceState(1, "lo", Optional.empty(), true, true, true, "");
         List<InterfaceState> all = List.of(lo, ETH0);
         InterfaceAddress there =
@@ -116,35 +116,41 @@ class AddressResourceTest {
         for (String text : List.of("198.51.100.10", "198.51.100.10/24/eth0")) {
             assertEquals(List.of(), read(text).occurrences(all, List.of(there)));
             assertEquals(List.of(here), read(text).occurrences(all, List.of(there, here)));
-            assertEquals(new InterfaceSelector.Found(2, 24), read(text).place(all, routes));
+            assertEquals(
+                    new InterfaceSelector.Found(2, 24), read(text).selectInterface(all, routes));
         }
         assertEquals(
                 List.of(there), read("198.51.100.10/lo").occurrences(all, List.of(there, here)));
         assertEquals(
-                new InterfaceSelector.Found(1, 32), read("198.51.100.10/lo").place(all, routes));
+                new InterfaceSelector.Found(1, 32),
+                read("198.51.100.10/lo").selectInterface(all, routes));
     }
 
     @Test
-    void itGoesWhereTheScriptPutsIt() {
+    void interfaceAndPrefixAreChosenAsByTheScript() {
         List<Route> routes = List.of(new Route(Ip.of("198.51.100.0"), 24, 2));
 
-        assertEquals(new InterfaceSelector.Found(2, 24), read("198.51.100.10").place(BOTH, routes));
+        assertEquals(
+                new InterfaceSelector.Found(2, 24),
+                read("198.51.100.10").selectInterface(BOTH, routes));
         assertEquals(
                 new InterfaceSelector.Found(3, 32),
-                read("198.51.100.10//eth1").place(BOTH, routes));
+                read("198.51.100.10//eth1").selectInterface(BOTH, routes));
         assertEquals(
-                new InterfaceSelector.Unknown(), read("198.51.100.10//eth9").place(BOTH, routes));
-        assertEquals(new InterfaceSelector.Unknown(), read("192.0.2.1").place(BOTH, routes));
+                new InterfaceSelector.Unknown(),
+                read("198.51.100.10//eth9").selectInterface(BOTH, routes));
+        assertEquals(
+                new InterfaceSelector.Unknown(), read("192.0.2.1").selectInterface(BOTH, routes));
     }
 
     @Test
-    void shippedAddressScriptsHeedTheDaemonAndOthersDoNot(@TempDir Path folder) throws Exception {
+    void onlyBundledScriptsSupportTheDaemonsVariables(@TempDir Path directory) throws Exception {
         for (String name : List.of("IPaddr", "IPaddr2", "IPv6addr")) {
             assertTrue(AddressResource.supportsVariables(ScriptCall.RESOURCES.resolve(name)), name);
         }
-        Path other = Files.writeString(folder.resolve("IPaddr"), "#!/bin/sh\nexit 0\n");
+        Path other = Files.writeString(directory.resolve("IPaddr"), "#!/bin/sh\nexit 0\n");
         assertFalse(AddressResource.supportsVariables(other));
-        assertFalse(AddressResource.supportsVariables(folder.resolve("missing")));
+        assertFalse(AddressResource.supportsVariables(directory.resolve("missing")));
     }
 
     @Test
@@ -153,15 +159,17 @@ class AddressResourceTest {
     }
 
     @Test
-    void anInterfaceIsMeantByAnyOfItsNames() {
+    void interfaceIsFoundByItsAltname() {
         InterfaceState both =
                 new InterfaceState(
                         2, "eth0", List.of("enp3s0", "lan"), ETH0.mac(), true, true, false, "", 0);
         AddressResource web = read("198.51.100.10/24/lan");
         InterfaceAddress there = InterfaceAddress.of(2, web.address(), 24, Lifetime.FOREVER);
 
-        assertEquals(new InterfaceSelector.Found(2, 24), web.place(List.of(ETH1, both), List.of()));
+        assertEquals(
+                new InterfaceSelector.Found(2, 24),
+                web.selectInterface(List.of(ETH1, both), List.of()));
         assertEquals(List.of(there), web.occurrences(List.of(ETH1, both), List.of(there)));
-        assertEquals(new InterfaceSelector.Unknown(), web.place(BOTH, List.of()));
+        assertEquals(new InterfaceSelector.Unknown(), web.selectInterface(BOTH, List.of()));
     }
 }

@@ -32,20 +32,25 @@ class AddressScriptsIT extends ScriptNetwork {
         "SendArp,198.51.100.5/eth1"
     })
     void lsbContractIsKept(String script, String argument) throws Exception {
-        ScriptCall.assertKeepsLsbContract(folder, environment, inside(), script, argument);
+        ScriptCall.assertKeepsLsbContract(
+                directory, environment, namespacePrefix(), script, argument);
     }
 
     @Test
-    void lsbContractIsKeptForAnAddressThatHaresourcesTore() throws Exception {
-        for (List<String> words :
+    void lsbContractIsKeptForAnIpv6AddressSplitAtDoubleColons() throws Exception {
+        for (List<String> arguments :
                 List.of(List.of("2001:db8", "10/64/eth0"), List.of("2001:db8:0:0:0:0:0:11"))) {
             ScriptCall.assertKeepsLsbContract(
-                    folder, environment, inside(), "IPv6addr", words.toArray(String[]::new));
+                    directory,
+                    environment,
+                    namespacePrefix(),
+                    "IPv6addr",
+                    arguments.toArray(String[]::new));
         }
     }
 
     @Test
-    void neighboursAreToldRepeatedlyByBothKindsOfArp() throws Exception {
+    void addressIsAnnouncedRepeatedlyByArpRequestAndReply() throws Exception {
         script("IPaddr2", "198.51.100.10", "start");
 
         ScriptRunnerTest.await(() -> lines(announced).size() >= 4);
@@ -59,14 +64,14 @@ class AddressScriptsIT extends ScriptNetwork {
     }
 
     @Test
-    void neighboursAreLeftToHeartbeatWhereItTellsThemItself() throws Exception {
+    void scriptDoesNotAnnounceWhenTheDaemonDoes() throws Exception {
         environment = new TreeMap<>(environment);
         environment.put("HA_ADDRESS_ANNOUNCE", "no");
         for (String name : List.of("IPaddr", "IPaddr2")) {
             ScriptCall call = script(name, "198.51.100.10", "start");
             assertEquals(0, call.exitCode(), call.output());
-            assertTrue(shown("-4").contains("198.51.100.10/24"), name);
-            // It would have begun before the script ended, and takes seconds.
+            assertTrue(listAddresses("-4").contains("198.51.100.10/24"), name);
+            // A background announcer would have started by now, and would run for seconds.
             assertEquals("", processes(), "nobody announces in the background");
             script(name, "198.51.100.10", "stop");
         }
@@ -78,20 +83,20 @@ class AddressScriptsIT extends ScriptNetwork {
     @CsvSource({"IPaddr2,198.51.100.10/24/eth0", "SendArp,198.51.100.10/eth0"})
     void nothingIsAnnouncedAfterTheStop(String script, String argument) throws Exception {
         // The stand-in for sleep holds the announcer back until the address has been stopped.
-        ScriptCall.program(
-                folder,
+        ScriptCall.installStub(
+                directory,
                 "sleep",
                 ("touch %1$s/slept; while [ ! -e %1$s/go ]; do /bin/sleep 0.02; done; "
                                 + "echo $PPID >%1$s/announcer")
-                        .formatted(folder));
+                        .formatted(directory));
         script(script, argument, "start");
-        ScriptRunnerTest.await(() -> Files.exists(folder.resolve("slept")));
+        ScriptRunnerTest.await(() -> Files.exists(directory.resolve("slept")));
         script(script, argument, "stop");
 
-        Files.createFile(folder.resolve("go"));
+        Files.createFile(directory.resolve("go"));
 
-        ScriptRunnerTest.await(() -> lines(folder.resolve("announcer")).size() == 1);
-        long announcer = Long.parseLong(lines(folder.resolve("announcer")).getFirst());
+        ScriptRunnerTest.await(() -> lines(directory.resolve("announcer")).size() == 1);
+        long announcer = Long.parseLong(lines(directory.resolve("announcer")).getFirst());
         ScriptRunnerTest.await(
                 () -> ProcessHandle.of(announcer).filter(ProcessHandle::isAlive).isEmpty());
         assertEquals(2, lines(announced).size(), lines(announced).toString());
@@ -103,7 +108,7 @@ class AddressScriptsIT extends ScriptNetwork {
         script("IPaddr2", "198.51.100.1", "start");
         script("IPaddr2", "198.51.100.10", "stop");
 
-        String shown = shown("-4");
+        String shown = listAddresses("-4");
         assertFalse(shown.contains("198.51.100.10/"), shown);
         assertTrue(shown.contains("198.51.100.1/24"), shown);
         assertTrue(shown.contains("198.51.100.5/24"), shown);
@@ -116,12 +121,12 @@ class AddressScriptsIT extends ScriptNetwork {
 
         assertEquals(0, script("IPaddr2", "203.0.113.1/24/eth1", "stop").exitCode());
 
-        assertTrue(shown("-4").contains("203.0.113.2/24"), shown("-4"));
-        assertFalse(shown("-4").contains("203.0.113.1/24"), shown("-4"));
+        assertTrue(listAddresses("-4").contains("203.0.113.2/24"), listAddresses("-4"));
+        assertFalse(listAddresses("-4").contains("203.0.113.1/24"), listAddresses("-4"));
     }
 
     @Test
-    void addressWithoutARouteNeedsAnInterfaceAndSaysSo() throws Exception {
+    void addressWithoutARouteNeedsAnInterfaceWithAMessage() throws Exception {
         ScriptCall call = script("IPaddr2", "203.0.113.1", "start");
 
         assertEquals(1, call.exitCode());
@@ -149,21 +154,23 @@ class AddressScriptsIT extends ScriptNetwork {
     void ipv6AddressIsUsableAtOnce() throws Exception {
         assertEquals(0, script("IPv6addr", "2001:db8", "10/64/eth0", "start").exitCode());
 
-        String shown = shown("-6");
+        String shown = listAddresses("-6");
         String line =
                 shown.lines().filter(l -> l.contains("2001:db8::10/64")).findFirst().orElse("");
         assertTrue(line.contains("eth0") && line.contains("nodad"), shown);
         assertFalse(line.contains("tentative"), shown);
     }
 
-    /** Both ends of the cable have it: the kernel finds out on the one that asks. */
+    /**
+     * Adds the address to both ends of the veth pair, so that duplicate detection fails on eth0.
+     */
     private void makeDuplicate() throws Exception {
         ip("-n", namespace, "addr", "add", "2001:db8::10/64", "dev", "eth1", "nodad");
         ip("-n", namespace, "addr", "add", "2001:db8::10/64", "dev", "eth0");
         ScriptRunnerTest.await(
                 () -> {
                     try {
-                        return shown("-6").contains("dadfailed");
+                        return listAddresses("-6").contains("dadfailed");
                     } catch (Exception e) {
                         throw new AssertionError(e);
                     }
@@ -184,21 +191,21 @@ class AddressScriptsIT extends ScriptNetwork {
         environment = new TreeMap<>(environment);
         environment.put("HA_address_conflict", "take");
         assertEquals(0, script("IPv6addr", "2001:db8", "10/64/eth0", "start").exitCode());
-        assertFalse(shown("-6").contains("dadfailed"), shown("-6"));
+        assertFalse(listAddresses("-6").contains("dadfailed"), listAddresses("-6"));
         assertEquals(0, script("IPv6addr", "2001:db8", "10/64/eth0", "status").exitCode());
     }
 
     @Test
-    void ipv6AddressIsRunningWhenTheKernelHasAskedForIt() throws Exception {
+    void ipv6StatusWaitsForDuplicateAddressDetection() throws Exception {
         ip("-n", namespace, "addr", "add", "2001:db8::10/64", "dev", "eth0");
-        assertTrue(shown("-6").contains("tentative"), shown("-6"));
+        assertTrue(listAddresses("-6").contains("tentative"), listAddresses("-6"));
 
         ScriptCall status = script("IPv6addr", "2001:db8", "10/64/eth0", "status");
 
         assertEquals(0, status.exitCode(), status.output());
-        // The other interface has an address of its own for which the kernel asks.
+        // Check only this address: a link-local one may still be tentative.
         String address =
-                shown("-6")
+                listAddresses("-6")
                         .lines()
                         .filter(l -> l.contains("2001:db8::10/"))
                         .findFirst()
@@ -211,25 +218,25 @@ class AddressScriptsIT extends ScriptNetwork {
         ScriptCall call = script("IPv6addr", "2001:db8", "12", "start");
 
         assertEquals(0, call.exitCode(), call.output());
-        assertTrue(shown("-6").contains("inet6 2001:db8::12/64"), shown("-6"));
+        assertTrue(listAddresses("-6").contains("inet6 2001:db8::12/64"), listAddresses("-6"));
     }
 
     @Test
     void wrongIpv6AddressIsRefused() throws Exception {
-        for (List<String> words :
+        for (List<String> arguments :
                 List.of(
                         List.of("2001:db8", "1", "2", "start"),
                         List.of("nonsense", "start"),
                         List.of("2001:db8", "10/129", "start"),
                         List.of("2001:db8", "12345", "start"))) {
-            ScriptCall call = script("IPv6addr", words.toArray(String[]::new));
-            assertEquals(2, call.exitCode(), words + call.output());
+            ScriptCall call = script("IPv6addr", arguments.toArray(String[]::new));
+            assertEquals(2, call.exitCode(), arguments + call.output());
         }
     }
 
     private String processes() throws Exception {
         List<String> command = List.of("ip", "netns", "pids", namespace);
-        return ScriptCall.run(folder, Map.of(), command).output();
+        return ScriptCall.run(directory, Map.of(), command).output();
     }
 
     private static List<String> lines(Path file) {
@@ -251,10 +258,11 @@ class AddressScriptsIT extends ScriptNetwork {
 
         assertEquals(0, script("IPaddr2", address + rest, "start").exitCode());
 
-        List<String> places = shown(family).lines().filter(it -> it.contains(address)).toList();
+        List<String> places =
+                listAddresses(family).lines().filter(it -> it.contains(address)).toList();
         assertTrue(places.size() == 1 && places.getFirst().contains(" br0 "), places::toString);
         assertEquals(0, script("IPaddr2", address + rest, "status").exitCode());
         script("IPaddr2", address + rest, "stop");
-        assertFalse(shown(family).contains(address));
+        assertFalse(listAddresses(family).contains(address));
     }
 }

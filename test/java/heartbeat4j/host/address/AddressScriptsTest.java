@@ -13,54 +13,56 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** With the scripts of Debian's package heartbeat. */
+/** Tests which scripts of Debian's heartbeat package are replaced by the bundled ones. */
 class AddressScriptsTest {
-    private static final Path HEARTBEATS = Path.of("/etc/ha.d/resource.d");
+    private static final Path HEARTBEAT3_SCRIPTS = Path.of("/etc/ha.d/resource.d");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final AddressScripts scripts = new AddressScripts(Optional.of(ScriptCall.RESOURCES));
 
     @BeforeEach
     void needsHeartbeat() {
-        ScriptCall.needs(Files.exists(HEARTBEATS.resolve("hto-mapfuncs")), "Debian's heartbeat");
+        ScriptCall.assumeAvailable(
+                Files.exists(HEARTBEAT3_SCRIPTS.resolve("hto-mapfuncs")), "Debian's heartbeat");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"IPaddr", "IPaddr2", "IPv6addr"})
-    void oursRunWhereHeartbeatsStand(String name) {
-        Path ours = ScriptCall.RESOURCES.resolve(name);
+    void bundledScriptsReplaceThoseOfHeartbeat3(String name) {
+        Path bundled = ScriptCall.RESOURCES.resolve(name);
 
-        assertEquals(ours, scripts.inPlaceOf(HEARTBEATS.resolve(name)));
-        ScriptLocator locator = new ScriptLocator(List.of(HEARTBEATS), scripts);
-        assertEquals(new ScriptLocator.Located.Found(ours), locator.locate(name));
+        assertEquals(bundled, scripts.substitute(HEARTBEAT3_SCRIPTS.resolve(name)));
+        ScriptLocator locator = new ScriptLocator(List.of(HEARTBEAT3_SCRIPTS), scripts);
+        assertEquals(new ScriptLocator.Located.Found(bundled), locator.locate(name));
     }
 
     @Test
-    void whatAnOperatorHasChangedIsHis() throws Exception {
-        String text = Files.readString(HEARTBEATS.resolve("IPaddr2"));
-        Path remark = Files.writeString(folder.resolve("IPaddr2"), text + "# ours since 2009\n");
-        assertEquals(ScriptCall.RESOURCES.resolve("IPaddr2"), scripts.inPlaceOf(remark));
+    void scriptModifiedByAnOperatorIsNotReplaced() throws Exception {
+        String text = Files.readString(HEARTBEAT3_SCRIPTS.resolve("IPaddr2"));
+        Path commented =
+                Files.writeString(directory.resolve("IPaddr2"), text + "# ours since 2009\n");
+        assertEquals(ScriptCall.RESOURCES.resolve("IPaddr2"), scripts.substitute(commented));
 
         Path changed =
                 Files.writeString(
-                        folder.resolve("IPaddr2"),
+                        directory.resolve("IPaddr2"),
                         text.replace("OCF_RESKEY_lvs_support=1", "OCF_RESKEY_lvs_support=0"));
 
-        assertEquals(changed, scripts.inPlaceOf(changed));
+        assertEquals(changed, scripts.substitute(changed));
     }
 
     @Test
     void otherScriptsOfHeartbeatRun() {
-        Path filesystem = HEARTBEATS.resolve("Filesystem");
+        Path filesystem = HEARTBEAT3_SCRIPTS.resolve("Filesystem");
 
-        assertEquals(filesystem, scripts.inPlaceOf(filesystem));
+        assertEquals(filesystem, scripts.substitute(filesystem));
     }
 
     @Test
-    void withoutOursHeartbeatsRun() {
-        Path there = HEARTBEATS.resolve("IPaddr");
+    void heartbeat3ScriptsRunIfNoneAreBundled() {
+        Path installed = HEARTBEAT3_SCRIPTS.resolve("IPaddr");
 
-        assertEquals(there, new AddressScripts(Optional.empty()).inPlaceOf(there));
-        assertEquals(there, new AddressScripts(Optional.of(folder)).inPlaceOf(there));
+        assertEquals(installed, new AddressScripts(Optional.empty()).substitute(installed));
+        assertEquals(installed, new AddressScripts(Optional.of(directory)).substitute(installed));
     }
 }

@@ -28,7 +28,7 @@ import java.util.Optional;
 class CopiedAddressScriptsTest {
     private static final ScriptCall STOPPED = new ScriptCall(3, "stopped\n");
 
-    @TempDir private Path folder;
+    @TempDir private Path tempDir;
     private Path bundled;
     private Path local;
     private AddressScripts scripts;
@@ -36,14 +36,14 @@ class CopiedAddressScriptsTest {
 
     @BeforeEach
     void install() throws IOException {
-        bundled = Files.createDirectories(folder.resolve("home/etc/ha.d/resource.d"));
-        local = Files.createDirectory(folder.resolve("resource.d"));
+        bundled = Files.createDirectories(tempDir.resolve("home/etc/ha.d/resource.d"));
+        local = Files.createDirectory(tempDir.resolve("resource.d"));
         for (String name : List.of("IPaddr", "IPaddr2", "IPv6addr", FUNCTIONS)) {
             copy(name, bundled);
         }
         scripts = new AddressScripts(Optional.of(bundled));
-        Path tools = Files.createDirectories(folder.resolve("home/share/heartbeat"));
-        environment = new HashMap<>(ScriptCall.program(folder, "ip", "exit 0"));
+        Path tools = Files.createDirectories(tempDir.resolve("home/share/heartbeat"));
+        environment = new HashMap<>(ScriptCall.installStub(tempDir, "ip", "exit 0"));
         environment.put("HA_NOARCHBIN", tools.toString());
     }
 
@@ -54,7 +54,7 @@ class CopiedAddressScriptsTest {
         keepScriptsOf(release);
 
         for (String name : AddressScripts.names()) {
-            Path script = scripts.inPlaceOf(local.resolve(name));
+            Path script = scripts.substitute(local.resolve(name));
             assertTrue(scripts.isUnmodified(script, false), name);
             assertTrue(scripts.isUnmodified(script, true), name);
             assertTrue(AddressResource.supportsVariables(script), name);
@@ -68,7 +68,7 @@ class CopiedAddressScriptsTest {
         copy("IPaddr", local);
         copy(FUNCTIONS, local);
 
-        Path script = scripts.inPlaceOf(local.resolve("IPaddr"));
+        Path script = scripts.substitute(local.resolve("IPaddr"));
 
         assertFalse(scripts.isUnmodified(script, false));
         assertTrue(AddressResource.supportsVariables(script));
@@ -80,7 +80,7 @@ class CopiedAddressScriptsTest {
         keepScriptsOf("8a47d4b");
         modify(local.resolve("IPv6addr"), "status() {");
 
-        Path script = scripts.inPlaceOf(local.resolve("IPaddr2"));
+        Path script = scripts.substitute(local.resolve("IPaddr2"));
 
         assertTrue(scripts.isUnmodified(script, false));
         assertFalse(scripts.isUnmodified(script, true));
@@ -117,7 +117,7 @@ class CopiedAddressScriptsTest {
             throws Exception {
         Path link = Files.createSymbolicLink(local.resolve(name), bundled.resolve(name));
         modify(copy(FUNCTIONS, local), "run_action() {");
-        environment.put("HA_NOARCHBIN", folder.resolve("missing").toString());
+        environment.put("HA_NOARCHBIN", tempDir.resolve("missing").toString());
 
         assertTrue(new AddressScripts(Optional.empty()).isUnmodified(link, false));
         assertEquals(STOPPED, status(link, address));
@@ -152,11 +152,11 @@ class CopiedAddressScriptsTest {
     }
 
     private void keepScriptsOf(String release) throws Exception {
-        ScriptCall.needs(ScriptCall.hasCommand("git"), "git");
+        ScriptCall.assumeAvailable(ScriptCall.hasCommand("git"), "git");
         for (String name : AddressScripts.names()) {
             List<String> show = List.of("git", "show", release + ":resources.d/" + name);
-            ScriptCall call = ScriptCall.run(folder, Map.of(), show);
-            ScriptCall.needs(call.exitCode() == 0, "the history with commit " + release);
+            ScriptCall call = ScriptCall.run(tempDir, Map.of(), show);
+            ScriptCall.assumeAvailable(call.exitCode() == 0, "the history with commit " + release);
             Path script = Files.writeString(local.resolve(name), call.output());
             assertTrue(script.toFile().setExecutable(true));
         }
@@ -178,7 +178,7 @@ class CopiedAddressScriptsTest {
     /** Through a shell, as the daemon runs scripts. */
     private ScriptCall status(Path script, String address) throws Exception {
         return ScriptCall.run(
-                folder,
+                tempDir,
                 environment,
                 List.of("sh", "-c", "exec \"$0\" \"$1\" status", script.toString(), address));
     }

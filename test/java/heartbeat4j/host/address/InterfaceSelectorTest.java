@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 class InterfaceSelectorTest {
     private static final int ETH0 = 2;
     private static final int ETH1 = 3;
-    private static final OptionalInt UNSAID = OptionalInt.empty();
+    private static final OptionalInt UNSPECIFIED = OptionalInt.empty();
     private static final List<Route> ROUTES =
             List.of(
                     new Route(Ip.of("0.0.0.0"), 0, ETH0),
@@ -33,42 +33,45 @@ class InterfaceSelectorTest {
     }
 
     @Test
-    void anAddressGoesWhereTheNarrowestRouteLeads() {
-        assertEquals(found(ETH1, 26), place("198.51.100.65", UNSAID, UNSAID));
-        assertEquals(found(ETH1, 64), place("2001:db8::10", UNSAID, UNSAID));
+    void longestPrefixMatchSelectsTheInterface() {
+        assertEquals(found(ETH1, 26), place("198.51.100.65", UNSPECIFIED, UNSPECIFIED));
+        assertEquals(found(ETH1, 64), place("2001:db8::10", UNSPECIFIED, UNSPECIFIED));
     }
 
     @Test
-    void ofEquallyNarrowRoutesTheFirstCounts() {
-        assertEquals(found(ETH0, 24), place("198.51.100.10", UNSAID, UNSAID));
+    void firstOfEquallySpecificRoutesWins() {
+        assertEquals(found(ETH0, 24), place("198.51.100.10", UNSPECIFIED, UNSPECIFIED));
     }
 
     @Test
-    void whatTheOperatorSaysCounts() {
-        assertEquals(found(ETH1, 24), place("198.51.100.10", OptionalInt.of(ETH1), UNSAID));
-        assertEquals(found(ETH0, 25), place("198.51.100.10", UNSAID, OptionalInt.of(25)));
+    void configuredInterfaceAndPrefixOverrideTheRoutes() {
+        assertEquals(found(ETH1, 24), place("198.51.100.10", OptionalInt.of(ETH1), UNSPECIFIED));
+        assertEquals(found(ETH0, 25), place("198.51.100.10", UNSPECIFIED, OptionalInt.of(25)));
         assertEquals(found(9, 28), place("198.51.100.10", OptionalInt.of(9), OptionalInt.of(28)));
     }
 
     @Test
-    void whatOnlyTheDefaultRouteCoversStandsAlone() {
-        assertEquals(found(ETH0, 32), place("203.0.113.9", UNSAID, UNSAID));
-        assertEquals(found(ETH1, 32), place("203.0.113.9", OptionalInt.of(ETH1), UNSAID));
+    void addressCoveredOnlyByTheDefaultRouteGetsAHostPrefix() {
+        assertEquals(found(ETH0, 32), place("203.0.113.9", UNSPECIFIED, UNSPECIFIED));
+        assertEquals(found(ETH1, 32), place("203.0.113.9", OptionalInt.of(ETH1), UNSPECIFIED));
     }
 
     @Test
-    void aNetworkBehindAGatewayIsNotAtTheInterface() {
-        assertEquals(found(ETH1, 32), place("10.1.2.3", UNSAID, UNSAID));
-        assertEquals(found(ETH1, 32), place("10.1.2.3", OptionalInt.of(ETH1), UNSAID));
-        assertEquals(found(ETH0, 128), place("2001:db8:ff::3", UNSAID, UNSAID));
-        assertEquals(found(ETH0, 24), place("198.51.100.9", UNSAID, UNSAID), "wider, but here");
+    void gatewayRouteDoesNotSupplyThePrefix() {
+        assertEquals(found(ETH1, 32), place("10.1.2.3", UNSPECIFIED, UNSPECIFIED));
+        assertEquals(found(ETH1, 32), place("10.1.2.3", OptionalInt.of(ETH1), UNSPECIFIED));
+        assertEquals(found(ETH0, 128), place("2001:db8:ff::3", UNSPECIFIED, UNSPECIFIED));
+        assertEquals(
+                found(ETH0, 24),
+                place("198.51.100.9", UNSPECIFIED, UNSPECIFIED),
+                "wider, but here");
     }
 
     @Test
-    void whatNoRouteCoversHasNoPlace() {
+    void addressWithoutARouteHasNoInterface() {
         assertEquals(
                 new InterfaceSelector.Unknown(),
-                place("2001:db8:1::1", UNSAID, OptionalInt.of(64)));
+                place("2001:db8:1::1", UNSPECIFIED, OptionalInt.of(64)));
     }
 
     private static InterfaceSelector place(String address, OptionalInt index, OptionalInt prefix) {

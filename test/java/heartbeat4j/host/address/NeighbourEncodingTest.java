@@ -22,15 +22,15 @@ import java.util.Optional;
 class NeighbourEncodingTest {
     private static final MacAddress ALICE = new MacAddress(0x02_00_00_00_00_01L);
     private static final MacAddress BOB = new MacAddress(0x02_00_00_00_00_02L);
-    private static final InetAddress X = Ip.of("198.51.100.5");
-    private static final InetAddress X6 = Ip.of("2001:db8::5");
+    private static final InetAddress ADDRESS = Ip.of("198.51.100.5");
+    private static final InetAddress ADDRESS_V6 = Ip.of("2001:db8::5");
 
     private static final String ARP_REPLY =
             "0001080006040002 020000000002 c6336405 020000000001 00000000";
     private static final String ARP_PROBE =
             "0001080006040001 020000000002 00000000 ffffffffffff c6336405";
 
-    /** The kernel's own detection of duplicates, with an option that stops loops. */
+    /** A duplicate address detection probe of the kernel, with the nonce option. */
     private static final String ND_PROBE =
             "6000000000203aff 00000000000000000000000000000000 ff0200000000000000000001ff000005"
                     + " 870059bf00000000 20010db8000000000000000000000005 0e01520445634db5";
@@ -44,97 +44,99 @@ class NeighbourEncodingTest {
                     + " 87001c1b00000000 20010db8000000000000000000000005 0101020000000002";
 
     @Test
-    void announcementsLookAsThoseOfArping() {
+    void announcementsMatchThoseOfArping() {
         assertEquals(
                 "0001080006040001020000000001c6336405ffffffffffffc6336405",
-                hex(ArpPacket.announcement(ALICE, X).encoded()));
+                hex(ArpPacket.announcement(ALICE, ADDRESS).encode()));
         assertEquals(
                 "0001080006040002020000000001c6336405020000000001c6336405",
-                hex(ArpPacket.gratuitousReply(ALICE, X).encoded()));
+                hex(ArpPacket.gratuitousReply(ALICE, ADDRESS).encode()));
     }
 
     @Test
-    void aProbeTellsNothingButTheQuestion() {
+    void arpProbeHasAZeroSenderAddress() {
         assertEquals(
                 "0001080006040001020000000001" + "00000000" + "000000000000" + "c6336405",
-                hex(ArpPacket.probe(ALICE, X).encoded()));
+                hex(ArpPacket.probe(ALICE, ADDRESS).encode()));
     }
 
     @Test
-    void anArpRequestLooksAsTheKernels() {
+    void arpRequestMatchesTheKernels() {
         assertEquals(
                 "0001080006040001020000000001c6336405000000000000c6336406",
-                hex(ArpPacket.request(ALICE, X, Ip.of("198.51.100.6")).encoded()));
+                hex(ArpPacket.request(ALICE, ADDRESS, Ip.of("198.51.100.6")).encode()));
     }
 
     @Test
-    void whoAnswersAnArpProbeHasTheAddress() {
+    void arpReplyMeansTheAddressIsTaken() {
         ArpPacket reply = ArpPacket.decode(bytes(ARP_REPLY + " 0000")).orElseThrow();
 
         assertEquals(
-                Optional.of(new AddressProbe.Answer.Taken(BOB)), AddressProbe.classify(reply, X));
+                Optional.of(new AddressProbe.Answer.Taken(BOB)),
+                AddressProbe.classify(reply, ADDRESS));
         assertEquals(Optional.empty(), AddressProbe.classify(reply, Ip.of("198.51.100.6")));
     }
 
     @Test
-    void whoProbesTooContestsTheAddress() {
+    void concurrentProbeMeansTheAddressIsContested() {
         ArpPacket probe = ArpPacket.decode(bytes(ARP_PROBE)).orElseThrow();
         NeighbourPacket detection = NeighbourPacket.decode(bytes(ND_PROBE)).orElseThrow();
 
         assertEquals(
                 Optional.of(new AddressProbe.Answer.Contested(BOB)),
-                AddressProbe.classify(probe, X));
+                AddressProbe.classify(probe, ADDRESS));
         assertEquals(
                 Optional.of(new AddressProbe.Answer.Contested(BOB)),
-                AddressProbe.classify(detection, BOB, X6));
+                AddressProbe.classify(detection, BOB, ADDRESS_V6));
     }
 
     @Test
-    void whoOnlyAsksForAnAddressDoesNotHaveIt() {
-        ArpPacket request = ArpPacket.request(BOB, Ip.of("198.51.100.6"), X);
+    void ordinaryRequestIsNotAConflict() {
+        ArpPacket request = ArpPacket.request(BOB, Ip.of("198.51.100.6"), ADDRESS);
         NeighbourPacket solicitation = NeighbourPacket.decode(bytes(ND_REQUEST)).orElseThrow();
 
-        assertEquals(Optional.empty(), AddressProbe.classify(request, X));
-        assertEquals(Optional.empty(), AddressProbe.classify(solicitation, BOB, X6));
+        assertEquals(Optional.empty(), AddressProbe.classify(request, ADDRESS));
+        assertEquals(Optional.empty(), AddressProbe.classify(solicitation, BOB, ADDRESS_V6));
     }
 
     @Test
-    void whoDefendsAnIpv6AddressHasIt() {
+    void neighbourAdvertisementMeansTheAddressIsTaken() {
         NeighbourPacket defence = NeighbourPacket.decode(bytes(ND_DEFENCE)).orElseThrow();
 
         assertEquals(
                 Optional.of(new AddressProbe.Answer.Taken(ALICE)),
-                AddressProbe.classify(defence, BOB, X6));
+                AddressProbe.classify(defence, BOB, ADDRESS_V6));
     }
 
     @Test
-    void anIpv6AnnouncementLooksAsTheKernelsDefence() {
-        NeighbourPacket announcement = NeighbourPacket.announcement(ALICE, X6, false);
+    void ipv6AnnouncementMatchesTheKernelsAdvertisement() {
+        NeighbourPacket announcement = NeighbourPacket.announcement(ALICE, ADDRESS_V6, false);
 
-        assertEquals(ND_DEFENCE.replace(" ", ""), hex(announcement.encoded()));
-        assertEquals("33:33:00:00:00:01", announcement.group().toString());
+        assertEquals(ND_DEFENCE.replace(" ", ""), hex(announcement.encode()));
+        assertEquals("33:33:00:00:00:01", announcement.destinationMac().toString());
     }
 
     @Test
-    void anIpv6QuestionLooksAsTheKernels() {
-        NeighbourPacket question = NeighbourPacket.request(BOB, Ip.of("2001:db8::6"), X6);
+    void neighbourSolicitationMatchesTheKernels() {
+        NeighbourPacket solicitation =
+                NeighbourPacket.request(BOB, Ip.of("2001:db8::6"), ADDRESS_V6);
 
-        assertEquals(ND_REQUEST.replace(" ", ""), hex(question.encoded()));
-        assertEquals("33:33:ff:00:00:05", question.group().toString());
+        assertEquals(ND_REQUEST.replace(" ", ""), hex(solicitation.encode()));
+        assertEquals("33:33:ff:00:00:05", solicitation.destinationMac().toString());
     }
 
     @Test
     void aRouterIsAnnouncedAsOne() {
-        NeighbourPacket told = NeighbourPacket.announcement(ALICE, X6, true);
+        NeighbourPacket sent = NeighbourPacket.announcement(ALICE, ADDRESS_V6, true);
 
-        NeighbourPacket heard = NeighbourPacket.decode(told.encoded()).orElseThrow();
-        assertEquals(told, heard);
-        assertEquals(NeighbourPacket.ROUTER | NeighbourPacket.OVERRIDE, heard.flags());
+        NeighbourPacket decoded = NeighbourPacket.decode(sent.encode()).orElseThrow();
+        assertEquals(sent, decoded);
+        assertEquals(NeighbourPacket.ROUTER | NeighbourPacket.OVERRIDE, decoded.flags());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 4, 6, 7, 20, 40, 41, 42, 50})
-    void aNeighbourMessageWithOneWrongByteIsNotHeeded(int at) {
+    void corruptNeighbourMessageIsIgnored(int at) {
         byte[] packet = bytes(ND_DEFENCE);
         packet[at] ^= 0x10;
 
@@ -142,7 +144,7 @@ class NeighbourEncodingTest {
     }
 
     @Test
-    void cutPacketsAreNotHeeded() {
+    void truncatedPacketsAreIgnored() {
         assertTrue(NeighbourPacket.decode(bytes(ND_DEFENCE)).isPresent());
         for (int length = 0; length < bytes(ND_DEFENCE).length; length++) {
             byte[] part = new byte[length];
@@ -162,10 +164,10 @@ class NeighbourEncodingTest {
 
         assertEquals(
                 "0800" + "6f21" + "7788" + "0001" + "1122334455667788", hex(request.message()));
-        assertTrue(request.answeredBy(reply));
-        assertFalse(request.answeredBy(request.message()));
-        assertFalse(EchoRequest.of(false, 0x1122_3344_5566_7788L, 2).answeredBy(reply));
-        assertFalse(EchoRequest.of(true, 0x1122_3344_5566_7788L, 1).answeredBy(reply));
+        assertTrue(request.isAnsweredBy(reply));
+        assertFalse(request.isAnsweredBy(request.message()));
+        assertFalse(EchoRequest.of(false, 0x1122_3344_5566_7788L, 2).isAnsweredBy(reply));
+        assertFalse(EchoRequest.of(true, 0x1122_3344_5566_7788L, 1).isAnsweredBy(reply));
     }
 
     private static byte[] bytes(String hex) {

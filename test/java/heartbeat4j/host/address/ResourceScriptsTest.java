@@ -1,8 +1,8 @@
 package heartbeat4j.host.address;
 
 import static heartbeat4j.host.address.ScriptCall.assertKeepsLsbContract;
+import static heartbeat4j.host.address.ScriptCall.assumeAvailable;
 import static heartbeat4j.host.address.ScriptCall.hasCommand;
-import static heartbeat4j.host.address.ScriptCall.needs;
 import static heartbeat4j.host.address.ScriptCall.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -44,28 +44,28 @@ class ResourceScriptsTest {
             esac
             """;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void shippedScriptsAreCleanForShellcheck() throws Exception {
-        needs(hasCommand("shellcheck"), "shellcheck");
+        assumeAvailable(hasCommand("shellcheck"), "shellcheck");
         List<String> command = new ArrayList<>(List.of("shellcheck", "-x", "-s", "sh"));
         command.add("resources.d/" + AddressScripts.FUNCTIONS);
         command.addAll(scripts().map(Path::toString).toList());
         command.add("test/lab/lsb-test.sh");
         command.add("src/main/scripts/systemd-resource");
 
-        ScriptCall call = ScriptCall.run(folder, Map.of(), command);
+        ScriptCall call = ScriptCall.run(directory, Map.of(), command);
 
         assertEquals(0, call.exitCode(), call.output());
     }
 
     @Test
-    void everyShippedScriptIsExecutableAndSaysItsUsage() throws Exception {
+    void everyBundledScriptIsExecutableAndPrintsItsUsage() throws Exception {
         for (Path script : scripts().toList()) {
             assertTrue(Files.isExecutable(script), script + " is not executable");
 
-            ScriptCall call = script(folder, Map.of(), script.getFileName().toString());
+            ScriptCall call = script(directory, Map.of(), script.getFileName().toString());
 
             assertEquals(2, call.exitCode(), script + ": " + call.output());
             assertTrue(call.output().contains("usage: "), script + ": " + call.output());
@@ -83,37 +83,43 @@ class ResourceScriptsTest {
 
     @Test
     void delayKeepsTheLsbContract() throws Exception {
-        assertKeepsLsbContract(folder, Map.of(), List.of(), "Delay", "0");
-        assertKeepsLsbContract(folder, Map.of(), List.of(), "Delay", "0", "1");
+        assertKeepsLsbContract(directory, Map.of(), List.of(), "Delay", "0");
+        assertKeepsLsbContract(directory, Map.of(), List.of(), "Delay", "0", "1");
     }
 
     @Test
-    void delayRefusesWhatIsNoNumber() throws Exception {
-        assertEquals(2, script(folder, Map.of(), "Delay", "5s", "start").exitCode());
+    void delayRejectsANonNumericArgument() throws Exception {
+        assertEquals(2, script(directory, Map.of(), "Delay", "5s", "start").exitCode());
     }
 
     @Test
-    void delayWaitsBeforeTheStartAndNotForAStopOfWhatNeverRan() throws Exception {
-        Path slept = folder.resolve("slept");
-        Map<String, String> path = ScriptCall.program(folder, "sleep", "echo \"$1\" >>" + slept);
+    void delaySleepsOnStartAndStopUnlessAlreadyStopped() throws Exception {
+        Path slept = directory.resolve("slept");
+        Map<String, String> path =
+                ScriptCall.installStub(directory, "sleep", "echo \"$1\" >>" + slept);
 
-        script(folder, path, "Delay", "7", "9", "stop");
+        script(directory, path, "Delay", "7", "9", "stop");
         assertFalse(Files.exists(slept));
-        script(folder, path, "Delay", "7", "9", "start");
-        script(folder, path, "Delay", "7", "9", "stop");
+        script(directory, path, "Delay", "7", "9", "start");
+        script(directory, path, "Delay", "7", "9", "stop");
 
         assertEquals(List.of("7", "9"), Files.readAllLines(slept));
     }
 
     @Test
     void mailGoesOutOnceAtTheStartAndOnceAtTheStop() throws Exception {
-        Path mails = folder.resolve("mails");
+        Path mails = directory.resolve("mails");
         Map<String, String> path =
-                ScriptCall.program(folder, "sendmail", "cat | grep : >>" + mails);
+                ScriptCall.installStub(directory, "sendmail", "cat | grep : >>" + mails);
         Map<String, String> environment = Map.of("PATH", path.get("PATH"), "HA_CURHOST", "alice");
 
         assertKeepsLsbContract(
-                folder, environment, List.of(), "MailTo", "ops@example.org,b@example.org", "Shop");
+                directory,
+                environment,
+                List.of(),
+                "MailTo",
+                "ops@example.org,b@example.org",
+                "Shop");
 
         ScriptRunnerTest.await(() -> subjects(mails).size() == 2);
         assertEquals(
@@ -136,11 +142,12 @@ class ResourceScriptsTest {
 
     @Test
     void mailServerThatHangsOrFailsDoesNotKeepAServiceDown() throws Exception {
-        Path pid = folder.resolve("pid");
+        Path pid = directory.resolve("pid");
         Map<String, String> path =
-                ScriptCall.program(folder, "sendmail", "echo $$ >" + pid + "; exec sleep 600");
+                ScriptCall.installStub(
+                        directory, "sendmail", "echo $$ >" + pid + "; exec sleep 600");
 
-        assertEquals(0, script(folder, path, "MailTo", "a@example.org", "start").exitCode());
+        assertEquals(0, script(directory, path, "MailTo", "a@example.org", "start").exitCode());
 
         ScriptRunnerTest.await(() -> pid.toFile().length() > 0);
         ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
@@ -151,28 +158,28 @@ class ResourceScriptsTest {
     @ParameterizedTest
     @CsvSource({"thing,data,", "own,thing,data"})
     void ocfAgentRunsWithItsParameters(String first, String second, String third) throws Exception {
-        Path root = agent("own");
-        parameters("device=/dev/sda1\n# other=no\n  OCF_RESKEY_other='a b'\n");
+        Path root = installAgent("own");
+        writeParameters("device=/dev/sda1\n# other=no\n  OCF_RESKEY_other='a b'\n");
         String[] words =
                 Stream.of(first, second, third).filter(w -> w != null).toArray(String[]::new);
 
-        assertKeepsLsbContract(folder, environment(root), List.of(), "OCF", words);
+        assertKeepsLsbContract(directory, environment(root), List.of(), "OCF", words);
 
         String tail = " own thing data " + root + " /dev/sda1 a b";
         assertEquals(
                 Stream.of("start", "start", "monitor", "stop", "stop", "monitor")
                         .map(action -> action + tail)
                         .toList(),
-                Files.readAllLines(folder.resolve("agent.log")));
+                Files.readAllLines(directory.resolve("agent.log")));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"name", "action", "type", "agent", "file", "instance", "provider"})
     void ocfParameterArrivesUnchangedWhateverItsName(String name) throws Exception {
-        Path root = agent("own", "echo \"$1 $OCF_RESKEY_" + name + " $OCF_RESOURCE_TYPE\"");
-        parameters(name + "=block\n");
+        Path root = installAgent("own", "echo \"$1 $OCF_RESKEY_" + name + " $OCF_RESOURCE_TYPE\"");
+        writeParameters(name + "=block\n");
 
-        ScriptCall call = script(folder, environment(root), "OCF", "thing", "data", "start");
+        ScriptCall call = script(directory, environment(root), "OCF", "thing", "data", "start");
 
         assertEquals(new ScriptCall(0, "start block thing\n"), call);
     }
@@ -193,13 +200,14 @@ class ResourceScriptsTest {
     })
     void ocfExitCodeHasTheSameMeaningUnderAnyScriptName(int code, ResourceStatus expected)
             throws Exception {
-        Map<String, String> environment = environment(agent("heartbeat", "exit $OCF_RESKEY_code"));
-        parameters("code=" + code + "\n");
+        Map<String, String> environment =
+                environment(installAgent("heartbeat", "exit $OCF_RESKEY_code"));
+        writeParameters("code=" + code + "\n");
 
-        ScriptCall named = script(folder, environment, "OCF", "thing", "data", "status");
+        ScriptCall named = script(directory, environment, "OCF", "thing", "data", "status");
         ScriptCall adapted =
                 script(
-                        folder,
+                        directory,
                         environment,
                         "OCF",
                         "--parameters",
@@ -214,10 +222,10 @@ class ResourceScriptsTest {
 
     @Test
     void ocfParameterFileMayUseTheNameOfItsResource() throws Exception {
-        Path root = agent("own", "echo $OCF_RESKEY_pid $OCF_RESKEY_CRM_meta_timeout");
-        parameters("pid=$provider.$type.$instance.$action\n");
+        Path root = installAgent("own", "echo $OCF_RESKEY_pid $OCF_RESKEY_CRM_meta_timeout");
+        writeParameters("pid=$provider.$type.$instance.$action\n");
 
-        ScriptCall call = script(folder, environment(root), "OCF", "thing", "data", "stop");
+        ScriptCall call = script(directory, environment(root), "OCF", "thing", "data", "stop");
 
         assertEquals(new ScriptCall(0, "own.thing.data.stop 20000\n"), call);
     }
@@ -230,12 +238,12 @@ class ResourceScriptsTest {
 
     @Test
     void ocfAgentThatIsMissingIsExplained() throws Exception {
-        Path root = agent("own");
-        parameters("");
+        Path root = installAgent("own");
+        writeParameters("");
 
-        ScriptCall none = script(folder, environment(root), "OCF", "nothing", "data", "start");
+        ScriptCall none = script(directory, environment(root), "OCF", "nothing", "data", "start");
         ScriptCall other =
-                script(folder, environment(root), "OCF", "other", "thing", "data", "start");
+                script(directory, environment(root), "OCF", "other", "thing", "data", "start");
 
         assertEquals(5, none.exitCode());
         assertTrue(none.output().contains("no agent nothing below " + root), none.output());
@@ -245,7 +253,13 @@ class ResourceScriptsTest {
     @Test
     void ocfResourceWithoutParameterFileIsExplained() throws Exception {
         ScriptCall call =
-                script(folder, environment(agent("own")), "OCF", "thing", "data", "start");
+                script(
+                        directory,
+                        environment(installAgent("own")),
+                        "OCF",
+                        "thing",
+                        "data",
+                        "start");
 
         assertEquals(6, call.exitCode());
         assertTrue(call.output().contains("create "), call.output());
@@ -254,29 +268,30 @@ class ResourceScriptsTest {
     @ParameterizedTest
     @ValueSource(strings = {"../thing", ".hidden", ""})
     void ocfNamesCannotLeaveTheirDirectory(String name) throws Exception {
-        Map<String, String> environment = environment(agent("own"));
+        Map<String, String> environment = environment(installAgent("own"));
 
-        assertEquals(2, script(folder, environment, "OCF", name, "data", "start").exitCode());
-        assertEquals(2, script(folder, environment, "OCF", "thing", name, "start").exitCode());
+        assertEquals(2, script(directory, environment, "OCF", name, "data", "start").exitCode());
+        assertEquals(2, script(directory, environment, "OCF", "thing", name, "start").exitCode());
     }
 
-    private Path agent(String provider) throws IOException {
-        return agent(provider, AGENT.formatted(folder, folder));
+    private Path installAgent(String provider) throws IOException {
+        return installAgent(provider, AGENT.formatted(directory, directory));
     }
 
-    private Path agent(String provider, String body) throws IOException {
-        Path root = folder.resolve("ocf");
-        ScriptCall.executable(root.resolve("resource.d").resolve(provider).resolve("thing"), body);
+    private Path installAgent(String provider, String body) throws IOException {
+        Path root = directory.resolve("ocf");
+        ScriptCall.writeExecutable(
+                root.resolve("resource.d").resolve(provider).resolve("thing"), body);
         return root;
     }
 
-    private void parameters(String text) throws IOException {
-        Path file = folder.resolve("ha.d/conf/OCF/thing/data");
+    private void writeParameters(String text) throws IOException {
+        Path file = directory.resolve("ha.d/conf/OCF/thing/data");
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
     }
 
     private Map<String, String> environment(Path root) {
-        return Map.of("OCF_ROOT", root.toString(), "HA_DIR", folder.resolve("ha.d").toString());
+        return Map.of("OCF_ROOT", root.toString(), "HA_DIR", directory.resolve("ha.d").toString());
     }
 }

@@ -21,16 +21,17 @@ public record ScriptCall(int exitCode, String output) {
     private static final String TESTER = Path.of("test/lab/lsb-test.sh").toAbsolutePath() + "";
     private static final long LIMIT_SECONDS = 120;
 
-    public static ScriptCall run(Path folder, Map<String, String> environment, List<String> command)
+    public static ScriptCall run(
+            Path directory, Map<String, String> environment, List<String> command)
             throws IOException, InterruptedException {
-        Path output = Files.createTempFile(folder, "call", ".out");
+        Path output = Files.createTempFile(directory, "call", ".out");
         ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectInput(Path.of("/dev/null").toFile())
                         .redirectOutput(output.toFile());
         builder.environment().putAll(environment);
-        builder.environment().put("HA_RSCTMP", folder.resolve("rsctmp").toString());
+        builder.environment().put("HA_RSCTMP", directory.resolve("rsctmp").toString());
         Process process = builder.start();
         try {
             assertTrue(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS), () -> command + " hangs");
@@ -42,16 +43,16 @@ public record ScriptCall(int exitCode, String output) {
     }
 
     public static ScriptCall script(
-            Path folder, Map<String, String> environment, String name, String... arguments)
+            Path directory, Map<String, String> environment, String name, String... arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(RESOURCES.resolve(name).toString()));
         command.addAll(List.of(arguments));
-        return run(folder, environment, command);
+        return run(directory, environment, command);
     }
 
-    /** The six steps of the LSB tester. */
+    /** Runs the LSB tester: start, start, status, stop, stop, status. */
     public static void assertKeepsLsbContract(
-            Path folder,
+            Path directory,
             Map<String, String> environment,
             List<String> prefix,
             String name,
@@ -60,35 +61,35 @@ public record ScriptCall(int exitCode, String output) {
         List<String> command = new ArrayList<>(prefix);
         command.addAll(List.of(TESTER, RESOURCES.resolve(name).toString()));
         command.addAll(List.of(arguments));
-        ScriptCall call = run(folder, environment, command);
+        ScriptCall call = run(directory, environment, command);
         assertEquals(0, call.exitCode(), call.output());
     }
 
-    /** A program that stands in for one that the machine may lack; found first in PATH. */
-    public static Map<String, String> program(Path folder, String name, String body)
+    /** Installs a stub program, and returns an environment whose PATH finds it first. */
+    public static Map<String, String> installStub(Path directory, String name, String body)
             throws IOException {
-        Path bin = Files.createDirectories(folder.resolve("bin"));
-        executable(bin.resolve(name), body);
+        Path bin = Files.createDirectories(directory.resolve("bin"));
+        writeExecutable(bin.resolve(name), body);
         return Map.of("PATH", bin + ":" + System.getenv("PATH"));
     }
 
-    public static void executable(Path file, String body) throws IOException {
+    public static void writeExecutable(Path file, String body) throws IOException {
         Files.createDirectories(file.getParent());
         Files.writeString(file, "#!/bin/sh\n" + body + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     /** Skips the test where the machine lacks something; in continuous integration it fails. */
-    public static void needs(boolean there, String what) {
-        if (!there && "true".equals(System.getenv("CI"))) {
-            throw new AssertionError(what + " is needed, and CI=true");
+    public static void assumeAvailable(boolean available, String requirement) {
+        if (!available && "true".equals(System.getenv("CI"))) {
+            throw new AssertionError(requirement + " is needed, and CI=true");
         }
-        Assumptions.assumeTrue(there, what + " is needed");
+        Assumptions.assumeTrue(available, requirement + " is needed");
     }
 
     public static boolean hasCommand(String name) {
-        for (String folder : System.getenv("PATH").split(":")) {
-            if (Files.isExecutable(Path.of(folder, name))) {
+        for (String directory : System.getenv("PATH").split(":")) {
+            if (Files.isExecutable(Path.of(directory, name))) {
                 return true;
             }
         }

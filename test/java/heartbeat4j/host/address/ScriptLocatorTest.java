@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Optional;
 
 class ScriptLocatorTest {
-    @TempDir Path folder;
+    @TempDir Path tempDir;
     private Path resources;
     private Path init;
     private ScriptLocator locator;
 
     @BeforeEach
     void makeDirectories() throws IOException {
-        resources = Files.createDirectory(folder.resolve("resource.d"));
-        init = Files.createDirectory(folder.resolve("init.d"));
+        resources = Files.createDirectory(tempDir.resolve("resource.d"));
+        init = Files.createDirectory(tempDir.resolve("init.d"));
         locator = new ScriptLocator(List.of(resources, init), new AddressScripts(Optional.empty()));
     }
 
@@ -46,7 +46,7 @@ class ScriptLocatorTest {
     @Test
     void linkToAScriptCountsAndADirectoryDoesNot() throws Exception {
         Files.createDirectory(resources.resolve("web"));
-        Path real = file(folder, "real", "rwxr-xr-x");
+        Path real = file(tempDir, "real", "rwxr-xr-x");
         Path link = Files.createSymbolicLink(init.resolve("web"), real);
 
         assertEquals(new ScriptLocator.Located.Found(link), locator.locate("web"));

@@ -18,20 +18,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A network of their own for the address scripts: a namespace with two interfaces. */
+/** Provides a network namespace with two interfaces for tests of the address scripts. */
 @Tag("lab")
 abstract class ScriptNetwork {
-    @TempDir Path folder;
+    @TempDir Path directory;
     final String namespace = "hb4j-host-" + ProcessHandle.current().pid();
     Path announced;
     Map<String, String> environment;
 
     @BeforeEach
     void makeNetwork() throws Exception {
-        ScriptCall.needs(Libc.userId() == 0, "root, to make a network namespace,");
-        ScriptCall.needs(ScriptCall.hasCommand("ip"), "iproute2");
-        announced = folder.resolve("announced");
-        environment = ScriptCall.program(folder, "arping", "echo \"$*\" >>" + announced);
+        ScriptCall.assumeAvailable(Libc.userId() == 0, "root, to make a network namespace,");
+        ScriptCall.assumeAvailable(ScriptCall.hasCommand("ip"), "iproute2");
+        announced = directory.resolve("announced");
+        environment = ScriptCall.installStub(directory, "arping", "echo \"$*\" >>" + announced);
         ip("netns", "add", namespace);
         ip("-n", namespace, "link", "add", "eth0", "type", "veth", "peer", "name", "eth1");
         for (String device : List.of("lo", "eth0", "eth1")) {
@@ -45,7 +45,8 @@ abstract class ScriptNetwork {
     @AfterEach
     void removeNetwork() throws Exception {
         if (Libc.userId() == 0) {
-            // Announcers in the background would write into a folder that is being removed.
+            // Kill background announcers, which would write to the directory while it is being
+            // removed.
             String end =
                     """
                     tries=0
@@ -56,37 +57,35 @@ abstract class ScriptNetwork {
                     done
                     ip netns delete "$0"
                     """;
-            ScriptCall.run(folder, Map.of(), List.of("sh", "-c", end, namespace));
+            ScriptCall.run(directory, Map.of(), List.of("sh", "-c", end, namespace));
         }
     }
 
-    /**
-     * @param about what the routes are to tell of
-     */
-    <T> T inNetwork(InetAddress about, Function<NetworkSnapshot, T> question) throws Exception {
+    /** Queries a snapshot of the namespace that includes the routes to the destination. */
+    <T> T inNetwork(InetAddress destination, Function<NetworkSnapshot, T> query) throws Exception {
         return inNetwork(
                 netlink -> {
                     NetworkSnapshot view = NetworkSnapshot.read(netlink);
-                    return question.apply(view.withRoutes(netlink, List.of(about)));
+                    return query.apply(view.withRoutes(netlink, List.of(destination)));
                 });
     }
 
-    /** What a daemon there would do. */
+    /** Code that uses a netlink socket inside the namespace. */
     interface Work<T> {
-        T with(Netlink netlink) throws Exception;
+        T run(Netlink netlink) throws Exception;
     }
 
     <T> T inNetwork(Work<T> work) throws Exception {
-        List<String> stay = new ArrayList<>(inside());
+        List<String> stay = new ArrayList<>(namespacePrefix());
         stay.addAll(List.of("sh", "-c", "echo here; read -r _"));
         Process inside = new ProcessBuilder(stay).start();
         try {
             assertEquals('h', inside.getInputStream().read());
-            return NetworkNamespace.in(
+            return NetworkNamespace.callIn(
                     inside.pid(),
                     () -> {
                         try (Netlink netlink = Netlink.open()) {
-                            return work.with(netlink);
+                            return work.run(netlink);
                         }
                     });
         } finally {
@@ -94,20 +93,20 @@ abstract class ScriptNetwork {
         }
     }
 
-    List<String> inside() {
+    List<String> namespacePrefix() {
         return List.of("ip", "netns", "exec", namespace);
     }
 
     ScriptCall script(String name, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(inside());
+        List<String> command = new ArrayList<>(namespacePrefix());
         command.add(ScriptCall.RESOURCES.resolve(name).toString());
         command.addAll(List.of(arguments));
-        return ScriptCall.run(folder, environment, command);
+        return ScriptCall.run(directory, environment, command);
     }
 
-    String shown(String family) throws Exception {
+    String listAddresses(String family) throws Exception {
         return ScriptCall.run(
-                        folder,
+                        directory,
                         Map.of(),
                         List.of("ip", "-n", namespace, "-o", family, "addr", "show"))
                 .output();
@@ -116,7 +115,7 @@ abstract class ScriptNetwork {
     void ip(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("ip"));
         command.addAll(List.of(arguments));
-        ScriptCall call = ScriptCall.run(folder, Map.of(), command);
+        ScriptCall call = ScriptCall.run(directory, Map.of(), command);
         assertEquals(0, call.exitCode(), command + call.output());
     }
 }

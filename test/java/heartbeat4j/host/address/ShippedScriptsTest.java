@@ -12,38 +12,38 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/** Whose work the daemon does itself, and whose it leaves alone. */
+/** Tests which scripts count as unmodified, so that the built-in implementation replaces them. */
 class ShippedScriptsTest {
     private static final List<String> SCRIPTS = List.of("IPaddr", "IPaddr2", "IPv6addr");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @BeforeEach
     void install() throws IOException {
         Files.copy(
                 ScriptCall.RESOURCES.resolve(AddressScripts.FUNCTIONS),
-                folder.resolve(AddressScripts.FUNCTIONS));
+                directory.resolve(AddressScripts.FUNCTIONS));
         for (String name : SCRIPTS) {
             Files.copy(
                     ScriptCall.RESOURCES.resolve(name),
-                    folder.resolve(name),
+                    directory.resolve(name),
                     StandardCopyOption.COPY_ATTRIBUTES);
         }
     }
 
     private List<Boolean> asShipped(boolean v6) {
         return SCRIPTS.stream()
-                .map(name -> AddressScripts.asShipped(folder.resolve(name), v6))
+                .map(name -> AddressScripts.isAsShipped(directory.resolve(name), v6))
                 .toList();
     }
 
     private void change(String name, String from, String to) throws IOException {
-        String text = Files.readString(folder.resolve(name));
-        Files.writeString(folder.resolve(name), text.replace(from, to));
+        String text = Files.readString(directory.resolve(name));
+        Files.writeString(directory.resolve(name), text.replace(from, to));
     }
 
     @Test
-    void remarksOfAnOperatorChangeNothing() throws Exception {
+    void addedCommentsDoNotCountAsAModification() throws Exception {
         change("IPaddr2", "#!/bin/sh\n", "#!/bin/sh\n# Ours since 2009.\n\n");
 
         assertEquals(List.of(true, true, true), asShipped(false));
@@ -51,7 +51,7 @@ class ShippedScriptsTest {
     }
 
     @Test
-    void aChangedScriptIsItsOwnersAndSoIsWhatHandsOverToIt() throws Exception {
+    void modificationAlsoAffectsScriptsThatDelegateToIt() throws Exception {
         assertEquals(List.of(true, true, true), asShipped(false));
 
         change("IPaddr2", "start() {", "start() {\n    logger taken");
@@ -71,7 +71,7 @@ class ShippedScriptsTest {
 
     @Test
     void anIpv6AddressNeedsItsOwnScript() throws Exception {
-        Files.delete(folder.resolve("IPv6addr"));
+        Files.delete(directory.resolve("IPv6addr"));
 
         assertEquals(List.of(true, true, false), asShipped(false));
         assertEquals(List.of(false, false, false), asShipped(true));

@@ -9,16 +9,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 
-/** What can be said of the end of an address that nobody refreshes. */
+/** Tests the latest time at which the kernel removes an address that is not renewed. */
 class LifetimeTest {
     @ParameterizedTest
     @CsvSource({"1, 2600", "3, 4600", "6, 7600", "10, 12100", "60, 68350"})
-    void aShortLifetimeEndsWithTheNextLookAndALongOneWithALateTimer(int seconds, long goneMillis) {
-        assertEquals(Duration.ofMillis(goneMillis), Lifetime.ofSeconds(seconds).gone());
+    void removalTimeAllowsForTheKernelsTimerGranularity(int seconds, long goneMillis) {
+        assertEquals(Duration.ofMillis(goneMillis), Lifetime.ofSeconds(seconds).expiredAfter());
     }
 
     @Test
-    void whatStaysForeverIsNeverGone() {
-        assertThrows(IllegalStateException.class, Lifetime.FOREVER::gone);
+    void infiniteLifetimeHasNoRemovalTime() {
+        assertThrows(IllegalStateException.class, Lifetime.FOREVER::expiredAfter);
     }
 }

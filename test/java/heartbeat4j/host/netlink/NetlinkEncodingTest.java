@@ -31,7 +31,7 @@ class NetlinkEncodingTest {
     }
 
     @Test
-    void addingAnIpv4AddressLooksAsIproute2DoesIt() {
+    void addingAnIpv4AddressMatchesIproute2() {
         InterfaceAddress address =
                 FLOATING.withBroadcast(Ip.of("198.51.100.255")).withLabel("eth0:0");
 
@@ -46,7 +46,7 @@ class NetlinkEncodingTest {
     }
 
     @Test
-    void addingAnIpv6AddressWithoutDetectionLooksAsIproute2DoesIt() {
+    void addingAnIpv6AddressWithNodadMatchesIproute2() {
         InterfaceAddress address =
                 InterfaceAddress.of(ETH0, Ip.of("2001:db8::10"), 64, Lifetime.ofSeconds(3))
                         .withoutDuplicateDetection();
@@ -64,7 +64,7 @@ class NetlinkEncodingTest {
     }
 
     @Test
-    void refreshingReplacesAndAsksToJoinAGroup() {
+    void refreshSetsTheReplaceAndAutojoinFlags() {
         assertSent(
                 """
                 44000000 14000501 00000000 00000000
@@ -76,7 +76,7 @@ class NetlinkEncodingTest {
     }
 
     @Test
-    void removingAnAddressLooksAsIproute2DoesIt() {
+    void removingAnAddressMatchesIproute2() {
         assertSent(
                 """
                 28000000 15000500 00000000 00000000
@@ -86,7 +86,7 @@ class NetlinkEncodingTest {
     }
 
     @Test
-    void settingAnInterfaceUpLooksAsIproute2DoesIt() {
+    void settingAnInterfaceUpMatchesIproute2() {
         assertSent(
                 """
                 20000000 10000500 00000000 00000000
@@ -99,7 +99,7 @@ class NetlinkEncodingTest {
         int asIproute2 = NetlinkMessage.REQUEST | NetlinkMessage.ACKNOWLEDGE;
         assertEquals(
                 hex.replaceAll("\\s", ""),
-                HexFormat.of().formatHex(message.with(asIproute2, 0).encoded()));
+                HexFormat.of().formatHex(message.withFlagsAndSequence(asIproute2, 0).encode()));
     }
 
     @Test
@@ -137,11 +137,11 @@ class NetlinkEncodingTest {
                 AddressMessage.decode(messages.getFirst()));
         InterfaceAddress second = AddressMessage.decode(messages.get(1)).orElseThrow();
         assertEquals(Ip.of("2001:db8::5"), second.address());
-        assertTrue(second.permanent() && second.usable());
+        assertTrue(second.isPermanent() && second.isUsable());
     }
 
     @Test
-    void routesToOneNetworkByOneOrSeveralWaysAreRead() {
+    void singlePathAndMultipathRoutesAreRead() {
         List<NetlinkMessage> messages =
                 NetlinkMessage.split(
                         bytes(
@@ -173,21 +173,24 @@ class NetlinkEncodingTest {
                 messages.stream().flatMap(m -> RouteMessage.decode(m).stream()).toList());
     }
 
-    /** Of each generation of kernels: with the whole request, with its head, with words behind. */
+    /**
+     * Depending on its version, the kernel echoes the whole request or only its header, and may
+     * append an error text.
+     */
     @Test
-    void wordsOfAnErrorAreFoundWhereTheyStand() {
+    void extendedAckTextIsFoundInEveryLayout() {
         String request = "1c000000 14000500 01000000 00000000 02180000 01000000 08000100";
         String head = "1c000000 14000500 01000000 00000000";
-        String words = "08000100 6e6f2100";
+        String errorText = "08000100 6e6f2100";
 
         assertEquals("", Netlink.extendedAck(error(0, "efffffff" + request)));
         assertEquals("", Netlink.extendedAck(error(NetlinkMessage.CAPPED, "efffffff" + head)));
         int texts = NetlinkMessage.HAS_TEXTS;
-        assertEquals("no!", Netlink.extendedAck(error(texts, "efffffff" + request + words)));
+        assertEquals("no!", Netlink.extendedAck(error(texts, "efffffff" + request + errorText)));
         assertEquals(
                 "no!",
                 Netlink.extendedAck(
-                        error(texts | NetlinkMessage.CAPPED, "efffffff" + head + words)));
+                        error(texts | NetlinkMessage.CAPPED, "efffffff" + head + errorText)));
     }
 
     private static NetlinkMessage error(int flags, String body) {
@@ -195,13 +198,13 @@ class NetlinkEncodingTest {
     }
 
     @Test
-    void aKernelThatDoesNotKnowAnOptionIsAskedAllTheSame() throws Exception {
-        int unheardOf = 9999;
+    void unsupportedSocketOptionIsNotFatal() throws Exception {
+        int unknownOption = 9999;
         try (Arena arena = Arena.ofConfined();
                 NativeSocket socket = NativeSocket.open(16, NativeSocket.RAW, 0)) {
             MemorySegment on = arena.allocateFrom(ValueLayout.JAVA_INT, 1);
 
-            assertFalse(NetlinkSocket.trySet(socket, unheardOf, on));
+            assertFalse(NetlinkSocket.trySet(socket, unknownOption, on));
         }
     }
 
@@ -232,8 +235,8 @@ class NetlinkEncodingTest {
     }
 
     @Test
-    void whatIsCutOffIsLeftOut() {
-        byte[] whole = AddressMessage.delete(FLOATING).encoded();
+    void truncatedMessageIsIgnored() {
+        byte[] whole = AddressMessage.delete(FLOATING).encode();
         for (int length = 0; length < whole.length; length++) {
             byte[] part = new byte[length];
             System.arraycopy(whole, 0, part, 0, length);

@@ -12,25 +12,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 class NetlinkMonitorTest {
-    /** It tries again after a second. */
+    /** A generous timeout; the monitor retries after one second. */
     private static final int SECONDS_MAX = 60;
 
     @Test
-    void aMistakeInHandlingAChangeDoesNotEndIt() throws Exception {
-        BlockingQueue<NetworkEvent> heard = new LinkedBlockingQueue<>();
-        AtomicBoolean wrong = new AtomicBoolean(true);
+    void listenerExceptionDoesNotStopTheMonitor() throws Exception {
+        BlockingQueue<NetworkEvent> events = new LinkedBlockingQueue<>();
+        AtomicBoolean failOnce = new AtomicBoolean(true);
         NetlinkMonitor monitor =
                 NetlinkMonitor.start(
                         event -> {
-                            heard.add(event);
-                            if (wrong.getAndSet(false)) {
+                            events.add(event);
+                            if (failOnce.getAndSet(false)) {
                                 throw new IllegalStateException("a mistake");
                             }
                         });
         try (monitor) {
-            assertNotNull(heard.poll(SECONDS_MAX, TimeUnit.SECONDS));
+            assertNotNull(events.poll(SECONDS_MAX, TimeUnit.SECONDS));
 
-            NetworkEvent next = heard.poll(SECONDS_MAX, TimeUnit.SECONDS);
+            NetworkEvent next = events.poll(SECONDS_MAX, TimeUnit.SECONDS);
 
             assertEquals(
                     "cannot handle a network event:"

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** What changed, told from how things are now. */
+/** Tests how change events are derived from netlink messages, which carry only the new state. */
 class NetworkStateTrackerTest {
     private static final InterfaceState ETH0 =
             new InterfaceState(2, "eth0", Optional.empty(), true, true, false, "");
@@ -18,7 +18,7 @@ class NetworkStateTrackerTest {
     private static final InterfaceAddress OTHER =
             InterfaceAddress.of(3, Ip.of("198.51.100.10"), 24, Lifetime.ofSeconds(3));
 
-    private final NetworkStateTracker picture =
+    private final NetworkStateTracker tracker =
             new NetworkStateTracker(List.of(ETH0), List.of(WEB, OTHER));
 
     @Test
@@ -27,85 +27,85 @@ class NetworkStateTrackerTest {
                 List.of(
                         new NetworkEvent.AddressRemoved(WEB),
                         new NetworkEvent.InterfaceRemoved(ETH0)),
-                picture.update(about(InterfaceMessage.DELETE)));
-        assertEquals(List.of(), picture.update(about(InterfaceMessage.DELETE)));
+                tracker.update(linkMessage(InterfaceMessage.DELETE)));
+        assertEquals(List.of(), tracker.update(linkMessage(InterfaceMessage.DELETE)));
     }
 
-    /** About eth0, which is down. */
-    private static NetlinkMessage about(int type) {
+    /** Returns a link message for eth0 in the down state. */
+    private static NetlinkMessage linkMessage(int type) {
         return new NetlinkMessage.Body()
                 .bytes(0, 0, 0, 0)
-                .word(2)
-                .word(0)
-                .word(0)
+                .int32(2)
+                .int32(0)
+                .int32(0)
                 .attribute(3, "eth0")
                 .message(type, 0);
     }
 
     @Test
-    void aStateToldTwiceHappensOnce() {
+    void repeatedStateYieldsOneEvent() {
         InterfaceState down =
                 new InterfaceState(2, "eth0", Optional.empty(), false, false, false, "");
 
         assertEquals(
                 List.of(new NetworkEvent.InterfaceDown(down)),
-                picture.update(about(InterfaceMessage.NEW)));
-        assertEquals(List.of(), picture.update(about(InterfaceMessage.NEW)));
+                tracker.update(linkMessage(InterfaceMessage.NEW)));
+        assertEquals(List.of(), tracker.update(linkMessage(InterfaceMessage.NEW)));
     }
 
     @Test
     void anAddressThatIsNotKnownCannotBeRemoved() {
         NetlinkMessage removal = AddressMessage.delete(WEB);
 
-        assertEquals(List.of(new NetworkEvent.AddressRemoved(WEB)), picture.update(removal));
-        assertEquals(List.of(), picture.update(removal));
+        assertEquals(List.of(new NetworkEvent.AddressRemoved(WEB)), tracker.update(removal));
+        assertEquals(List.of(), tracker.update(removal));
     }
 
     @Test
-    void aRefreshIsNoEventButAnEndToAnEndlessLifetimeIs() {
+    void refreshIsNoEventButAChangeToInfiniteLifetimeIs() {
         InterfaceAddress endless = WEB.withLifetime(Lifetime.FOREVER);
 
         assertEquals(
                 List.of(),
-                picture.update(AddressMessage.add(WEB.withLifetime(Lifetime.ofSeconds(9)))));
+                tracker.update(AddressMessage.add(WEB.withLifetime(Lifetime.ofSeconds(9)))));
         assertEquals(
                 List.of(
                         new NetworkEvent.AddressChanged(
                                 WEB.withLifetime(Lifetime.ofSeconds(9)), endless)),
-                picture.update(AddressMessage.add(endless)));
+                tracker.update(AddressMessage.add(endless)));
     }
 
     @Test
-    void anAddressThatHasAnotherNetworkTooIsStillThere() {
+    void addressIsRemovedOnlyWithItsLastPrefix() {
         InterfaceAddress alone = InterfaceAddress.of(2, WEB.address(), 32, Lifetime.FOREVER);
 
-        assertEquals(List.of(), picture.update(AddressMessage.add(alone)));
-        assertEquals(List.of(), picture.update(AddressMessage.delete(WEB)));
+        assertEquals(List.of(), tracker.update(AddressMessage.add(alone)));
+        assertEquals(List.of(), tracker.update(AddressMessage.delete(WEB)));
         assertEquals(
                 List.of(new NetworkEvent.AddressRemoved(alone)),
-                picture.update(AddressMessage.delete(alone)));
+                tracker.update(AddressMessage.delete(alone)));
     }
 
     @Test
-    void anotherNameIsTold() {
+    void newAltnameIsReported() {
         InterfaceState named =
                 new InterfaceState(
                         2, "eth0", List.of("enp3s0"), Optional.empty(), false, false, false, "", 0);
         InterfaceState down =
                 new InterfaceState(2, "eth0", Optional.empty(), false, false, false, "");
-        picture.update(about(InterfaceMessage.NEW));
+        tracker.update(linkMessage(InterfaceMessage.NEW));
 
         NetlinkMessage.Body names =
                 new NetlinkMessage.Body()
                         .bytes(0, 0, 0, 0)
-                        .word(2)
-                        .word(0)
-                        .word(0)
+                        .int32(2)
+                        .int32(0)
+                        .int32(0)
                         .attribute(3, "eth0")
                         .nested(52, new NetlinkMessage.Body().attribute(53, "enp3s0"));
 
         assertEquals(
                 List.of(new NetworkEvent.InterfaceRenamed(down, named)),
-                picture.update(names.message(InterfaceMessage.NEW, 0)));
+                tracker.update(names.message(InterfaceMessage.NEW, 0)));
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** What is kept of a routing table, however long it is. */
+/** Tests which routes are retained from a routing table of any size. */
 class RouteFilterTest {
     private static final int ETH0 = 2;
     private static final InetAddress WEB = Ip.of("198.51.100.10");
@@ -21,7 +21,7 @@ class RouteFilterTest {
 
     private final RouteFilter filter = new RouteFilter(List.of(WEB, SIX));
 
-    /** As the kernel tells it; without a gateway it leads to neighbours. */
+    /** Returns a route message as the kernel sends it; without a gateway, the route is on-link. */
     private static NetlinkMessage route(String network, int prefix, int index, String gateway) {
         byte[] destination = Ip.of(network).getAddress();
         int family = destination.length == 4 ? 2 : 10;
@@ -29,7 +29,7 @@ class RouteFilterTest {
         NetlinkMessage.Body body =
                 new NetlinkMessage.Body()
                         .bytes(family, prefix, 0, 0, 254, 3, scope, 1)
-                        .word(0)
+                        .int32(0)
                         .attribute(15, 254);
         if (prefix > 0) {
             body.attribute(1, destination);
@@ -40,10 +40,10 @@ class RouteFilterTest {
         return body.attribute(4, index).message(24, 0);
     }
 
-    private List<Route> picked(NetlinkMessage... messages) {
+    private List<Route> filterRoutes(NetlinkMessage... messages) {
         List<Route> all = new ArrayList<>();
         for (NetlinkMessage message : messages) {
-            filter.picked(message).ifPresent(all::add);
+            filter.decodeIfRelevant(message).ifPresent(all::add);
         }
         return all;
     }
@@ -51,7 +51,7 @@ class RouteFilterTest {
     @Test
     void routesThatLeadToTheAddressesAreKept() {
         List<Route> kept =
-                picked(
+                filterRoutes(
                         route("0.0.0.0", 0, ETH0, "198.51.100.1"),
                         route("198.51.100.0", 24, ETH0, ""),
                         route("198.51.100.10", 32, ETH0, ""),
@@ -73,7 +73,7 @@ class RouteFilterTest {
     }
 
     @Test
-    void ofAWholeInternetOneRouteForEachRouterIsKept() {
+    void fullRoutingTableIsReducedToOneRoutePerGateway() {
         List<Route> kept = new ArrayList<>();
         IntStream.range(0, 300_000)
                 .mapToObj(
@@ -84,7 +84,7 @@ class RouteFilterTest {
                                         24,
                                         ETH0 + i % 2,
                                         "10.0.0." + (1 + i % 4)))
-                .map(filter::picked)
+                .map(filter::decodeIfRelevant)
                 .flatMap(Optional::stream)
                 .forEach(kept::add);
 
@@ -96,13 +96,14 @@ class RouteFilterTest {
     }
 
     @Test
-    void whatIsCutOffOrOfAnotherTableIsLeftOut() {
+    void truncatedRoutesAndOtherTablesAreIgnored() {
         NetlinkMessage whole = route("198.51.100.0", 24, ETH0, "");
         for (int length = 0; length < whole.body().length; length++) {
             byte[] part = Arrays.copyOf(whole.body(), length);
-            assertEquals(Optional.empty(), filter.picked(new NetlinkMessage(24, 0, 0, part)));
+            assertEquals(
+                    Optional.empty(), filter.decodeIfRelevant(new NetlinkMessage(24, 0, 0, part)));
         }
         whole.body()[4] = (byte) 255;
-        assertEquals(Optional.empty(), filter.picked(whole));
+        assertEquals(Optional.empty(), filter.decodeIfRelevant(whole));
     }
 }

@@ -16,12 +16,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Map;
 
-/** The kernel's list of connections, in a network of the test's own. */
+/** Tests access to the conntrack table, in a separate network namespace. */
 @Tag("lab")
 class TrackedConnectionsIT {
     private static final int MARK = 0x48400001;
     private static final int OTHER = 0x11;
-    private static final int OURS = 0xfff00000;
+    private static final int MARK_MASK = 0xfff00000;
 
     private static final String NETWORK =
             """
@@ -38,35 +38,35 @@ class TrackedConnectionsIT {
             """;
 
     @Test
-    void connectionsAreCountedAndForgottenByTheirMark() throws Exception {
-        ScriptCall.needs(Libc.userId() == 0, "root, to make a network namespace,");
-        ScriptCall.needs(ScriptCall.hasCommand("nft"), "nftables");
+    void connectionsAreCountedAndDeletedByMark() throws Exception {
+        ScriptCall.assumeAvailable(Libc.userId() == 0, "root, to make a network namespace,");
+        ScriptCall.assumeAvailable(ScriptCall.hasCommand("nft"), "nftables");
         Process network =
                 new ProcessBuilder("unshare", "-n", "sh", "-c", NETWORK.formatted(MARK, OTHER))
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
         try {
             assertEquals("ready", network.inputReader().readLine());
-            NetworkNamespace.in(network.pid(), TrackedConnectionsIT::play);
+            NetworkNamespace.callIn(network.pid(), TrackedConnectionsIT::countAndDeleteConnections);
         } finally {
             network.destroy();
         }
     }
 
-    private static Void play() throws Exception {
-        InetAddress here = InetAddress.ofLiteral("127.0.0.1");
-        try (ServerSocket one = new ServerSocket(9001, 5, here);
-                ServerSocket other = new ServerSocket(9002, 5, here);
-                Socket _ = new Socket(here, one.getLocalPort());
-                Socket _ = new Socket(here, one.getLocalPort());
-                Socket _ = new Socket(here, other.getLocalPort())) {
-            assertEquals(Map.of(MARK, 2), TrackedConnections.count(MARK, OURS));
-            assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, OURS));
+    private static Void countAndDeleteConnections() throws Exception {
+        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+        try (ServerSocket one = new ServerSocket(9001, 5, loopback);
+                ServerSocket other = new ServerSocket(9002, 5, loopback);
+                Socket _ = new Socket(loopback, one.getLocalPort());
+                Socket _ = new Socket(loopback, one.getLocalPort());
+                Socket _ = new Socket(loopback, other.getLocalPort())) {
+            assertEquals(Map.of(MARK, 2), TrackedConnections.count(MARK, MARK_MASK));
+            assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, MARK_MASK));
 
             assertInstanceOf(Outcome.Done.class, TrackedConnections.delete(MARK));
 
-            assertEquals(Map.of(), TrackedConnections.count(MARK, OURS));
-            assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, OURS));
+            assertEquals(Map.of(), TrackedConnections.count(MARK, MARK_MASK));
+            assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, MARK_MASK));
         }
         return null;
     }

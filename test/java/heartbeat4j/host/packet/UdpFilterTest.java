@@ -41,8 +41,8 @@ class UdpFilterTest {
             int operand = code[at][3];
             switch (code[at][0]) {
                 case 0x30 -> value = packet[operand] & 0xff;
-                case 0x28 -> value = half(packet, operand);
-                case 0x48 -> value = half(packet, index + operand);
+                case 0x28 -> value = unsignedShort(packet, operand);
+                case 0x48 -> value = unsignedShort(packet, index + operand);
                 case 0xb1 -> index = 4 * (packet[operand] & 0x0f);
                 case 0x54 -> value &= operand;
                 case 0x15 -> at += value == operand ? code[at][1] : code[at][2];
@@ -55,7 +55,7 @@ class UdpFilterTest {
         }
     }
 
-    private static int half(byte[] packet, int at) {
+    private static int unsignedShort(byte[] packet, int at) {
         return ((packet[at] & 0xff) << 8) | (packet[at + 1] & 0xff);
     }
 }

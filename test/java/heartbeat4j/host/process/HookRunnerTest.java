@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 class HookRunnerTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 
-    @TempDir Path folder;
+    @TempDir Path tempDir;
     private Path directory;
     private ScriptRunner runner;
     private HookRunner handlers;
@@ -32,8 +32,8 @@ class HookRunnerTest {
 
     @BeforeEach
     void makeHandlers() throws IOException {
-        directory = Files.createDirectory(folder.resolve("rc.d"));
-        runner = new ScriptRunner(folder, folder.resolve("output"));
+        directory = Files.createDirectory(tempDir.resolve("rc.d"));
+        runner = new ScriptRunner(tempDir, tempDir.resolve("output"));
         handlers = handlers(LONG, 2);
     }
 
@@ -61,13 +61,13 @@ class HookRunnerTest {
         var queued = assertInstanceOf(HookRunner.Answer.Queued.class, answer);
         assertEquals(script, queued.script());
         assertEquals("custom bar baz\n", next().result().output());
-        assertTrue(queued.ended().toCompletableFuture().join().succeeded());
+        assertTrue(queued.completion().toCompletableFuture().join().succeeded());
     }
 
     @Test
     void handlerIsRunByWayOfHarcWhereHeartbeatHasIt() throws Exception {
         handler("custom", "echo never");
-        Path harc = folder.resolve("harc");
+        Path harc = tempDir.resolve("harc");
         Files.writeString(harc, "#!/bin/sh\necho \"harc $# $1\"\n");
         assertTrue(harc.toFile().setExecutable(true));
 
@@ -92,7 +92,7 @@ class HookRunnerTest {
 
     @Test
     void typeFromTheNetworkCannotLeaveTheDirectory() throws Exception {
-        Path outside = folder.resolve("evil");
+        Path outside = tempDir.resolve("evil");
         Files.writeString(outside, "#!/bin/sh\n");
         executable(outside);
 
@@ -144,7 +144,7 @@ class HookRunnerTest {
     void fullQueueRefusesFurtherMessages() throws Exception {
         handler("hang", "touch running; sleep 1000");
         handlers.notify("hang", Map.of());
-        ScriptRunnerTest.await(() -> Files.exists(folder.resolve("running")));
+        ScriptRunnerTest.await(() -> Files.exists(tempDir.resolve("running")));
 
         for (int i = 0; i < 2; i++) {
             assertInstanceOf(HookRunner.Answer.Queued.class, handlers.notify("hang", Map.of()));

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Real commands, with all that operators' scripts do. */
+/** Runs real commands that fail, hang, fork or flood their output. */
 @Tag("slow")
 class OperatorCommandsTest {
     private static final String ME = System.getProperty("user.name");
@@ -38,43 +38,43 @@ class OperatorCommandsTest {
     /** Includes starting the command, which must have produced output by then. */
     private static final Duration SHORT = Duration.ofSeconds(2);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private OperatorCommands commands;
 
     @BeforeEach
-    void begin() throws IOException {
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-        commands = new OperatorCommands(folder, folder.resolve("run"));
+    void setUp() throws IOException {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        commands = new OperatorCommands(directory, directory.resolve("run"));
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         commands.close();
     }
 
     private String script(String text) throws IOException {
-        Path file = folder.resolve("script" + Integer.toHexString(text.hashCode()));
+        Path file = directory.resolve("script" + Integer.toHexString(text.hashCode()));
         Files.writeString(file, "#!/bin/sh\n" + text + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
         return file.toString();
     }
 
-    private ScriptResult run(String user, String line, Duration limit, String... further)
+    private ScriptResult run(String user, String line, Duration limit, String... arguments)
             throws InterruptedException {
         return commands.run(
                 new Command(line, user),
-                List.of(further),
+                List.of(arguments),
                 Map.of("PATH", "/usr/bin:/bin:/usr/sbin", "HA_X", "y"),
                 limit);
     }
 
-    private String words(String text) throws Exception {
+    private String runAndDescribe(String text) throws Exception {
         return ScriptText.reveal(OperatorCommands.describe(run(ME, script(text), LONG)));
     }
 
-    private static void await(String what, BooleanSupplier holds) throws InterruptedException {
+    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
         long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!holds.getAsBoolean()) {
+        while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() < end, what);
             Thread.sleep(Duration.ofMillis(10));
         }
@@ -82,7 +82,7 @@ class OperatorCommandsTest {
 
     private long pid(String file) {
         try {
-            Path path = folder.resolve(file);
+            Path path = directory.resolve(file);
             String text = Files.exists(path) ? Files.readString(path).strip() : "";
             return text.isEmpty() ? 0 : Long.parseLong(text);
         } catch (IOException e) {
@@ -90,7 +90,7 @@ class OperatorCommandsTest {
         }
     }
 
-    private static boolean lives(long pid) {
+    private static boolean isRunning(long pid) {
         return RunRecord.ProcessStat.of(pid).filter(stat -> !stat.dead()).isPresent();
     }
 
@@ -98,17 +98,17 @@ class OperatorCommandsTest {
     void theLastLineExplainsAFailureAndASuccess() throws Exception {
         assertEquals(
                 "exit code 1: connection refused",
-                words("echo trying; echo connection refused >&2; exit 1"));
-        assertEquals("exit code 3: no answer", words("echo no answer; exit 3"));
-        assertEquals("exit code 2", words("exit 2"));
-        assertEquals("200 OK", words("echo asking; echo 200 OK"));
-        assertEquals("", words("exit 0"));
+                runAndDescribe("echo trying; echo connection refused >&2; exit 1"));
+        assertEquals("exit code 3: no answer", runAndDescribe("echo no answer; exit 3"));
+        assertEquals("exit code 2", runAndDescribe("exit 2"));
+        assertEquals("200 OK", runAndDescribe("echo asking; echo 200 OK"));
+        assertEquals("", runAndDescribe("exit 0"));
     }
 
     @Test
-    void whatItSaysIsCutAndHasNoOrdersForATerminal() throws Exception {
-        assertEquals("exit code 1: gone", words("printf '\\033[2Jgone\\n'; exit 1"));
-        assertEquals(202, words("printf '%0500d' 0").length());
+    void outputIsTruncatedAndStrippedOfEscapeSequences() throws Exception {
+        assertEquals("exit code 1: gone", runAndDescribe("printf '\\033[2Jgone\\n'; exit 1"));
+        assertEquals(202, runAndDescribe("printf '%0500d' 0").length());
     }
 
     @Test
@@ -130,7 +130,7 @@ class OperatorCommandsTest {
                         while [ ! -s %1$s/outside ]; do sleep 0.01; done
                         echo waiting for nothing >&2
                         wait"""
-                                .formatted(folder));
+                                .formatted(directory));
 
         ScriptResult result = run(ME, script, Duration.ofSeconds(2));
 
@@ -139,12 +139,12 @@ class OperatorCommandsTest {
                 "killed: timed out after 2 s; last error output: "
                         + ScriptText.mark("waiting for nothing"),
                 OperatorCommands.describe(result));
-        assertFalse(lives(pid("inside")));
-        await("the child with a session of its own is gone", () -> !lives(pid("outside")));
+        assertFalse(isRunning(pid("inside")));
+        await("the child with a session of its own is gone", () -> !isRunning(pid("outside")));
     }
 
     @Test
-    void aCommandThatDoesNotHearTermIsKilledAllTheSame() throws Exception {
+    void commandThatIgnoresSigtermIsKilled() throws Exception {
         ScriptResult result =
                 run(
                         ME,
@@ -152,11 +152,11 @@ class OperatorCommandsTest {
                         Duration.ofSeconds(1));
 
         assertTrue(result.timedOut());
-        assertFalse(lives(pid("pid")));
+        assertFalse(isRunning(pid("pid")));
     }
 
     @Test
-    void ofOutputWithoutEndTheLastLinesAreKept() throws Exception {
+    void onlyTheTailOfEndlessOutputIsKept() throws Exception {
         ScriptResult result = run(ME, script("exec yes still here"), SHORT);
 
         assertTrue(result.timedOut());
@@ -165,23 +165,23 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void aMissingCommandSaysSo() throws Exception {
-        ScriptResult result = run(ME, folder.resolve("gone") + " -x", LONG);
-        String words = ScriptText.reveal(OperatorCommands.describe(result));
+    void missingCommandIsReported() throws Exception {
+        ScriptResult result = run(ME, directory.resolve("gone") + " -x", LONG);
+        String description = ScriptText.reveal(OperatorCommands.describe(result));
 
-        assertTrue(words.startsWith("exit code 127: "), words);
-        assertTrue(words.endsWith("/gone: not found"), words);
+        assertTrue(description.startsWith("exit code 127: "), description);
+        assertTrue(description.endsWith("/gone: not found"), description);
     }
 
     @Test
-    void aMissingUserSaysSo() throws Exception {
-        String words = OperatorCommands.describe(run("nosuchuser", script("exit 0"), LONG));
+    void missingUserIsReported() throws Exception {
+        String description = OperatorCommands.describe(run("nosuchuser", script("exit 0"), LONG));
 
-        assertTrue(words.matches("exit code 1: .*invalid user.*nosuchuser.*"), words);
+        assertTrue(description.matches("exit code 1: .*invalid user.*nosuchuser.*"), description);
     }
 
     @Test
-    void itRunsAsItsUserWhoMayOpenTheOutputAnew() throws Exception {
+    void commandRunsAsItsUserAndCanReopenStderr() throws Exception {
         assumeTrue(ME.equals("root"), "only root can change users");
 
         ScriptResult result =
@@ -193,7 +193,7 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void whoeverWaitsForItEndsItByAnInterrupt() throws Exception {
+    void interruptingTheCallerKillsTheCommand() throws Exception {
         String script = script("echo $$ >pid; exec sleep 100000");
         CompletableFuture<InterruptedException> ended = new CompletableFuture<>();
         Thread waiting =
@@ -208,11 +208,11 @@ class OperatorCommandsTest {
         waiting.interrupt();
 
         ended.join();
-        await("it is gone", () -> !lives(pid("pid")));
+        await("it is gone", () -> !isRunning(pid("pid")));
     }
 
     @Test
-    void theEndOfTheDaemonEndsAllAndBeginsNothing() throws Exception {
+    void closeKillsRunningCommandsAndRefusesNewOnes() throws Exception {
         String script = script("echo $$ >pid; exec sleep 100000");
         CompletableFuture<ScriptResult> result = new CompletableFuture<>();
         Thread.startVirtualThread(
@@ -221,7 +221,7 @@ class OperatorCommandsTest {
 
         commands.close();
 
-        assertFalse(lives(pid("pid")));
+        assertFalse(isRunning(pid("pid")));
         assertEquals("exit code 137: killed on request", OperatorCommands.describe(result.join()));
         assertThrows(InterruptedException.class, () -> run(ME, script, LONG));
     }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 class OrphanScriptReaperTest {
     private static final Duration GRACE = Duration.ofMillis(500);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final List<ProcessHandle> started = new ArrayList<>();
 
     @AfterEach
@@ -43,61 +43,64 @@ class OrphanScriptReaperTest {
     @Test
     void scriptOfAKilledDaemonIsEndedWithAllItHasStarted() throws Exception {
         Path script = script("sleep 600 & echo $! >child; echo $$ >leader; wait");
-        Process daemon = daemon(script);
-        ProcessHandle leader = process("leader");
-        ProcessHandle child = process("child");
+        Process daemon = startDaemon(script);
+        ProcessHandle leader = awaitProcess("leader");
+        ProcessHandle child = awaitProcess("child");
         kill(daemon);
         assertTrue(leader.isAlive() && child.isAlive());
 
-        List<ScriptRunner.Ended> ended = nextDaemon().endedAtStart();
+        List<ScriptRunner.ReapedOrphan> ended = nextDaemon().reapedOrphans();
 
         assertEquals(
-                List.of(new ScriptRunner.Ended(script + " web start", leader.pid(), true)), ended);
+                List.of(new ScriptRunner.ReapedOrphan(script + " web start", leader.pid(), true)),
+                ended);
         assertFalse(ProcessGroup.isAlive(leader.pid()));
         assertEquals(List.of(), records());
     }
 
     @Test
     void scriptThatIgnoresTermIsEndedToo() throws Exception {
-        Process daemon = daemon(script("trap '' TERM; echo $$ >leader; while :; do sleep 1; done"));
-        ProcessHandle leader = process("leader");
+        Process daemon =
+                startDaemon(script("trap '' TERM; echo $$ >leader; while :; do sleep 1; done"));
+        ProcessHandle leader = awaitProcess("leader");
         kill(daemon);
 
-        List<ScriptRunner.Ended> ended = nextDaemon().endedAtStart();
+        List<ScriptRunner.ReapedOrphan> ended = nextDaemon().reapedOrphans();
 
-        assertEquals(List.of(true), ended.stream().map(ScriptRunner.Ended::gone).toList());
+        assertEquals(List.of(true), ended.stream().map(ScriptRunner.ReapedOrphan::gone).toList());
         assertFalse(ProcessGroup.isAlive(leader.pid()));
     }
 
     /** timeout(1) moves the command into a process group of its own. */
     @Test
     void commandThatLeftTheProcessGroupOfAStartIsEndedToo() throws Exception {
-        Process daemon = daemon(script("timeout 600 sh -c 'echo $$ >child; exec sleep 600'; true"));
-        ProcessHandle child = process("child");
+        Process daemon =
+                startDaemon(script("timeout 600 sh -c 'echo $$ >child; exec sleep 600'; true"));
+        ProcessHandle child = awaitProcess("child");
         kill(daemon);
 
-        List<ScriptRunner.Ended> ended = nextDaemon().endedAtStart();
+        List<ScriptRunner.ReapedOrphan> ended = nextDaemon().reapedOrphans();
 
-        assertEquals(List.of(true), ended.stream().map(ScriptRunner.Ended::gone).toList());
-        assertTrue(gone(child.pid()));
+        assertEquals(List.of(true), ended.stream().map(ScriptRunner.ReapedOrphan::gone).toList());
+        assertTrue(hasExited(child.pid()));
     }
 
     /** The script ends after its daemon is dead, and leaves a service in its own group. */
     @Test
     void serviceOfAScriptThatHasEndedIsLeftAlone() throws Exception {
         Process daemon =
-                daemon(
+                startDaemon(
                         script(
                                 "sleep 600 & echo $! >child; echo $$ >leader;"
                                         + " while [ ! -e go ]; do sleep 0.05; done"));
-        ProcessHandle leader = process("leader");
-        ProcessHandle child = process("child");
+        ProcessHandle leader = awaitProcess("leader");
+        ProcessHandle child = awaitProcess("child");
         kill(daemon);
-        Files.createFile(folder.resolve("go"));
-        await(() -> gone(leader.pid()));
+        Files.createFile(directory.resolve("go"));
+        await(() -> hasExited(leader.pid()));
         assertEquals(1, records().size());
 
-        List<ScriptRunner.Ended> ended = nextDaemon().endedAtStart();
+        List<ScriptRunner.ReapedOrphan> ended = nextDaemon().reapedOrphans();
 
         assertEquals(List.of(), ended);
         assertTrue(child.isAlive());
@@ -105,11 +108,11 @@ class OrphanScriptReaperTest {
     }
 
     @Test
-    void processThatGotTheNumberLaterIsNotKilled() throws Exception {
-        Process daemon = daemon(script("echo $$ >leader; sleep 600"));
-        ProcessHandle leader = process("leader");
+    void processWithAReusedPidIsNotKilled() throws Exception {
+        Process daemon = startDaemon(script("echo $$ >leader; sleep 600"));
+        ProcessHandle leader = awaitProcess("leader");
         kill(daemon);
-        Path record = folder.resolve("output").resolve(records().getFirst());
+        Path record = directory.resolve("output").resolve(records().getFirst());
         RunRecord known = RunRecord.read(record).orElseThrow();
         String text = Files.readString(record);
         String laterStart = text.replace(" " + known.startTicks() + " ", " 1 ");
@@ -118,12 +121,12 @@ class OrphanScriptReaperTest {
         for (String other :
                 List.of(laterStart, "another boot" + text.substring(text.indexOf(10)))) {
             Files.writeString(record, other);
-            assertEquals(List.of(), nextDaemon().endedAtStart());
+            assertEquals(List.of(), nextDaemon().reapedOrphans());
             assertTrue(leader.isAlive());
         }
 
         Files.writeString(record, text);
-        assertEquals(1, nextDaemon().endedAtStart().size());
+        assertEquals(1, nextDaemon().reapedOrphans().size());
     }
 
     @ParameterizedTest
@@ -135,11 +138,11 @@ class OrphanScriptReaperTest {
                 "a\nb (c) S 1 2\nd\n",
                 "x\n) (\ny"
             })
-    void brokenRecordIsPutAside(String text) throws Exception {
-        Files.createDirectories(folder.resolve("output"));
-        Files.writeString(folder.resolve("output/1.1.run"), text);
+    void malformedRecordIsDiscarded(String text) throws Exception {
+        Files.createDirectories(directory.resolve("output"));
+        Files.writeString(directory.resolve("output/1.1.run"), text);
 
-        assertEquals(List.of(), nextDaemon().endedAtStart());
+        assertEquals(List.of(), nextDaemon().reapedOrphans());
         assertEquals(List.of(), records());
     }
 
@@ -156,19 +159,19 @@ class OrphanScriptReaperTest {
                 Map.of(),
                 Duration.ofMinutes(1),
                 results::add);
-        process("leader");
+        awaitProcess("leader");
         assertEquals(1, records().size());
-        Files.createFile(folder.resolve("go"));
+        Files.createFile(directory.resolve("go"));
         results.take();
 
         assertEquals(List.of(), records());
     }
 
     private ScriptRunner nextDaemon() {
-        return new ScriptRunner(folder, folder.resolve("output"), 64, 100, GRACE);
+        return new ScriptRunner(directory, directory.resolve("output"), 64, 100, GRACE);
     }
 
-    private Process daemon(Path script) throws IOException {
+    private Process startDaemon(Path script) throws IOException {
         Process daemon =
                 new ProcessBuilder(
                                 ProcessHandle.current().info().command().orElseThrow(),
@@ -176,7 +179,7 @@ class OrphanScriptReaperTest {
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 KilledDaemon.class.getName(),
-                                folder.toString(),
+                                directory.toString(),
                                 script.toString())
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .redirectOutput(new File("/dev/null"))
@@ -185,11 +188,11 @@ class OrphanScriptReaperTest {
         return daemon;
     }
 
-    /** Runs one script and waits for its own end. */
+    /** Starts one script and then sleeps until it is killed. */
     static final class KilledDaemon {
         public static void main(String[] arguments) throws InterruptedException {
-            Path folder = Path.of(arguments[0]);
-            new ScriptRunner(folder, folder.resolve("output"))
+            Path directory = Path.of(arguments[0]);
+            new ScriptRunner(directory, directory.resolve("output"))
                     .run(
                             new JobId(7),
                             Path.of(arguments[1]),
@@ -206,13 +209,13 @@ class OrphanScriptReaperTest {
     }
 
     private Path script(String text) throws IOException {
-        Path script = Files.writeString(folder.resolve("script"), "#!/bin/sh\n" + text + "\n");
+        Path script = Files.writeString(directory.resolve("script"), "#!/bin/sh\n" + text + "\n");
         return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** The process whose number the script writes to that file. */
-    private ProcessHandle process(String file) throws Exception {
-        Path path = folder.resolve(file);
+    /** Waits for the script to write a PID to the file, and returns that process. */
+    private ProcessHandle awaitProcess(String file) throws Exception {
+        Path path = directory.resolve(file);
         await(() -> path.toFile().length() > 1);
         long pid = Long.parseLong(Files.readString(path).strip());
         ProcessHandle process = ProcessHandle.of(pid).orElseThrow();
@@ -221,14 +224,14 @@ class OrphanScriptReaperTest {
     }
 
     private List<String> records() throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("output"))) {
+        try (Stream<Path> files = Files.list(directory.resolve("output"))) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(RunRecord.SUFFIX))
                     .toList();
         }
     }
 
-    private static boolean gone(long process) {
+    private static boolean hasExited(long process) {
         return RunRecord.ProcessStat.of(process).filter(stat -> !stat.dead()).isEmpty();
     }
 }

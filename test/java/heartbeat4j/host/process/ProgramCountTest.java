@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 class ProgramCountTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private final List<Process> started = new ArrayList<>();
 
@@ -27,7 +27,7 @@ class ProgramCountTest {
     }
 
     private Process start(String name) throws IOException {
-        Path program = folder.resolve(name);
+        Path program = directory.resolve(name);
         if (!Files.exists(program)) {
             Files.copy(Path.of("/bin/sleep").toRealPath(), program);
             assertTrue(program.toFile().setExecutable(true));
@@ -62,12 +62,12 @@ class ProgramCountTest {
     }
 
     @Test
-    void namesThatTheKernelCutsAreToldApart() throws Exception {
+    void namesLongerThanTheKernelsLimitAreDistinguished() throws Exception {
         start("hb-a-name-of-some-length");
         start("hb-a-name-of-some-other-length");
 
         await(1, new ProgramCount("hb-a-name-of-some-length"));
-        // As ps shows both of them.
+        // The kernel truncates both names to these 15 characters.
         await(2, new ProgramCount("hb-a-name-of-so"));
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 
-/** What follows the end of a kept program. */
+/** Tests what happens when a respawn or failfast program exits. */
 class RespawnRuleTest {
     private static final Verdict AT_ONCE = new Verdict.Restart(Duration.ZERO);
     private static final Verdict AFTER_A_SECOND = new Verdict.Restart(Duration.ofSeconds(1));
@@ -19,38 +19,38 @@ class RespawnRuleTest {
     private final RespawnRule rule = new RespawnRule(false);
 
     @Test
-    void theFirstQuickEndIsMadeGoodAtOnceTheNextAfterASecond() {
-        assertEquals(AT_ONCE, rule.ended(1, SHORT));
-        assertEquals(AFTER_A_SECOND, rule.ended(0, SHORT));
-        assertEquals(AFTER_A_SECOND, rule.ended(137, SHORT));
+    void firstQuickExitRestartsImmediatelyAndLaterOnesAfterASecond() {
+        assertEquals(AT_ONCE, rule.onExit(1, SHORT));
+        assertEquals(AFTER_A_SECOND, rule.onExit(0, SHORT));
+        assertEquals(AFTER_A_SECOND, rule.onExit(137, SHORT));
     }
 
     @Test
-    void moreThanTenQuickEndsInARowAreTooMany() {
+    void givesUpAfterMoreThanTenConsecutiveQuickExits() {
         for (int i = 0; i < 10; i++) {
-            assertInstanceOf(Verdict.Restart.class, rule.ended(1, SHORT));
+            assertInstanceOf(Verdict.Restart.class, rule.onExit(1, SHORT));
         }
-        assertInstanceOf(Verdict.GiveUp.class, rule.ended(1, SHORT));
+        assertInstanceOf(Verdict.GiveUp.class, rule.onExit(1, SHORT));
     }
 
     @Test
-    void aLongRunForgetsTheQuickEnds() {
+    void longRunResetsTheCountOfQuickExits() {
         for (int i = 0; i < 10; i++) {
-            rule.ended(1, SHORT);
+            rule.onExit(1, SHORT);
         }
-        assertEquals(AT_ONCE, rule.ended(1, LONG));
-        assertEquals(AT_ONCE, rule.ended(1, SHORT));
+        assertEquals(AT_ONCE, rule.onExit(1, LONG));
+        assertEquals(AT_ONCE, rule.onExit(1, SHORT));
     }
 
     @Test
-    void code100SaysThatTheProgramIsNotNeeded() {
-        assertEquals(new Verdict.Done(), rule.ended(100, SHORT));
+    void exitCode100PreventsARestart() {
+        assertEquals(new Verdict.Done(), rule.onExit(100, SHORT));
     }
 
     @Test
-    void aFailfastProgramMayEndOnlyInPeace() {
-        assertEquals(new Verdict.Reboot(), new RespawnRule(true).ended(1, LONG));
-        assertEquals(new Verdict.Reboot(), new RespawnRule(true).ended(137, LONG));
-        assertEquals(AT_ONCE, new RespawnRule(true).ended(0, LONG));
+    void failureOfAFailfastProgramCausesAReboot() {
+        assertEquals(new Verdict.Reboot(), new RespawnRule(true).onExit(1, LONG));
+        assertEquals(new Verdict.Reboot(), new RespawnRule(true).onExit(137, LONG));
+        assertEquals(AT_ONCE, new RespawnRule(true).onExit(0, LONG));
     }
 }

@@ -34,17 +34,17 @@ class RespawnedProgramsTest {
     /** A shell must have run its TERM trap by then, also on a busy machine. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private final ConcurrentLinkedQueue<String> log = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<String> reboots = new ConcurrentLinkedQueue<>();
     private RespawnedPrograms programs;
 
-    private RespawnedPrograms begin() {
+    private RespawnedPrograms createPrograms() {
         programs =
                 new RespawnedPrograms(
-                        folder.resolve("run"),
-                        folder,
+                        directory.resolve("run"),
+                        directory,
                         GRACE,
                         (level, text) -> log.add(level.word() + ": " + text),
                         reboots::add);
@@ -57,28 +57,28 @@ class RespawnedProgramsTest {
     }
 
     private Line line(String script, boolean failfast) throws IOException {
-        Path file = folder.resolve("program" + Integer.toHexString(script.hashCode()));
+        Path file = directory.resolve("program" + Integer.toHexString(script.hashCode()));
         Files.writeString(file, "#!/bin/sh\n" + script + "\n");
         assertTrue(file.toFile().setExecutable(true, false));
         return new Line(ME, file.toString(), failfast);
     }
 
-    private void keep(Line... lines) {
-        programs.keep(List.of(lines), Map.of("PATH", "/usr/bin:/bin:/usr/sbin", "HA_X", "y"));
+    private void configure(Line... lines) {
+        programs.configure(List.of(lines), Map.of("PATH", "/usr/bin:/bin:/usr/sbin", "HA_X", "y"));
     }
 
-    private String written(String file) {
+    private String readFile(String file) {
         try {
-            Path path = folder.resolve(file);
+            Path path = directory.resolve(file);
             return Files.exists(path) ? Files.readString(path) : "";
         } catch (IOException e) {
             return e.toString();
         }
     }
 
-    private void await(String what, BooleanSupplier holds) {
+    private void await(String what, BooleanSupplier condition) {
         long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!holds.getAsBoolean()) {
+        while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() < end, () -> what + "; log: " + log);
             LockSupport.parkNanos(PAUSE);
         }
@@ -90,16 +90,16 @@ class RespawnedProgramsTest {
         return all.isEmpty() ? new State.Waiting("not listed") : all.getFirst().state();
     }
 
-    private State.Running running() {
+    private State.Running awaitRunning() {
         await("it runs", () -> state() instanceof State.Running);
         return (State.Running) state();
     }
 
     @Test
     void aKilledProgramIsStartedAgain() throws IOException {
-        begin();
-        keep(line("exec sleep 1000", false));
-        long pid = running().pid();
+        createPrograms();
+        configure(line("exec sleep 1000", false));
+        long pid = awaitRunning().pid();
 
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
 
@@ -108,10 +108,10 @@ class RespawnedProgramsTest {
     }
 
     @Test
-    void itLeadsAProcessGroupAndHasNoStreamsAndTheEnvironmentOfScripts() throws IOException {
-        begin();
-        Path out = folder.resolve("out");
-        keep(
+    void programGetsItsOwnProcessGroupNullStreamsAndTheScriptEnvironment() throws IOException {
+        createPrograms();
+        Path out = directory.resolve("out");
+        configure(
                 line(
                         "{ echo $HA_X; ls -l /proc/$$/fd | grep -c /dev/null;"
                                 + " ps -o pgid= -p $$ | tr -d ' '; } >"
@@ -122,16 +122,16 @@ class RespawnedProgramsTest {
                                 + out
                                 + "; exec sleep 1000",
                         false));
-        long pid = running().pid();
+        long pid = awaitRunning().pid();
 
-        await("it has written", () -> written("out").lines().count() == 3);
-        assertEquals(List.of("y", "3", "" + pid), written("out").lines().toList());
+        await("it has written", () -> readFile("out").lines().count() == 3);
+        assertEquals(List.of("y", "3", "" + pid), readFile("out").lines().toList());
     }
 
     @Test
-    void code100EndsItForGood() throws IOException {
-        begin();
-        keep(line("exit 100", false));
+    void exitCode100PreventsARestart() throws IOException {
+        createPrograms();
+        configure(line("exit 100", false));
 
         await("it is over", () -> state() instanceof State.Over);
         assertFalse(
@@ -140,29 +140,29 @@ class RespawnedProgramsTest {
     }
 
     @Test
-    void allEndInReverseOrderWithAllTheyStartedAndAStubbornOneIsKilled() throws Exception {
-        begin();
-        String last = "trap 'echo %s >>" + folder.resolve("ends") + "; exit' TERM;";
+    void closeStopsProgramsInReverseOrderAndKillsOneThatIgnoresSigterm() throws Exception {
+        createPrograms();
+        String last = "trap 'echo %s >>" + directory.resolve("ends") + "; exit' TERM;";
         String wait = " sleep 1000 & wait";
-        keep(
+        configure(
                 line(last.formatted("first") + wait, false),
-                line("trap '' TERM; echo $$ >" + folder.resolve("deaf") + ";" + wait, false),
+                line("trap '' TERM; echo $$ >" + directory.resolve("deaf") + ";" + wait, false),
                 line(last.formatted("second") + wait, false));
-        await("three run", () -> programs.view().size() == 3 && !written("deaf").isEmpty());
+        await("three run", () -> programs.view().size() == 3 && !readFile("deaf").isEmpty());
         await(
                 "all run",
                 () -> programs.view().stream().allMatch(v -> v.state() instanceof State.Running));
         // The traps are set before the shells wait.
-        await("they have set their traps", () -> sleepers() == 3);
+        await("they have set their traps", () -> countProgramsWithChildren() == 3);
 
         programs.close();
 
-        assertEquals("second\nfirst\n", written("ends"));
-        long deaf = Long.parseLong(written("deaf").strip());
-        assertFalse(ProcessHandle.of(deaf).map(ProcessHandle::isAlive).orElse(false));
+        assertEquals("second\nfirst\n", readFile("ends"));
+        long termIgnoringPid = Long.parseLong(readFile("deaf").strip());
+        assertFalse(ProcessHandle.of(termIgnoringPid).map(ProcessHandle::isAlive).orElse(false));
     }
 
-    private long sleepers() {
+    private long countProgramsWithChildren() {
         return programs.view().stream()
                 .filter(
                         v ->
@@ -175,16 +175,16 @@ class RespawnedProgramsTest {
     }
 
     @Test
-    void unchangedLinesGoOnRemovedOnesEndNewOnesBegin() throws IOException {
-        begin();
+    void reloadKeepsUnchangedProgramsStopsRemovedOnesAndStartsNewOnes() throws IOException {
+        createPrograms();
         Line stays = line("exec sleep 1001", false);
         Line goes = line("exec sleep 1002", false);
         Line comes = line("exec sleep 1003", false);
-        keep(stays, goes);
+        configure(stays, goes);
         await("two run", () -> programs.view().size() == 2);
-        long pid = running().pid();
+        long pid = awaitRunning().pid();
 
-        keep(stays, comes);
+        configure(stays, comes);
 
         await(
                 "the second one changed",
@@ -193,21 +193,21 @@ class RespawnedProgramsTest {
                                 .map(RespawnedPrograms.View::line)
                                 .toList()
                                 .equals(List.of(stays, comes)));
-        assertEquals(pid, running().pid());
+        assertEquals(pid, awaitRunning().pid());
     }
 
     @Test
-    void theDeathOfAFailfastProgramRebootsOnceAndOnlyWhileTheNodeStays() throws IOException {
-        begin();
-        keep(line("sleep 0.1; exit 3", true));
+    void failfastExitRebootsOnceButNotDuringShutdown() throws IOException {
+        createPrograms();
+        configure(line("sleep 0.1; exit 3", true));
 
         await("a reboot is ordered", () -> !reboots.isEmpty());
         assertInstanceOf(State.GivenUp.class, state());
         assertEquals(1, reboots.size());
 
-        keep(line("exec sleep 1000", true));
+        configure(line("exec sleep 1000", true));
         await("it runs", () -> state() instanceof State.Running);
-        long pid = running().pid();
+        long pid = awaitRunning().pid();
         programs.beginShutdown();
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
         await("it is over", () -> state() instanceof State.Over);
@@ -215,23 +215,23 @@ class RespawnedProgramsTest {
     }
 
     @Test
-    void whatAKilledDaemonLeftRunningIsEndedFirst() throws Exception {
-        begin();
-        keep(line("exec sleep 1000", false));
-        long pid = running().pid();
+    void orphansOfAKilledDaemonAreKilledAtStart() throws Exception {
+        createPrograms();
+        configure(line("exec sleep 1000", false));
+        long pid = awaitRunning().pid();
         RespawnedPrograms killed = programs;
-        await("it is recorded", () -> folder.resolve("run/1.run").toFile().length() > 0);
+        await("it is recorded", () -> directory.resolve("run/1.run").toFile().length() > 0);
 
         killed.beginShutdown();
-        begin();
+        createPrograms();
 
-        assertEquals(List.of(pid), programs.endedAtStart().stream().map(e -> e.pid()).toList());
-        assertFalse(executes(pid));
+        assertEquals(List.of(pid), programs.reapedOrphans().stream().map(e -> e.pid()).toList());
+        assertFalse(isRunning(pid));
         killed.close();
     }
 
     /** {@link ProcessHandle#isAlive} also counts a zombie that this JVM has yet to reap. */
-    private static boolean executes(long pid) {
+    private static boolean isRunning(long pid) {
         try {
             String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
             return !stat.contains(") Z ") && !stat.contains(") X ");

@@ -38,24 +38,24 @@ public class ScriptRunnerTest {
     private static final Duration GRACE = Duration.ofMillis(300);
     private static final long AWAIT_SECONDS = 60;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private ScriptRunner runner;
     private final BlockingQueue<ScriptResult> results = new LinkedBlockingQueue<>();
     private long jobs;
 
     @BeforeEach
     void makeRunner() {
-        runner = new ScriptRunner(folder, folder.resolve("output"), 64, 100, GRACE);
+        runner = new ScriptRunner(directory, directory.resolve("output"), 64, 100, GRACE);
     }
 
     @AfterEach
     void killWhatIsLeft() throws Exception {
         runner.killAll();
-        await(() -> runner.jobs() == 0);
+        await(() -> runner.jobCount() == 0);
     }
 
     @Test
-    void exitCodeOutputAndLastComplaintAreTold() throws Exception {
+    void resultHasExitCodeOutputAndLastErrorLine() throws Exception {
         ScriptResult result = run("echo one; echo two; echo first >&2; echo last >&2; exit 7");
 
         assertEquals(
@@ -83,7 +83,7 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void successHasNoComplaintOfItsOwn() throws Exception {
+    void successHasNoErrorLine() throws Exception {
         ScriptResult result = run("echo started");
 
         assertTrue(result.succeeded());
@@ -105,7 +105,7 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void environmentHasWhatIsGivenAndNothingOfOurs() throws Exception {
+    void scriptDoesNotInheritTheDaemonsEnvironment() throws Exception {
         Path script = script("/usr/bin/env");
 
         start(script, List.of(), Map.of("HA_CURHOST", "alice"), LONG);
@@ -121,22 +121,22 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void scriptRunsInItsFolderWithItsMaskAndWithoutInput() throws Exception {
+    void scriptRunsInItsDirectoryWithUmask022AndNoInput() throws Exception {
         ScriptResult result = run("pwd; umask; readlink /proc/self/fd/0");
 
-        assertEquals(folder.toRealPath() + "\n0022\n/dev/null\n", result.output());
+        assertEquals(directory.toRealPath() + "\n0022\n/dev/null\n", result.output());
     }
 
     @Test
     void missingWorkingDirectoryDoesNotKeepAScriptFromRunning() throws Exception {
-        runner = new ScriptRunner(folder.resolve("none"), folder.resolve("output"));
+        runner = new ScriptRunner(directory.resolve("none"), directory.resolve("output"));
 
         assertEquals("/\n", run("pwd").output());
     }
 
     @Test
-    void scriptWithoutFirstLineIsRunByTheShell() throws Exception {
-        Path script = folder.resolve("plain");
+    void scriptWithoutAShebangIsRunByTheShell() throws Exception {
+        Path script = directory.resolve("plain");
         Files.writeString(script, "echo ran\n");
         executable(script);
 
@@ -146,8 +146,8 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void missingScriptFailsAndSaysSo() throws Exception {
-        start(folder.resolve("absent"), List.of("start"), Map.of(), LONG);
+    void missingScriptFailsWithAMessage() throws Exception {
+        start(directory.resolve("absent"), List.of("start"), Map.of(), LONG);
 
         ScriptResult result = next();
         assertEquals(127, result.exitCode());
@@ -155,9 +155,9 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void outputWithoutPlaceFailsTheRunWithCauseAndFix() throws Exception {
-        Path file = Files.createFile(folder.resolve("file"));
-        runner = new ScriptRunner(folder, file.resolve("output"));
+    void unwritableOutputDirectoryFailsTheRun() throws Exception {
+        Path file = Files.createFile(directory.resolve("file"));
+        runner = new ScriptRunner(directory, file.resolve("output"));
 
         ScriptResult result = run("exit 0");
 
@@ -167,7 +167,7 @@ public class ScriptRunnerTest {
 
     @Test
     void hangingScriptIsKilledAtItsLimitWithItsChildren() throws Exception {
-        Path pids = folder.resolve("pids");
+        Path pids = directory.resolve("pids");
         Path script =
                 script("sleep 1000 & echo $! >>" + pids + "; echo $$ >>" + pids + "; sleep 1000");
 
@@ -181,7 +181,7 @@ public class ScriptRunnerTest {
 
     @Test
     void groupThatIgnoresTermIsKilledAfterTheGrace() throws Exception {
-        Path pids = folder.resolve("pids");
+        Path pids = directory.resolve("pids");
         Path script =
                 script(
                         "trap '' TERM; (trap '' TERM; while :; do sleep 1; done) & echo $! >>"
@@ -202,9 +202,9 @@ public class ScriptRunnerTest {
                 script(
                         "trap 'echo cleaned; exit 1' TERM; touch ready; "
                                 + "while :; do sleep 0.1; done");
-        runner = new ScriptRunner(folder, folder.resolve("output"), 64, 100, LONG);
+        runner = new ScriptRunner(directory, directory.resolve("output"), 64, 100, LONG);
         JobId job = start(script, List.of("start"), Map.of(), LONG);
-        await(() -> Files.exists(folder.resolve("ready")));
+        await(() -> Files.exists(directory.resolve("ready")));
 
         runner.kill(job);
 
@@ -218,10 +218,10 @@ public class ScriptRunnerTest {
     void abortSkipsTheGraceAndEndsChildrenInOtherProcessGroups() throws Exception {
         Path script =
                 script("trap '' TERM; setsid sh -c 'echo $$ >n; mv n pid; exec sleep 99' & wait");
-        runner = new ScriptRunner(folder, folder.resolve("output"), 64, 100, LONG);
+        runner = new ScriptRunner(directory, directory.resolve("output"), 64, 100, LONG);
         JobId job = start(script, List.of("start"), Map.of(), LONG);
         await(() -> exists("pid"));
-        long child = handle(folder.resolve("pid")).pid();
+        long child = handle(directory.resolve("pid")).pid();
 
         runner.abort(job);
 
@@ -242,13 +242,13 @@ public class ScriptRunnerTest {
 
     @Test
     void serviceThatKeepsTheOutputOpenDoesNotDelayTheResultAndSurvives() throws Exception {
-        Path pid = folder.resolve("pid");
-        Path word = folder.resolve("word");
+        Path pid = directory.resolve("pid");
+        Path trigger = directory.resolve("word");
         String service =
                 "(while [ ! -e "
-                        + word
+                        + trigger
                         + " ]; do sleep 0.05; done; echo line && touch "
-                        + word
+                        + trigger
                         + ".written; sleep 1000) & echo $! >"
                         + pid;
 
@@ -256,8 +256,8 @@ public class ScriptRunnerTest {
 
         assertEquals("started\n", result.output());
         // A pipe would be closed by now, and this line would kill the service.
-        Files.createFile(word);
-        await(() -> Files.exists(Path.of(word + ".written")));
+        Files.createFile(trigger);
+        await(() -> Files.exists(Path.of(trigger + ".written")));
         ProcessHandle handle = handle(pid);
         assertTrue(handle.isAlive());
         killSession(handle);
@@ -281,7 +281,7 @@ public class ScriptRunnerTest {
 
     @Test
     void outputGoesToTheDebugLogExceptTheAnswerOfStatus() throws Exception {
-        Path log = folder.resolve("ha-debug");
+        Path log = directory.resolve("ha-debug");
         Files.writeString(log, "before\n");
         Path script = script("echo out $1; echo err $1 >&2");
         Map<String, String> environment = Map.of("HA_DEBUGLOG", log.toString());
@@ -303,8 +303,8 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void scriptsRunSideBySideUpToTheBoundAndFurtherOnesWait() throws Exception {
-        runner = new ScriptRunner(folder, folder.resolve("output"), 2, 100, GRACE);
+    void scriptsRunConcurrentlyUpToTheLimitAndOthersWait() throws Exception {
+        runner = new ScriptRunner(directory, directory.resolve("output"), 2, 100, GRACE);
         Path script = script("touch running.$1; while [ ! -e go.$1 ]; do sleep 0.05; done");
         for (String name : List.of("a", "b")) {
             start(script, List.of(name), Map.of(), LONG);
@@ -312,12 +312,12 @@ public class ScriptRunnerTest {
         await(() -> exists("running.a") && exists("running.b"));
         start(script, List.of("c"), Map.of(), LONG);
 
-        assertEquals(3, runner.jobs());
+        assertEquals(3, runner.jobCount());
         assertFalse(exists("running.c"));
-        Files.createFile(folder.resolve("go.a"));
+        Files.createFile(directory.resolve("go.a"));
         await(() -> exists("running.c"));
-        Files.createFile(folder.resolve("go.b"));
-        Files.createFile(folder.resolve("go.c"));
+        Files.createFile(directory.resolve("go.b"));
+        Files.createFile(directory.resolve("go.c"));
         for (int i = 0; i < 3; i++) {
             assertTrue(next().succeeded());
         }
@@ -325,7 +325,7 @@ public class ScriptRunnerTest {
 
     @Test
     void waitingJobIsKilledWithoutHavingRun() throws Exception {
-        runner = new ScriptRunner(folder, folder.resolve("output"), 1, 100, GRACE);
+        runner = new ScriptRunner(directory, directory.resolve("output"), 1, 100, GRACE);
         start(script("touch busy; sleep 1000"), List.of(), Map.of(), LONG);
         await(() -> exists("busy"));
         JobId waiting = start(script("touch never"), List.of(), Map.of(), LONG);
@@ -339,8 +339,8 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void stopWaitsForNoStart() throws Exception {
-        runner = new ScriptRunner(folder, folder.resolve("output"), 1, 1, GRACE);
+    void stopIsNotQueuedBehindStarts() throws Exception {
+        runner = new ScriptRunner(directory, directory.resolve("output"), 1, 1, GRACE);
         start(script("touch busy; sleep 1000"), List.of("start"), Map.of(), LONG);
         await(() -> exists("busy"));
 
@@ -350,20 +350,20 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void scriptsThatTakeTheirTimeLetAsManyBeginAsMayRun() throws Exception {
+    void slowScriptsReachTheFullConcurrencyLimit() throws Exception {
         int many = 8 * Runtime.getRuntime().availableProcessors();
-        runner = new ScriptRunner(folder, folder.resolve("output"), many, many, GRACE);
+        runner = new ScriptRunner(directory, directory.resolve("output"), many, many, GRACE);
         Path script = script("echo x >>running; sleep 1000");
         for (int i = 0; i < many; i++) {
             start(script, List.of("start"), Map.of(), LONG);
         }
 
-        await(() -> folder.resolve("running").toFile().length() == 2L * many);
+        await(() -> directory.resolve("running").toFile().length() == 2L * many);
     }
 
     @Test
-    void environmentIsTheOneOfTheMomentWhenItsTurnHasCome() throws Exception {
-        runner = new ScriptRunner(folder, folder.resolve("output"), 1, 100, GRACE);
+    void environmentIsEvaluatedWhenAQueuedScriptStarts() throws Exception {
+        runner = new ScriptRunner(directory, directory.resolve("output"), 1, 100, GRACE);
         start(
                 script("touch busy; while [ ! -e go ]; do sleep 0.05; done"),
                 List.of(),
@@ -381,7 +381,7 @@ public class ScriptRunnerTest {
                 results::add);
 
         lease.set("new");
-        Files.createFile(folder.resolve("go"));
+        Files.createFile(directory.resolve("go"));
 
         // A job gives up its turn before it delivers its result, so either may come first.
         assertEquals("new\n", next().output() + next().output());
@@ -389,7 +389,7 @@ public class ScriptRunnerTest {
 
     @Test
     void jobBeyondTheBoundFailsAtOnce() throws Exception {
-        runner = new ScriptRunner(folder, folder.resolve("output"), 1, 1, GRACE);
+        runner = new ScriptRunner(directory, directory.resolve("output"), 1, 1, GRACE);
         start(script("touch busy; sleep 1000"), List.of(), Map.of(), LONG);
         await(() -> exists("busy"));
 
@@ -402,8 +402,8 @@ public class ScriptRunnerTest {
 
     @Test
     void sweepRemovesFinishedFilesAndKeepsThoseOfLivingServices() throws Exception {
-        Path log = folder.resolve("ha-debug");
-        Path swept = Files.createDirectories(folder.resolve("swept")).toRealPath();
+        Path log = directory.resolve("ha-debug");
+        Path swept = Files.createDirectories(directory.resolve("swept")).toRealPath();
         OutputFile done = new OutputFile(swept.resolve("1.out"), java.util.Optional.of(log));
         OutputFile held = new OutputFile(swept.resolve("2.out"), java.util.Optional.of(log));
         Files.writeString(done.file(), "last words\n");
@@ -444,7 +444,7 @@ public class ScriptRunnerTest {
     }
 
     private Path script(String body) throws IOException {
-        Path script = folder.resolve("script" + ++jobs);
+        Path script = directory.resolve("script" + ++jobs);
         Files.writeString(script, "#!/bin/sh\n" + body + "\n");
         executable(script);
         return script;
@@ -455,18 +455,18 @@ public class ScriptRunnerTest {
     }
 
     private boolean exists(String name) {
-        return Files.exists(folder.resolve(name));
+        return Files.exists(directory.resolve(name));
     }
 
     private static void assertAllDead(Path pids) throws IOException {
         List<String> lines = Files.readAllLines(pids);
         assertEquals(2, lines.size());
         for (String pid : lines) {
-            assertFalse(isAtWork(Long.parseLong(pid.strip())), "process " + pid + " is alive");
+            assertFalse(isRunning(Long.parseLong(pid.strip())), "process " + pid + " is alive");
         }
     }
 
-    private static boolean isAtWork(long pid) {
+    private static boolean isRunning(long pid) {
         return RunRecord.ProcessStat.of(pid).filter(stat -> !stat.dead()).isPresent();
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 class UnkillableCommandsTest {
-    private final UnkillableCommands undying = new UnkillableCommands();
+    private final UnkillableCommands commands = new UnkillableCommands();
 
     @Test
     void aCommandIsNotRunWhileItsLastRunIsStillThere() throws Exception {
@@ -18,14 +18,16 @@ class UnkillableCommandsTest {
             while (!ProcessGroup.isAlive(held.pid())) {
                 Thread.onSpinWait();
             }
-            undying.remember("/bin/look", List.of(held.pid()));
+            commands.recordSurvivors("/bin/look", List.of(held.pid()));
 
-            String why = undying.refusal("/bin/look").orElseThrow();
-            assertTrue(why.startsWith("not run: the previous run (pid " + held.pid() + ")"), why);
-            assertEquals(Optional.empty(), undying.refusal("/bin/other"));
+            String reason = commands.refusal("/bin/look").orElseThrow();
+            assertTrue(
+                    reason.startsWith("not run: the previous run (pid " + held.pid() + ")"),
+                    reason);
+            assertEquals(Optional.empty(), commands.refusal("/bin/other"));
         } finally {
             held.destroyForcibly().waitFor();
         }
-        assertEquals(Optional.empty(), undying.refusal("/bin/look"));
+        assertEquals(Optional.empty(), commands.refusal("/bin/look"));
     }
 }

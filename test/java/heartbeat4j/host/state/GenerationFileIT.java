@@ -25,7 +25,7 @@ import java.util.Map;
 class GenerationFileIT {
     private static final long NOW = 1_795_312_130L;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     @TempDir Path scratch;
     private Process holder;
     private Path disk;
@@ -34,7 +34,7 @@ class GenerationFileIT {
     // The small disk exists only in the mount namespace of one process; /proc leads there.
     @BeforeEach
     void mountSmallDisk() throws Exception {
-        ScriptCall.needs(Libc.userId() == 0, "root, to mount a small disk,");
+        ScriptCall.assumeAvailable(Libc.userId() == 0, "root, to mount a small disk,");
         holder =
                 new ProcessBuilder(
                                 "unshare",
@@ -45,12 +45,12 @@ class GenerationFileIT {
                                 "-c",
                                 "mount -t tmpfs -o size=8k none \"$1\" && echo mounted; read end",
                                 "sh",
-                                folder.toString())
+                                directory.toString())
                         .start();
         assertEquals(
                 "mounted",
                 new String(holder.getInputStream().readNBytes(7), StandardCharsets.US_ASCII));
-        disk = Path.of("/proc/" + holder.pid() + "/root" + folder);
+        disk = Path.of("/proc/" + holder.pid() + "/root" + directory);
         file = disk.resolve("hb_generation");
     }
 
@@ -85,7 +85,7 @@ class GenerationFileIT {
                                 "mount",
                                 "-o",
                                 "remount,ro",
-                                folder.toString()));
+                                directory.toString()));
         assertEquals(0, mount.exitCode(), mount.output());
 
         assertFailed("Read-only file system");

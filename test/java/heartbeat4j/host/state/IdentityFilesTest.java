@@ -30,33 +30,33 @@ class IdentityFilesTest {
     private static final long NOW = 1_795_312_130L;
     private static final String MAIN_CLASS = "heartbeat4j.daemon.Main";
 
-    @TempDir Path folder;
+    @TempDir Path tempDir;
 
     @Test
     void firstGenerationComesFromTheClockInHeartbeatsForm() throws Exception {
-        Path file = folder.resolve("new/hb_generation");
+        Path file = tempDir.resolve("new/hb_generation");
 
         var next = new GenerationFile(file).next(NOW);
 
         assertEquals(
                 new GenerationFile.Next.Stored(new Generation(NOW + 1), Optional.empty()), next);
         assertEquals("     1795312131\n", Files.readString(file));
-        assertFalse(Files.exists(DurableFile.temporary(file)));
+        assertFalse(Files.exists(DurableFile.temporaryPath(file)));
     }
 
     @Test
     void everyStartTakesTheNextGenerationWhateverTheClockSays() throws Exception {
-        Path file = generation("     1795312131\n");
+        Path file = writeGenerationFile("     1795312131\n");
 
-        assertEquals(NOW + 2, stored(file, 5).generation().number());
-        assertEquals(NOW + 3, stored(file, NOW * 2).generation().number());
+        assertEquals(NOW + 2, nextGeneration(file, 5).generation().number());
+        assertEquals(NOW + 3, nextGeneration(file, NOW * 2).generation().number());
         assertEquals("     1795312133\n", Files.readString(file));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "garbage\n", "-5\n", "1234567890123456\n", "12 34\n", "\0\0\0\0"})
-    void damagedGenerationFileGoesOnFromTheClockAndSaysSo(String content) throws Exception {
-        var stored = stored(generation(content), NOW);
+    void damagedGenerationFileFallsBackToTheClockWithANotice(String content) throws Exception {
+        var stored = nextGeneration(writeGenerationFile(content), NOW);
 
         assertEquals(NOW + 1, stored.generation().number());
         assertTrue(stored.notice().orElseThrow().contains("contains no valid generation"));
@@ -64,15 +64,15 @@ class IdentityFilesTest {
 
     @Test
     void numberOfALostWriteIsSkipped() throws Exception {
-        Path file = generation("garbage");
-        Files.writeString(DurableFile.temporary(file), "     1895312131\n");
+        Path file = writeGenerationFile("garbage");
+        Files.writeString(DurableFile.temporaryPath(file), "     1895312131\n");
 
-        assertEquals(1_895_312_132L, stored(file, NOW).generation().number());
+        assertEquals(1_895_312_132L, nextGeneration(file, NOW).generation().number());
     }
 
     @Test
     void generationBeyondItsFifteenColumnsIsRefused() throws Exception {
-        var next = new GenerationFile(generation("999999999999999\n")).next(NOW);
+        var next = new GenerationFile(writeGenerationFile("999999999999999\n")).next(NOW);
 
         var failed = assertInstanceOf(GenerationFile.Next.Failed.class, next);
         assertTrue(failed.reason().contains("out of range"));
@@ -80,7 +80,7 @@ class IdentityFilesTest {
 
     @Test
     void generationThatCannotBeStoredIsNotGivenOut() throws Exception {
-        Path notAFolder = Files.createFile(folder.resolve("file"));
+        Path notAFolder = Files.createFile(tempDir.resolve("file"));
 
         var next = new GenerationFile(notAFolder.resolve("hb_generation")).next(NOW);
 
@@ -90,10 +90,10 @@ class IdentityFilesTest {
 
     @Test
     void uuidIsMadeOnceAndKept() throws Exception {
-        Path file = folder.resolve("hb_uuid");
+        Path file = tempDir.resolve("hb_uuid");
 
-        var made = known(file);
-        var again = known(file);
+        var made = readUuid(file);
+        var again = readUuid(file);
 
         assertEquals(made.uuid(), again.uuid());
         assertTrue(made.notice().isPresent());
@@ -101,24 +101,24 @@ class IdentityFilesTest {
         assertArrayEquals(made.uuid().bytes(), Files.readAllBytes(file));
         assertEquals(
                 "rw-r--r--", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
-        assertNotEquals(made.uuid(), known(folder.resolve("other")).uuid());
+        assertNotEquals(made.uuid(), readUuid(tempDir.resolve("other")).uuid());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 15, 16})
     void shortOrEmptyUuidIsReplacedAndReported(int length) throws Exception {
-        Path file = Files.write(folder.resolve("hb_uuid"), new byte[length]);
+        Path file = Files.write(tempDir.resolve("hb_uuid"), new byte[length]);
 
-        var known = known(file);
+        var known = readUuid(file);
 
-        assertTrue(known.uuid().known());
+        assertTrue(known.uuid().isKnown());
         assertTrue(known.notice().orElseThrow().contains("contained no valid uuid"));
         assertEquals(NodeUuid.BYTES, Files.size(file));
     }
 
     @Test
     void uuidThatCannotBeReadIsNotReplaced() throws Exception {
-        Path directory = Files.createDirectory(folder.resolve("hb_uuid"));
+        Path directory = Files.createDirectory(tempDir.resolve("hb_uuid"));
 
         var identity = new UuidFile(directory).read();
 
@@ -135,10 +135,10 @@ class IdentityFilesTest {
     }
 
     @Test
-    void pidFileHasHeartbeatsFormAndGoesAtTheEnd() throws Exception {
-        Path file = folder.resolve("run/heartbeat.pid");
+    void pidFileHasHeartbeatsFormatAndIsRemovedOnClose() throws Exception {
+        Path file = tempDir.resolve("run/heartbeat.pid");
 
-        try (PidFile claimed = claimed(file)) {
+        try (PidFile claimed = claimPidFile(file)) {
             assertNotEquals(null, claimed);
             assertEquals(
                     String.format("%10d%n", ProcessHandle.current().pid()), Files.readString(file));
@@ -150,9 +150,9 @@ class IdentityFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "rubbish", "         1\n", "4194304\n", "99999999999\n"})
     void stalePidFileIsReplaced(String content) throws Exception {
-        Path file = Files.writeString(folder.resolve("heartbeat.pid"), content + "\n\n\n\n");
+        Path file = Files.writeString(tempDir.resolve("heartbeat.pid"), content + "\n\n\n\n");
 
-        try (PidFile claimed = claimed(file)) {
+        try (PidFile claimed = claimPidFile(file)) {
             assertNotEquals(null, claimed);
             assertEquals(11, Files.size(file));
         }
@@ -160,9 +160,9 @@ class IdentityFilesTest {
 
     @Test
     void claimHeldByThisProcessIsNotGivenTwice() throws Exception {
-        Path file = folder.resolve("heartbeat.pid");
+        Path file = tempDir.resolve("heartbeat.pid");
 
-        try (PidFile claimed = claimed(file)) {
+        try (PidFile claimed = claimPidFile(file)) {
             assertNotEquals(null, claimed);
             assertInstanceOf(PidFile.Claim.Failed.class, PidFile.claim(file, MAIN_CLASS));
         }
@@ -171,9 +171,10 @@ class IdentityFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {MAIN_CLASS, "heartbeat"})
     void liveDaemonKeepsTheClaimFromSucceeding(String word) throws Exception {
-        Path program = folder.resolve(word.equals(MAIN_CLASS) ? "java" : "heartbeat");
+        Path program = tempDir.resolve(word.equals(MAIN_CLASS) ? "java" : "heartbeat");
         Files.copy(Path.of("/bin/sleep").toRealPath(), program);
-        // A copy of sleep under the daemon's name; the further word only has to be there.
+        // Imitates a daemon: a copy of sleep with its name, or a shell with its main class as an
+        // argument.
         List<String> command =
                 word.equals(MAIN_CLASS)
                         ? List.of("sh", "-c", "sleep 600; true", MAIN_CLASS)
@@ -181,14 +182,14 @@ class IdentityFilesTest {
         Process daemon = new ProcessBuilder(command).start();
         Path file =
                 Files.writeString(
-                        folder.resolve("heartbeat.pid"), String.format("%10d%n", daemon.pid()));
+                        tempDir.resolve("heartbeat.pid"), String.format("%10d%n", daemon.pid()));
         try {
-            ScriptRunnerTest.await(() -> PidFile.running(file, MAIN_CLASS).isPresent());
+            ScriptRunnerTest.await(() -> PidFile.runningPid(file, MAIN_CLASS).isPresent());
 
             assertEquals(
                     new PidFile.Claim.AlreadyRunning(daemon.pid()),
                     PidFile.claim(file, MAIN_CLASS));
-            assertEquals(OptionalLong.of(daemon.pid()), PidFile.running(file, MAIN_CLASS));
+            assertEquals(OptionalLong.of(daemon.pid()), PidFile.runningPid(file, MAIN_CLASS));
         } finally {
             daemon.descendants().forEach(ProcessHandle::destroyForcibly);
             daemon.destroyForcibly().waitFor();
@@ -198,10 +199,11 @@ class IdentityFilesTest {
     @Test
     void stalePidThatIsNowAThreadOfThisProcessIsNoDaemon() throws Exception {
         Path thread = Path.of("/proc/thread-self").toRealPath();
-        Path file = Files.writeString(folder.resolve("heartbeat.pid"), thread.getFileName() + "\n");
+        Path file =
+                Files.writeString(tempDir.resolve("heartbeat.pid"), thread.getFileName() + "\n");
         String ownArgument = Files.readString(thread.resolve("cmdline")).split("\0", -1)[1];
 
-        assertEquals(OptionalLong.empty(), PidFile.running(file, ownArgument));
+        assertEquals(OptionalLong.empty(), PidFile.runningPid(file, ownArgument));
     }
 
     @Test
@@ -211,7 +213,7 @@ class IdentityFilesTest {
         assertTrue(isDaemon("java", "-cp", "x", MAIN_CLASS, "-f"));
         assertFalse(isDaemon("vi", "/etc/ha.d/heartbeat"));
         assertFalse(isDaemon("vi", "/etc/ha.d/" + MAIN_CLASS + ".txt"));
-        // A process that has ended and not been collected has no command line.
+        // A zombie has an empty command line.
         assertFalse(isDaemon(""));
         assertFalse(isDaemon("heartbeatd"));
         assertFalse(isDaemon("java", "-cp", "x", "heartbeat4j.cli.Ha"));
@@ -223,28 +225,28 @@ class IdentityFilesTest {
 
     @Test
     void unwritablePidFileIsExplained() throws Exception {
-        Path notAFolder = Files.createFile(folder.resolve("file"));
+        Path notAFolder = Files.createFile(tempDir.resolve("file"));
 
         var claim = PidFile.claim(notAFolder.resolve("heartbeat.pid"), MAIN_CLASS);
 
         assertInstanceOf(PidFile.Claim.Failed.class, claim);
     }
 
-    private PidFile claimed(Path file) {
+    private PidFile claimPidFile(Path file) {
         return assertInstanceOf(PidFile.Claim.Claimed.class, PidFile.claim(file, MAIN_CLASS))
                 .file();
     }
 
-    private Path generation(String content) throws IOException {
-        return Files.writeString(folder.resolve("hb_generation"), content);
+    private Path writeGenerationFile(String content) throws IOException {
+        return Files.writeString(tempDir.resolve("hb_generation"), content);
     }
 
-    private static GenerationFile.Next.Stored stored(Path file, long now) {
+    private static GenerationFile.Next.Stored nextGeneration(Path file, long now) {
         return assertInstanceOf(
                 GenerationFile.Next.Stored.class, new GenerationFile(file).next(now));
     }
 
-    private static UuidFile.Identity.Known known(Path file) {
+    private static UuidFile.Identity.Known readUuid(Path file) {
         return assertInstanceOf(UuidFile.Identity.Known.class, new UuidFile(file).read());
     }
 }

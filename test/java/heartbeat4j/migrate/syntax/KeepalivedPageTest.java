@@ -9,16 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The page on the way from keepalived names every word of VRRP that is taken over. */
+/** Tests that the keepalived migration page names every imported VRRP keyword. */
 class KeepalivedPageTest {
     @Test
-    void pageNamesEveryWordThatIsTakenOver() throws IOException {
+    void pageNamesEveryImportedKeyword() throws IOException {
         String page = Files.readString(Path.of("src/site/markdown/from-keepalived.md"));
 
         List<String> missing =
                 List.of("file", "vrrp_script", "vrrp_track_process", "track_file", "vrrp_instance")
                         .stream()
-                        .flatMap(block -> KnownKeywords.imported(block).stream())
+                        .flatMap(block -> KnownKeywords.importedKeywords(block).stream())
                         .distinct()
                         .filter(word -> !page.contains(word))
                         .toList();

@@ -57,7 +57,7 @@ public final class DirectorCommand implements Callable<Integer> {
         DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
         ExitCode code =
                 RequestSender.handle(
-                        daemon.ask(new ControlRequest.Balancer()),
+                        daemon.send(new ControlRequest.Balancer()),
                         answer -> {
                             String text = String.join("", answer.lines());
                             JsonObject view = JsonParser.parseString(text).getAsJsonObject();
@@ -66,15 +66,15 @@ public final class DirectorCommand implements Callable<Integer> {
                             } else {
                                 print(view, out);
                             }
-                            return healthy(view) ? ExitCode.OK : ExitCode.DEGRADED;
+                            return isHealthy(view) ? ExitCode.OK : ExitCode.DEGRADED;
                         },
-                        why -> err.println("ha: " + why));
+                        reason -> err.println("ha: " + reason));
         out.flush();
         err.flush();
         return code.number();
     }
 
-    private static boolean healthy(JsonObject view) {
+    private static boolean isHealthy(JsonObject view) {
         boolean up = text(view, "trouble").isEmpty() && texts(view, "problems").isEmpty();
         for (JsonElement service : view.getAsJsonArray("services")) {
             up &= service.getAsJsonObject().get("up").getAsBoolean();
@@ -104,12 +104,12 @@ public final class DirectorCommand implements Callable<Integer> {
                                     : "  no server: connections go to " + fallback;
             out.println(text(service, "address") + " " + text(service, "scheduler") + state);
             for (JsonElement server : service.getAsJsonArray("servers")) {
-                out.println(line(server.getAsJsonObject()));
+                out.println(formatServer(server.getAsJsonObject()));
             }
         }
     }
 
-    private static String line(JsonObject server) {
+    private static String formatServer(JsonObject server) {
         long millis = server.get("checkedMillis").getAsLong();
         String ago = millis < 0 ? "" : ", %.1f s ago".formatted(millis / 1000.0);
         return "  -> %-24s %-4s weight %-3d %-11s %s%s"
@@ -157,7 +157,7 @@ public final class DirectorCommand implements Callable<Integer> {
     static final class Drain extends ExpiringCommand {
         @Override
         public Integer call() {
-            return RequestSender.send(spec, OperatorRequest.weigh(server, 0, expiry.time()));
+            return RequestSender.send(spec, OperatorRequest.setWeight(server, 0, expiry.time()));
         }
     }
 
@@ -172,7 +172,8 @@ public final class DirectorCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return RequestSender.send(spec, OperatorRequest.weigh(server, weight, expiry.time()));
+            return RequestSender.send(
+                    spec, OperatorRequest.setWeight(server, weight, expiry.time()));
         }
     }
 
@@ -185,7 +186,7 @@ public final class DirectorCommand implements Callable<Integer> {
         @Override
         public Integer call() {
             return RequestSender.send(
-                    spec, OperatorRequest.weigh(server, ControlRequest.Weigh.CONFIGURED, ""));
+                    spec, OperatorRequest.setWeight(server, ControlRequest.Weigh.CONFIGURED, ""));
         }
     }
 }

@@ -65,10 +65,13 @@ public final class MoveCommand implements Callable<Integer> {
         return waiting.send(
                 spec,
                 OperatorRequest.move(group, node, until, reason),
-                status -> WaitGoals.runOn(WaitGoals.named(status, group), node::equalsIgnoreCase),
+                status ->
+                        WaitGoals.allRunningOn(
+                                WaitGoals.groupsNamed(status, group), node::equalsIgnoreCase),
                 (progress, err) -> {
-                    progress.moveDelay(group, node)
-                            .ifPresent(why -> err.println("ha: the move has to wait: " + why));
+                    progress.moveDelayReason(group, node)
+                            .ifPresent(
+                                    reason -> err.println("ha: the move has to wait: " + reason));
                     return ExitCode.OK;
                 });
     }

@@ -35,9 +35,12 @@ public final class ProgressReporter {
 
     public static final Duration REMINDER_INTERVAL = Duration.ofSeconds(30);
 
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** How long the cluster must be idle before a goal is missed; a request may be in flight. */
+    /**
+     * How long the cluster must be idle without reaching the goal before the command fails. Until
+     * then, the request may still be in flight.
+     */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final String UNSETTLED = "the cluster has not settled";
@@ -49,8 +52,8 @@ public final class ProgressReporter {
     /** Waits for the next poll, and returns the monotonic time in nanoseconds. */
     private final LongSupplier nextPoll;
 
-    private final Map<String, String> shown = new TreeMap<>();
-    private ExitCode failure = ExitCode.FAILURE;
+    private final Map<String, String> printedStates = new TreeMap<>();
+    private ExitCode failureCode = ExitCode.FAILURE;
 
     public ProgressReporter(DaemonEndpoint daemon, Consumer<String> out, Consumer<String> onError) {
         this(daemon, out, onError, ProgressReporter::sleep);
@@ -68,7 +71,7 @@ public final class ProgressReporter {
     }
 
     private static long sleep() {
-        LockSupport.parkNanos(POLL.toNanos());
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         return System.nanoTime();
     }
 
@@ -78,89 +81,107 @@ public final class ProgressReporter {
      * @param goal derives the goal from the status before the command
      */
     public ExitCode run(
-            Supplier<ExitCode> command, Function<StatusDocument, Goal> goal, Duration limit) {
-        Optional<StatusDocument> before = status();
+            Supplier<ExitCode> command, Function<StatusDocument, Goal> goal, Duration timeout) {
+        Optional<StatusDocument> before = queryStatus();
         if (before.isEmpty()) {
-            return failure;
+            return failureCode;
         }
-        before.get().groups().forEach(it -> shown.put(it.name(), state(before.get(), it)));
-        long began = nextPoll.getAsLong();
+        before.get()
+                .groups()
+                .forEach(it -> printedStates.put(it.name(), describeState(before.get(), it)));
+        long startNanos = nextPoll.getAsLong();
         ExitCode code = command.get();
-        return code == ExitCode.OK ? await(goal.apply(before.get()), began, limit) : code;
+        return code == ExitCode.OK ? await(goal.apply(before.get()), startNanos, timeout) : code;
     }
 
-    private ExitCode await(Goal goal, long began, Duration limit) {
-        long first = nextPoll.getAsLong();
-        long busyAt = first;
-        long remindAt = first + FIRST_REMINDER.toNanos();
+    private ExitCode await(Goal goal, long startNanos, Duration timeout) {
+        long firstPollNanos = nextPoll.getAsLong();
+        long lastBusyAt = firstPollNanos;
+        long remindAt = firstPollNanos + FIRST_REMINDER.toNanos();
         String reason = UNSETTLED;
-        for (long now = first; now - began < limit.toNanos(); now = nextPoll.getAsLong()) {
-            Optional<StatusDocument> status = status();
+        for (long now = firstPollNanos;
+                now - startNanos < timeout.toNanos();
+                now = nextPoll.getAsLong()) {
+            Optional<StatusDocument> status = queryStatus();
             if (status.isEmpty()) {
-                return failure;
+                return failureCode;
             }
-            // Without its confirmation, a peer's groups would be shown as if it had acted already.
-            if (status.get().admin().unconfirmed().isEmpty() && show(status.get(), now - began)) {
+            // Print steps only once all peers have confirmed the settings. Before that, a peer's
+            // groups would be shown as if it had already acted.
+            if (status.get().admin().unconfirmed().isEmpty()
+                    && printNewSteps(status.get(), now - startNanos)) {
                 remindAt = now + FIRST_REMINDER.toNanos();
             }
-            Optional<GroupView> missed = goal.missed(status.get());
-            if (busy(status.get())) {
-                busyAt = now;
-            } else if (missed.isEmpty()) {
+            Optional<GroupView> pendingGroup = goal.firstPendingGroup(status.get());
+            if (isBusy(status.get())) {
+                lastBusyAt = now;
+            } else if (pendingGroup.isEmpty()) {
                 return ExitCode.OK;
-            } else if (now - busyAt >= GRACE.toNanos()) {
+            } else if (now - lastBusyAt >= GRACE.toNanos()) {
                 onError.accept(
                         "failed: group %1$s is %2$s; see: ha explain %1$s"
-                                .formatted(missed.get().name(), state(status.get(), missed.get())));
+                                .formatted(
+                                        pendingGroup.get().name(),
+                                        describeState(status.get(), pendingGroup.get())));
                 return ExitCode.FAILURE;
             }
-            reason = reason(status.get(), missed);
+            reason = waitReason(status.get(), pendingGroup);
             if (now - remindAt >= 0) {
-                print(now - began, "waiting: " + reason);
+                print(now - startNanos, "waiting: " + reason);
                 remindAt = now + REMINDER_INTERVAL.toNanos();
             }
         }
         onError.accept(
                 "timed out after %d s: %s; the operation continues, see: ha status"
-                        .formatted(limit.toSeconds(), reason));
+                        .formatted(timeout.toSeconds(), reason));
         return ExitCode.FAILURE;
     }
 
-    private static String reason(StatusDocument status, Optional<GroupView> missed) {
-        return missed.flatMap(group -> WaitReasons.activity(status, group))
+    private static String waitReason(StatusDocument status, Optional<GroupView> pendingGroup) {
+        return pendingGroup
+                .flatMap(group -> WaitReasons.describeActivity(status, group))
                 .or(() -> WaitReasons.of(status))
-                .or(() -> missed.map(it -> "group " + it.name() + " is not in the requested state"))
+                .or(
+                        () ->
+                                pendingGroup.map(
+                                        it ->
+                                                "group "
+                                                        + it.name()
+                                                        + " is not in the requested state"))
                 .orElse(UNSETTLED);
     }
 
     /** Why a move that the daemon has accepted cannot begin yet. */
-    Optional<String> moveDelay(String group, String node) {
-        return WaitReasons.query(daemon).flatMap(it -> WaitReasons.ofMove(it, group, node));
+    Optional<String> moveDelayReason(String group, String node) {
+        return WaitReasons.queryStatus(daemon).flatMap(it -> WaitReasons.ofMove(it, group, node));
     }
 
-    /** Polls until all live peers have the settings, or the limit is over; returns the status. */
-    Optional<StatusDocument> awaitPeers(Duration limit) {
-        long began = nextPoll.getAsLong();
-        Optional<StatusDocument> status = status();
+    /**
+     * Polls until all live peers have confirmed the settings or the timeout expires, and returns
+     * the last status.
+     */
+    Optional<StatusDocument> awaitPeers(Duration timeout) {
+        long startNanos = nextPoll.getAsLong();
+        Optional<StatusDocument> status = queryStatus();
         while (status.filter(it -> !it.admin().unconfirmed().isEmpty()).isPresent()
-                && nextPoll.getAsLong() - began < limit.toNanos()) {
-            status = status();
+                && nextPoll.getAsLong() - startNanos < timeout.toNanos()) {
+            status = queryStatus();
         }
         return status;
     }
 
     /** Prints the new steps, and returns whether there were any. */
-    private boolean show(StatusDocument status, long nanos) {
+    private boolean printNewSteps(StatusDocument status, long nanos) {
         List<String> lines = new ArrayList<>();
         for (GroupView group : status.groups()) {
-            String state = state(status, group);
-            if (!state.equals(shown.put(group.name(), state))) {
+            String state = describeState(status, group);
+            if (!state.equals(printedStates.put(group.name(), state))) {
                 lines.add(group.name() + ": " + state);
             }
         }
         for (String wait : status.condition().waits()) {
             // A changed countdown is not a new step.
-            if (shown.put(" " + wait.replaceAll("[0-9.]+ m?s$", ""), "") == null) {
+            if (printedStates.put(" " + wait.replaceAll("[0-9.]+ m?s$", ""), "") == null) {
                 lines.add(wait);
             }
         }
@@ -172,10 +193,10 @@ public final class ProgressReporter {
         out.accept(String.format(Locale.ROOT, "%5.1f s  %s", nanos / 1e9, line));
     }
 
-    private static String state(StatusDocument status, GroupView group) {
+    private static String describeState(StatusDocument status, GroupView group) {
         List<String> states = new ArrayList<>();
-        WaitGoals.runsOn(status, group).forEach(node -> states.add("running on " + node));
-        WaitGoals.silentOwners(status, group).forEach(node -> states.add("unknown on " + node));
+        WaitGoals.nodesRunning(status, group).forEach(node -> states.add("running on " + node));
+        WaitGoals.deadOwners(status, group).forEach(node -> states.add("unknown on " + node));
         status.admin().transitions().stream()
                 .filter(it -> it.group().equals(group.name()))
                 .forEach(it -> states.add(it.state() + " on " + it.node()));
@@ -183,18 +204,18 @@ public final class ProgressReporter {
     }
 
     /** Whether the cluster will still change without operator action. */
-    private static boolean busy(StatusDocument status) {
+    private static boolean isBusy(StatusDocument status) {
         AdminView admin = status.admin();
         return admin.probing()
                 || !admin.unconfirmed().isEmpty()
                 || !admin.transitionsComplete()
                 // An older peer reports only whether it is settled.
                 || (!admin.ignoring().isEmpty() && !status.settled())
-                || admin.transitions().stream().anyMatch(it -> busy(admin, it))
-                || status.groups().stream().anyMatch(it -> awaitsOwner(status, it));
+                || admin.transitions().stream().anyMatch(it -> isInProgress(admin, it))
+                || status.groups().stream().anyMatch(it -> isAwaitingOwner(status, it));
     }
 
-    private static boolean busy(AdminView admin, AdminView.Transition transition) {
+    private static boolean isInProgress(AdminView admin, AdminView.Transition transition) {
         OpenEnum<GroupStatus> state = transition.state();
         if (state.is(GroupStatus.STOPPED)) {
             return !admin.unmanaged().contains(transition.group());
@@ -202,23 +223,24 @@ public final class ProgressReporter {
         return !state.is(GroupStatus.FAILED) && !state.is(GroupStatus.BLOCKED);
     }
 
-    private static boolean awaitsOwner(StatusDocument status, GroupView group) {
+    private static boolean isAwaitingOwner(StatusDocument status, GroupView group) {
         return group.wanted().isPresent()
-                && group.standing().filter(it -> it.owners().isEmpty()).isPresent()
+                && group.ownership().filter(it -> it.owners().isEmpty()).isPresent()
                 && status.admin().transitions().stream()
                         .noneMatch(it -> it.group().equals(group.name()));
     }
 
     /** Queries the status; reports the error and returns empty on failure. */
-    private Optional<StatusDocument> status() {
+    private Optional<StatusDocument> queryStatus() {
         AtomicReference<StatusDocument> document = new AtomicReference<>();
-        failure =
+        failureCode =
                 RequestSender.handle(
-                        daemon.ask(new ControlRequest.Status()),
+                        daemon.send(new ControlRequest.Status()),
                         answer -> {
                             switch (StatusJson.read(String.join("", answer.lines()))) {
                                 case StatusJson.Read.Valid(StatusDocument it) -> document.set(it);
-                                case StatusJson.Read.Invalid(String why) -> onError.accept(why);
+                                case StatusJson.Read.Invalid(String reason) ->
+                                        onError.accept(reason);
                             }
                             return ExitCode.FAILURE;
                         },

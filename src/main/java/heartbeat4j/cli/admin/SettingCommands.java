@@ -30,7 +30,7 @@ public final class SettingCommands {
     private static final String NODE = "Node name (default: this node).";
 
     /** A peer confirms with its next heartbeat, which it sends at once. */
-    private static final Duration CONFIRMATION = Duration.ofSeconds(10);
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(10);
 
     private SettingCommands() {}
 
@@ -49,7 +49,7 @@ public final class SettingCommands {
 
         @Spec CommandSpec spec;
 
-        int set(
+        int applySetting(
                 String kind,
                 String target,
                 boolean on,
@@ -63,17 +63,17 @@ public final class SettingCommands {
                     spec,
                     OperatorRequest.administer(kind, target, on, time, user),
                     goal,
-                    this::confirm);
+                    this::awaitConfirmation);
         }
 
-        private ExitCode confirm(ProgressReporter progress, PrintWriter err) {
-            Optional<StatusDocument> answer = progress.awaitPeers(CONFIRMATION);
+        private ExitCode awaitConfirmation(ProgressReporter progress, PrintWriter err) {
+            Optional<StatusDocument> answer = progress.awaitPeers(CONFIRMATION_TIMEOUT);
             if (answer.isEmpty()) {
                 return ExitCode.FAILURE;
             }
             StatusDocument status = answer.get();
             for (StatusDocument.Node node : status.nodes()) {
-                if (!node.ping() && node.state().is(NodeStatus.DEAD)) {
+                if (!node.isPingNode() && node.state().is(NodeStatus.DEAD)) {
                     err.println("ha: node " + node.name() + " is down; it gets the setting later");
                 }
             }
@@ -123,21 +123,21 @@ public final class SettingCommands {
                 throw new ParameterException(
                         spec.commandLine(), "--off and --for exclude each other");
             }
-            return set(
+            return applySetting(
                     "maintenance",
                     group,
                     !off,
                     expiry.time(),
-                    _ -> off ? this::notRunning : WaitGoals.NONE);
+                    _ -> off ? this::firstGroupNotRunning : WaitGoals.NONE);
         }
 
-        private Optional<GroupView> notRunning(StatusDocument status) {
+        private Optional<GroupView> firstGroupNotRunning(StatusDocument status) {
             List<String> groups =
                     group.isEmpty()
-                            ? WaitGoals.where(
+                            ? WaitGoals.groupsMatching(
                                     status, it -> !status.admin().unmanaged().contains(it.name()))
-                            : WaitGoals.named(status, group);
-            return WaitGoals.runOn(groups, _ -> true).missed(status);
+                            : WaitGoals.groupsNamed(status, group);
+            return WaitGoals.allRunningOn(groups, _ -> true).firstPendingGroup(status);
         }
 
         @Override
@@ -174,23 +174,24 @@ public final class SettingCommands {
 
         @Override
         public Integer call() {
-            return set("standby", node, true, expiry.time(), this::goal);
+            return applySetting("standby", node, true, expiry.time(), this::goal);
         }
 
         private Goal goal(StatusDocument before) {
             String name = before.node(node).map(StatusDocument.Node::name).orElse(before.self());
             List<String> groups =
-                    WaitGoals.where(
+                    WaitGoals.groupsMatching(
                             before,
                             it ->
                                     before.owners(it).contains(name)
                                             || before.admin()
                                                     .transition(it.name(), name)
                                                     .isPresent());
-            Goal moved = WaitGoals.runOn(groups, owner -> !owner.equals(name));
-            // A disabled group runs nowhere else, but must have stopped there too.
+            Goal moved = WaitGoals.allRunningOn(groups, owner -> !owner.equals(name));
+            // A disabled group does not start on another node, but it must still have stopped on
+            // the standby node.
             return status ->
-                    moved.missed(status)
+                    moved.firstPendingGroup(status)
                             .or(
                                     () ->
                                             status.groups().stream()
@@ -206,11 +207,11 @@ public final class SettingCommands {
         @Override
         List<String> warnings(StatusDocument status) {
             List<String> unplaced =
-                    WaitGoals.where(
+                    WaitGoals.groupsMatching(
                             status,
                             it ->
                                     it.wanted().isEmpty()
-                                            && !status.disabled(it)
+                                            && !status.isDisabled(it)
                                             && !status.admin().unmanaged().contains(it.name()));
             return unplaced.isEmpty()
                     ? super.warnings(status)
@@ -231,13 +232,14 @@ public final class SettingCommands {
 
         @Override
         public Integer call() {
-            return set("standby", node, false, "", _ -> Online::notRunning);
+            return applySetting("standby", node, false, "", _ -> Online::firstGroupNotRunning);
         }
 
-        private static Optional<GroupView> notRunning(StatusDocument status) {
-            return WaitGoals.runOn(
-                            WaitGoals.where(status, it -> it.wanted().isPresent()), _ -> true)
-                    .missed(status);
+        private static Optional<GroupView> firstGroupNotRunning(StatusDocument status) {
+            return WaitGoals.allRunningOn(
+                            WaitGoals.groupsMatching(status, it -> it.wanted().isPresent()),
+                            _ -> true)
+                    .firstPendingGroup(status);
         }
     }
 
@@ -253,12 +255,12 @@ public final class SettingCommands {
 
         @Override
         public Integer call() {
-            return set(
+            return applySetting(
                     "disabled",
                     group,
                     true,
                     expiry.time(),
-                    it -> WaitGoals.stopped(WaitGoals.named(it, group)));
+                    it -> WaitGoals.allStopped(WaitGoals.groupsNamed(it, group)));
         }
     }
 
@@ -272,12 +274,12 @@ public final class SettingCommands {
 
         @Override
         public Integer call() {
-            return set(
+            return applySetting(
                     "disabled",
                     group,
                     false,
                     "",
-                    it -> WaitGoals.runOn(WaitGoals.named(it, group), _ -> true));
+                    it -> WaitGoals.allRunningOn(WaitGoals.groupsNamed(it, group), _ -> true));
         }
     }
 }

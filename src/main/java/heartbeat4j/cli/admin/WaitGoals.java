@@ -16,67 +16,71 @@ public final class WaitGoals {
     @FunctionalInterface
     public interface Goal {
         /** A group that is not in the requested state; empty when the goal is reached. */
-        Optional<GroupView> missed(StatusDocument status);
+        Optional<GroupView> firstPendingGroup(StatusDocument status);
     }
 
     static final Goal NONE = _ -> Optional.empty();
 
     /** The nodes on which the group has completely started. */
-    static List<String> runsOn(StatusDocument status, GroupView group) {
+    static List<String> nodesRunning(StatusDocument status, GroupView group) {
         return status.owners(group).stream()
                 .filter(node -> status.admin().transition(group.name(), node).isEmpty())
-                .filter(node -> !dead(status, node))
+                .filter(node -> !isDead(status, node))
                 .toList();
     }
 
     /** Dead owners that have not been fenced or timed out yet. */
-    static List<String> silentOwners(StatusDocument status, GroupView group) {
-        return group.standing().stream()
+    static List<String> deadOwners(StatusDocument status, GroupView group) {
+        return group.ownership().stream()
                 .flatMap(it -> it.owners().stream())
-                .filter(node -> dead(status, node))
+                .filter(node -> isDead(status, node))
                 .toList();
     }
 
-    private static boolean dead(StatusDocument status, String node) {
+    private static boolean isDead(StatusDocument status, String node) {
         return status.node(node).filter(it -> it.state().is(NodeStatus.DEAD)).isPresent();
     }
 
-    /** Each of these groups is disabled, or runs on one node that satisfies the rule. */
-    public static Goal runOn(List<String> groups, Predicate<String> node) {
+    /**
+     * The goal that each of these groups is disabled, or runs on exactly one node that the filter
+     * accepts.
+     */
+    public static Goal allRunningOn(List<String> groups, Predicate<String> nodeFilter) {
         return status ->
                 status.groups().stream()
-                        .filter(it -> groups.contains(it.name()) && !status.disabled(it))
-                        .filter(it -> !isOneOf(runsOn(status, it), node))
+                        .filter(it -> groups.contains(it.name()) && !status.isDisabled(it))
+                        .filter(it -> !isSingleMatch(nodesRunning(status, it), nodeFilter))
                         .findFirst();
     }
 
-    private static boolean isOneOf(List<String> nodes, Predicate<String> rule) {
-        return nodes.size() == 1 && rule.test(nodes.getFirst());
+    private static boolean isSingleMatch(List<String> nodes, Predicate<String> predicate) {
+        return nodes.size() == 1 && predicate.test(nodes.getFirst());
     }
 
-    static Goal stopped(List<String> groups) {
+    static Goal allStopped(List<String> groups) {
         return status ->
                 status.groups().stream()
                         .filter(it -> groups.contains(it.name()))
                         .filter(
                                 it ->
-                                        !status.disabled(it)
-                                                || inTransition(status, it)
-                                                || !silentOwners(status, it).isEmpty())
+                                        !status.isDisabled(it)
+                                                || isInTransition(status, it)
+                                                || !deadOwners(status, it).isEmpty())
                         .findFirst();
     }
 
-    private static boolean inTransition(StatusDocument status, GroupView group) {
+    private static boolean isInTransition(StatusDocument status, GroupView group) {
         return status.admin().transitions().stream()
                 .anyMatch(it -> it.group().equals(group.name()));
     }
 
     /** The one group that an operator has named; none if the daemon will refuse the name. */
-    static List<String> named(StatusDocument status, String name) {
+    static List<String> groupsNamed(StatusDocument status, String name) {
         return status.group(name).map(GroupView::name).stream().toList();
     }
 
-    public static List<String> where(StatusDocument status, Predicate<GroupView> rule) {
-        return status.groups().stream().filter(rule).map(GroupView::name).toList();
+    public static List<String> groupsMatching(
+            StatusDocument status, Predicate<GroupView> predicate) {
+        return status.groups().stream().filter(predicate).map(GroupView::name).toList();
     }
 }

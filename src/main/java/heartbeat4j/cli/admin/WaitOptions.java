@@ -33,31 +33,33 @@ final class WaitOptions {
     /**
      * Sends the request to the local daemon, and waits if the options require it.
      *
-     * @param accepted runs after the request is accepted and before the wait; returns an exit code
+     * @param onAccepted runs after the request is accepted and before the wait; returns an exit
+     *     code
      */
     int send(
             CommandSpec spec,
             OperatorRequest request,
             Function<StatusDocument, Goal> goal,
-            BiFunction<ProgressReporter, PrintWriter, ExitCode> accepted) {
+            BiFunction<ProgressReporter, PrintWriter, ExitCode> onAccepted) {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
         OptionalLong seconds =
                 timeout.isEmpty()
                         ? OptionalLong.of(ProgressReporter.TIMEOUT.toSeconds())
-                        : OperatorRequest.seconds(timeout);
+                        : OperatorRequest.parseSeconds(timeout);
         OperatorRequest checked =
                 seconds.isEmpty() ? OperatorRequest.invalidDuration(timeout) : request;
         ProgressReporter progress =
-                new ProgressReporter(daemon, out::println, why -> err.println("ha: " + why));
+                new ProgressReporter(daemon, out::println, reason -> err.println("ha: " + reason));
         Supplier<ExitCode> command =
                 () -> {
                     ExitCode code = RequestSender.send(checked, daemon, out, err);
-                    return code == ExitCode.OK ? accepted.apply(progress, err) : code;
+                    return code == ExitCode.OK ? onAccepted.apply(progress, err) : code;
                 };
-        boolean waits = (wait || !timeout.isEmpty()) && checked instanceof OperatorRequest.Valid;
-        return (waits
+        boolean shouldWait =
+                (wait || !timeout.isEmpty()) && checked instanceof OperatorRequest.Valid;
+        return (shouldWait
                         ? progress.run(command, goal, Duration.ofSeconds(seconds.getAsLong()))
                         : command.get())
                 .number();

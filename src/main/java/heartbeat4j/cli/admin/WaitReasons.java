@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** Describes what a command is waiting for. */
 public final class WaitReasons {
-    /** Further reasons are only counted. */
+    /** The number of reasons that are printed; further ones are only counted. */
     private static final int REASONS_MAX = 3;
 
     private WaitReasons() {}
@@ -27,7 +27,7 @@ public final class WaitReasons {
         AdminView admin = status.admin();
         admin.unconfirmed().forEach(node -> reasons.add(node + " has not confirmed the settings"));
         status.fences().forEach(it -> reasons.add(it.node() + " has not been fenced yet"));
-        status.groups().forEach(group -> activity(status, group).ifPresent(reasons::add));
+        status.groups().forEach(group -> describeActivity(status, group).ifPresent(reasons::add));
         if (admin.probing()) {
             reasons.add("the nodes are checking which resources run after maintenance");
         }
@@ -41,12 +41,12 @@ public final class WaitReasons {
     }
 
     /** The start or stop of this group that is in progress on any node. */
-    static Optional<String> activity(StatusDocument status, GroupView group) {
-        return status.activity(group).or(() -> transition(status, group));
+    static Optional<String> describeActivity(StatusDocument status, GroupView group) {
+        return status.activity(group).or(() -> describeTransition(status, group));
     }
 
-    /** For a node that does not report its running scripts. */
-    private static Optional<String> transition(StatusDocument status, GroupView group) {
+    /** Describes the group's start or stop on a node that does not report its running scripts. */
+    private static Optional<String> describeTransition(StatusDocument status, GroupView group) {
         return status.admin().transitions().stream()
                 .filter(it -> it.group().equals(group.name()))
                 .filter(
@@ -63,11 +63,12 @@ public final class WaitReasons {
     /** A move lets a running start finish first, unless that start is on the target. */
     static Optional<String> ofMove(StatusDocument status, String name, String target) {
         return status.group(name)
-                .filter(group -> startsElsewhere(status, group, target))
-                .flatMap(group -> activity(status, group));
+                .filter(group -> isStartingElsewhere(status, group, target))
+                .flatMap(group -> describeActivity(status, group));
     }
 
-    private static boolean startsElsewhere(StatusDocument status, GroupView group, String node) {
+    private static boolean isStartingElsewhere(
+            StatusDocument status, GroupView group, String node) {
         return status.admin().transitions().stream()
                 .filter(
                         it ->
@@ -76,9 +77,12 @@ public final class WaitReasons {
                 .anyMatch(it -> !it.node().equalsIgnoreCase(node));
     }
 
-    /** Queries the status for a note; a failure is not an error of the command. */
-    public static Optional<StatusDocument> query(DaemonEndpoint daemon) {
-        return daemon.ask(new ControlRequest.Status())
+    /**
+     * Queries the status for a progress message. Returns empty on failure, which is not an error of
+     * the command.
+     */
+    public static Optional<StatusDocument> queryStatus(DaemonEndpoint daemon) {
+        return daemon.send(new ControlRequest.Status())
                                 instanceof ControlResult.Answered(List<String> lines)
                         && StatusJson.read(String.join("", lines))
                                 instanceof StatusJson.Read.Valid(StatusDocument status)

@@ -23,7 +23,7 @@ public record Getopt(List<Option> options, List<String> errors, List<String> ope
     record Option(char letter, String argument) {}
 
     /** Whether the arguments contain {@code --help}. */
-    public static boolean asksForHelp(List<String> arguments) {
+    public static boolean isHelpRequested(List<String> arguments) {
         return arguments.contains("--help");
     }
 
@@ -48,12 +48,12 @@ public record Getopt(List<Option> options, List<String> errors, List<String> ope
             }
             for (int at = 1; at < argument.length(); at++) {
                 char letter = argument.charAt(at);
-                int known = letter == ':' ? -1 : letters.indexOf(letter);
-                if (known < 0) {
+                int letterIndex = letter == ':' ? -1 : letters.indexOf(letter);
+                if (letterIndex < 0) {
                     errors.add(program + ": invalid option -- '" + letter + "'");
                     continue;
                 }
-                if (!letters.startsWith(":", known + 1)) {
+                if (!letters.startsWith(":", letterIndex + 1)) {
                     options.add(new Option(letter, ""));
                 } else if (at + 1 < argument.length()) {
                     options.add(new Option(letter, argument.substring(at + 1)));

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * Writes Heartbeat's log lines on standard error, as its tools do: {@code Nov 23 05:33:30 alice
  * cl_status: [9312]: ERROR: text}.
  */
-public record HaLog(String program, long pid, Supplier<String> dated, PrintStream err) {
+public record HaLog(String program, long pid, Supplier<String> dateSupplier, PrintStream err) {
     private static final String[] MONTHS = {
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"
     };
@@ -23,16 +23,16 @@ public record HaLog(String program, long pid, Supplier<String> dated, PrintStrea
     }
 
     public void error(String text) {
-        line("ERROR", text);
+        printLine("ERROR", text);
     }
 
     public void info(String text) {
-        line("info", text);
+        printLine("info", text);
     }
 
-    private void line(String level, String text) {
+    private void printLine(String level, String text) {
         err.println(
-                dated.get()
+                dateSupplier.get()
                         + " "
                         + HostName.read()
                         + " "

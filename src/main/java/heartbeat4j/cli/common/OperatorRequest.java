@@ -11,9 +11,9 @@ public sealed interface OperatorRequest {
     /**
      * A valid request.
      *
-     * @param shown whether to print the daemon's response
+     * @param printResponse whether to print the daemon's response
      */
-    record Valid(ControlRequest request, boolean shown) implements OperatorRequest {}
+    record Valid(ControlRequest request, boolean printResponse) implements OperatorRequest {}
 
     /** The arguments are invalid. */
     record Invalid(String reason) implements OperatorRequest {}
@@ -24,23 +24,23 @@ public sealed interface OperatorRequest {
      * @param until how long the group stays there; empty means indefinitely
      */
     static OperatorRequest move(String group, String node, String until, String reason) {
-        OptionalLong seconds = until.isEmpty() ? OptionalLong.of(0) : seconds(until);
+        OptionalLong seconds = until.isEmpty() ? OptionalLong.of(0) : parseSeconds(until);
         if (seconds.isEmpty()) {
             return invalidDuration(until);
         }
-        if (invalidNode(node).isPresent()) {
-            return invalidNode(node).get();
+        if (validateNodeName(node).isPresent()) {
+            return validateNodeName(node).get();
         }
         if (!ControlRequest.isToken(group)) {
             return new Invalid("\"" + group + "\" is not a group name");
         }
-        String shown = reason.replaceAll("\\p{Cntrl}", " ").strip();
-        return valid(new ControlRequest.Move(group, node, seconds.getAsLong(), shown));
+        String sanitizedReason = reason.replaceAll("\\p{Cntrl}", " ").strip();
+        return valid(new ControlRequest.Move(group, node, seconds.getAsLong(), sanitizedReason));
     }
 
     /** Parses a duration; empty unless it is above zero and at most ten years. */
-    static OptionalLong seconds(String text) {
-        return TimeText.seconds(text).stream()
+    static OptionalLong parseSeconds(String text) {
+        return TimeText.parseSeconds(text).stream()
                 .filter(it -> it <= ControlRequest.Move.SECONDS_MAX)
                 .findFirst();
     }
@@ -58,7 +58,7 @@ public sealed interface OperatorRequest {
      */
     static OperatorRequest administer(
             String kind, String target, boolean on, String time, String user) {
-        OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : seconds(time);
+        OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : parseSeconds(time);
         if (seconds.isEmpty()) {
             return invalidDuration(time);
         }
@@ -66,10 +66,11 @@ public sealed interface OperatorRequest {
             return new Invalid("\"%s\" is not the name of a group or node".formatted(target));
         }
         String name = user.replaceAll("[^A-Za-z0-9._@$-]", "_");
-        String shown =
+        String truncatedUser =
                 name.substring(0, Math.min(name.length(), ControlRequest.Administer.USER_MAX));
         return new Valid(
-                new ControlRequest.Administer(kind, on, seconds.getAsLong(), shown, target), true);
+                new ControlRequest.Administer(kind, on, seconds.getAsLong(), truncatedUser, target),
+                true);
     }
 
     /**
@@ -77,8 +78,8 @@ public sealed interface OperatorRequest {
      *
      * @param time after which the override expires; empty means never
      */
-    static OperatorRequest weigh(String server, int weight, String time) {
-        OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : seconds(time);
+    static OperatorRequest setWeight(String server, int weight, String time) {
+        OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : parseSeconds(time);
         if (seconds.isEmpty()) {
             return invalidDuration(time);
         }
@@ -96,8 +97,8 @@ public sealed interface OperatorRequest {
 
     /** Fences a node or tests its fence device; exactly one of the two flags must be set. */
     static OperatorRequest fence(String node, boolean dryRun, boolean yes) {
-        if (invalidNode(node).isPresent()) {
-            return invalidNode(node).get();
+        if (validateNodeName(node).isPresent()) {
+            return validateNodeName(node).get();
         }
         return yes == dryRun
                 ? new Invalid(
@@ -108,14 +109,14 @@ public sealed interface OperatorRequest {
 
     /** Confirms that a node is powered off. */
     static OperatorRequest confirmFence(String node) {
-        return invalidNode(node).orElseGet(() -> valid(new ControlRequest.ConfirmFence(node)));
+        return validateNodeName(node).orElseGet(() -> valid(new ControlRequest.ConfirmFence(node)));
     }
 
     private static OperatorRequest valid(ControlRequest request) {
         return new Valid(request, false);
     }
 
-    private static Optional<OperatorRequest> invalidNode(String text) {
+    private static Optional<OperatorRequest> validateNodeName(String text) {
         return ControlRequest.isNodeName(text) && ControlRequest.isToken(text)
                 ? Optional.empty()
                 : Optional.of(new Invalid("\"" + text + "\" is not a node name"));

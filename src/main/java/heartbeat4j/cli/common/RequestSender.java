@@ -30,19 +30,19 @@ public final class RequestSender {
             DaemonEndpoint daemon,
             PrintWriter out,
             PrintWriter err) {
-        Consumer<String> onError = why -> err.println("ha: " + why);
+        Consumer<String> onError = reason -> err.println("ha: " + reason);
         ExitCode code =
                 switch (operatorRequest) {
                     case OperatorRequest.Invalid(String reason) -> {
                         onError.accept(reason);
                         yield ExitCode.USAGE;
                     }
-                    case OperatorRequest.Valid(ControlRequest request, boolean shown) ->
+                    case OperatorRequest.Valid(ControlRequest request, boolean printResponse) ->
                             handle(
-                                    daemon.ask(request),
+                                    daemon.send(request),
                                     answer -> {
                                         answer.lines().stream()
-                                                .filter(_ -> shown)
+                                                .filter(_ -> printResponse)
                                                 .forEach(out::println);
                                         return ExitCode.OK;
                                     },
@@ -60,25 +60,25 @@ public final class RequestSender {
      */
     public static ExitCode send(
             DaemonEndpoint daemon, ControlRequest operatorRequest, Consumer<String> onError) {
-        return handle(daemon.ask(operatorRequest), _ -> ExitCode.OK, onError);
+        return handle(daemon.send(operatorRequest), _ -> ExitCode.OK, onError);
     }
 
     /**
      * Maps a result to an exit code.
      *
-     * @param answered handles a successful response
+     * @param onResponse handles a successful response
      * @param onError receives the error message otherwise
      */
     public static ExitCode handle(
-            ControlResult given,
-            Function<ControlResult.Answered, ExitCode> answered,
+            ControlResult outcome,
+            Function<ControlResult.Answered, ExitCode> onResponse,
             Consumer<String> onError) {
-        return switch (given) {
-            case ControlResult.Answered answer -> answered.apply(answer);
+        return switch (outcome) {
+            case ControlResult.Answered answer -> onResponse.apply(answer);
             case ControlResult.Unanswered result -> {
-                RequestFailure none = RequestFailure.of(result);
-                onError.accept(none.reason());
-                yield none.code();
+                RequestFailure failure = RequestFailure.of(result);
+                onError.accept(failure.reason());
+                yield failure.code();
             }
         };
     }

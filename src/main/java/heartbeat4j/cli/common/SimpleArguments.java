@@ -16,31 +16,33 @@ public record SimpleArguments(List<String> operands, Map<String, String> options
     /**
      * Parses the arguments; empty if they need picocli.
      *
-     * @param known the options, followed by "=" if they take a value
+     * @param knownOptions the options, followed by "=" if they take a value
      */
-    public static Optional<SimpleArguments> read(
-            List<String> arguments, int operands, String... known) {
-        List<String> options = List.of(known);
-        SimpleArguments read = new SimpleArguments(new ArrayList<>(), new TreeMap<>());
+    public static Optional<SimpleArguments> parse(
+            List<String> arguments, int operands, String... knownOptions) {
+        List<String> options = List.of(knownOptions);
+        SimpleArguments parsed = new SimpleArguments(new ArrayList<>(), new TreeMap<>());
         for (int i = 0; i < arguments.size(); i++) {
-            String word = arguments.get(i);
-            int valueAt = word.indexOf('=') + 1;
-            boolean fits;
-            if (options.contains(word) && valueAt == 0) {
-                fits = read.options.put(word, "") == null;
-            } else if (options.contains(word + "=") && i + 1 < arguments.size()) {
+            String argument = arguments.get(i);
+            int valueAt = argument.indexOf('=') + 1;
+            boolean accepted;
+            if (options.contains(argument) && valueAt == 0) {
+                accepted = parsed.options.put(argument, "") == null;
+            } else if (options.contains(argument + "=") && i + 1 < arguments.size()) {
                 i++;
-                fits = read.putOption(word, arguments.get(i));
-            } else if (options.contains(word.substring(0, valueAt))) {
-                fits = read.putOption(word.substring(0, valueAt - 1), word.substring(valueAt));
+                accepted = parsed.putOption(argument, arguments.get(i));
+            } else if (options.contains(argument.substring(0, valueAt))) {
+                accepted =
+                        parsed.putOption(
+                                argument.substring(0, valueAt - 1), argument.substring(valueAt));
             } else {
-                fits = isPlain(word) && read.operands.add(word);
+                accepted = isPlain(argument) && parsed.operands.add(argument);
             }
-            if (!fits) {
+            if (!accepted) {
                 return Optional.empty();
             }
         }
-        return read.operands.size() == operands ? Optional.of(read) : Optional.empty();
+        return parsed.operands.size() == operands ? Optional.of(parsed) : Optional.empty();
     }
 
     private boolean putOption(String option, String value) {
@@ -48,8 +50,8 @@ public record SimpleArguments(List<String> operands, Map<String, String> options
     }
 
     /** Excludes what picocli treats specially: options, "@" argument files and quotes. */
-    private static boolean isPlain(String word) {
-        return !word.isEmpty() && "-@\"'".indexOf(word.charAt(0)) < 0;
+    private static boolean isPlain(String argument) {
+        return !argument.isEmpty() && "-@\"'".indexOf(argument.charAt(0)) < 0;
     }
 
     public String operand(int index) {

@@ -7,13 +7,13 @@ package heartbeat4j.cli.common;
 public final class Terminal {
     private Terminal() {}
 
-    public static boolean present() {
+    public static boolean isPresent() {
         return Boolean.getBoolean("heartbeat.terminal");
     }
 
     /** NO_COLOR (no-color.org) switches colours off. */
-    public static boolean coloured() {
+    public static boolean isColourEnabled() {
         String noColour = System.getenv("NO_COLOR");
-        return present() && (noColour == null || noColour.isEmpty());
+        return isPresent() && (noColour == null || noColour.isEmpty());
     }
 }

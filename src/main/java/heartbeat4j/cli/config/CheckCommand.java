@@ -83,49 +83,55 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path from = folder.orElseGet(CheckCommand::defaultDirectory);
-        ReadableConfig files = ReadableConfig.read(from, node);
+        Path directory = folder.orElseGet(CheckCommand::defaultDirectory);
+        ReadableConfig files = ReadableConfig.read(directory, node);
         return files.result()
-                .map(checked -> report(from, files, checked))
-                .orElseGet(() -> reportUnreadable(from, files));
+                .map(result -> report(directory, files, result))
+                .orElseGet(() -> reportUnreadable(directory, files));
     }
 
-    private int reportUnreadable(Path from, ReadableConfig files) {
+    private int reportUnreadable(Path directory, ReadableConfig files) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             printJson(out, files, files.warnings(), List.of());
         } else {
-            out.println(from + ": not checked: permission denied");
+            out.println(directory + ": not checked: permission denied");
             files.warnings().forEach(out::println);
         }
         out.flush();
         return NOT_PERMITTED;
     }
 
-    private int report(Path from, ReadableConfig files, ConfigResult checked) {
+    private int report(Path directory, ReadableConfig files, ConfigResult result) {
         boolean live = folder.isEmpty() && node.isEmpty();
-        Optional<StatusDocument> daemon = live ? status() : Optional.empty();
+        Optional<StatusDocument> daemon = live ? queryStatus() : Optional.empty();
         boolean migrating = daemon.filter(CheckCommand::hasHeartbeat3Peer).isPresent();
         List<Problem> problems =
-                new ArrayList<>(Heartbeat3Notes.fold(checked.findings(), verbose || migrating));
+                new ArrayList<>(Heartbeat3Notes.fold(result.findings(), verbose || migrating));
         problems.addAll(files.warnings());
-        if (live && checked instanceof ConfigResult.Accepted accepted) {
+        if (live && result instanceof ConfigResult.Accepted accepted) {
             unwritableDirectory(accepted).ifPresent(problems::add);
         }
-        List<Verdict> balancers = DirectorFiles.read(from, checked, live);
+        List<Verdict> balancers = DirectorFiles.read(directory, result, live);
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             printJson(out, files, problems, balancers);
         } else {
             String scope = files.unreadable().isEmpty() ? "" : " (only partly checked)";
-            out.println(from + ": " + verdict(checked, problems) + scope + ": " + counts(problems));
-            balancers.forEach(balancer -> out.println(verdict(balancer, checked)));
+            out.println(
+                    directory
+                            + ": "
+                            + verdict(result, problems)
+                            + scope
+                            + ": "
+                            + formatCounts(problems));
+            balancers.forEach(balancer -> out.println(verdict(balancer, result)));
             problems.forEach(out::println);
             balancers.forEach(balancer -> balancer.problems().forEach(out::println));
             daemon.stream()
-                    .flatMap(CheckCommand::concerns)
-                    .forEach(concern -> out.println("running now: " + concern));
-            describe(out, checked, files.keysKnown(), balancers);
+                    .flatMap(CheckCommand::runtimeProblems)
+                    .forEach(problem -> out.println("running now: " + problem));
+            printSummary(out, result, files.keysKnown(), balancers);
         }
         out.flush();
         return exitCode(problems, balancers);
@@ -133,15 +139,15 @@ public final class CheckCommand implements Callable<Integer> {
 
     /** A warning if the daemon could not write its state; the files stay valid. */
     private static Optional<Problem> unwritableDirectory(ConfigResult.Accepted files) {
-        return WriteProbe.unwritable(RuntimePaths.of(System.getenv()), files.configuration())
-                .map(why -> "heartbeat would not start: " + why)
+        return WriteProbe.unwritableReason(RuntimePaths.of(System.getenv()), files.configuration())
+                .map(reason -> "heartbeat would not start: " + reason)
                 .map(text -> new Problem("this host", 0, Severity.WARNING, text));
     }
 
     /** The status of the running daemon, if there is one. */
-    private static Optional<StatusDocument> status() {
+    private static Optional<StatusDocument> queryStatus() {
         Path socket = RuntimePaths.of(System.getenv()).controlSocket();
-        return switch (ControlClient.ask(socket, new ControlRequest.Status())) {
+        return switch (ControlClient.send(socket, new ControlRequest.Status())) {
             case ControlResult.Answered(List<String> lines) ->
                     StatusJson.read(String.join("", lines))
                                     instanceof StatusJson.Read.Valid(StatusDocument document)
@@ -157,26 +163,29 @@ public final class CheckCommand implements Callable<Integer> {
                 .anyMatch(Heartbeat3Notes::areRelevantTo);
     }
 
-    /** The daemon may lack what this command has, such as a capability. */
-    private static Stream<String> concerns(StatusDocument document) {
+    /**
+     * Problems that only the running daemon can report: it may lack a capability that this command
+     * has, for example.
+     */
+    private static Stream<String> runtimeProblems(StatusDocument document) {
         return Stream.concat(
                 document.condition().waits().stream(),
                 document.helpers().stream()
-                        .filter(StatusDocument.Helper::attention)
+                        .filter(StatusDocument.Helper::needsAttention)
                         .map(it -> it.name() + " is " + it.state() + ": " + it.reason()));
     }
 
     static Path defaultDirectory() {
-        String set = System.getenv("HA_DIR");
-        return Path.of(set == null || set.isEmpty() ? "/etc/ha.d" : set);
+        String configured = System.getenv("HA_DIR");
+        return Path.of(configured == null || configured.isEmpty() ? "/etc/ha.d" : configured);
     }
 
-    private void describe(
-            PrintWriter out, ConfigResult checked, boolean keysKnown, List<Verdict> balancers) {
-        if (checked instanceof ConfigResult.Accepted accepted) {
-            paragraph(out, ConfigSummary.of(accepted.configuration()));
+    private void printSummary(
+            PrintWriter out, ConfigResult result, boolean keysKnown, List<Verdict> balancers) {
+        if (result instanceof ConfigResult.Accepted accepted) {
+            printParagraph(out, ConfigSummary.of(accepted.configuration()));
             if (verbose) {
-                paragraph(
+                printParagraph(
                         out,
                         keysKnown
                                 ? Explanation.of(accepted.configuration())
@@ -188,18 +197,18 @@ public final class CheckCommand implements Callable<Integer> {
                     .filter(balancer -> !balancer.description().isEmpty())
                     .forEach(
                             balancer -> {
-                                paragraph(out, List.of(balancer.file() + ":"));
+                                printParagraph(out, List.of(balancer.file() + ":"));
                                 balancer.description().forEach(out::println);
                             });
         }
     }
 
-    private static void paragraph(PrintWriter out, List<String> lines) {
+    private static void printParagraph(PrintWriter out, List<String> lines) {
         out.println();
         lines.forEach(out::println);
     }
 
-    private static String verdict(Verdict balancer, ConfigResult checked) {
+    private static String verdict(Verdict balancer, ConfigResult result) {
         // Only a missing or unreadable file is unusable without an error; see exitCode.
         String unusable =
                 count(balancer.problems(), Severity.ERROR) > 0
@@ -207,13 +216,13 @@ public final class CheckCommand implements Callable<Integer> {
                         : balancer.isUnreadable() ? "not checked" : "missing";
         String verdict = balancer.valid() ? "valid" : unusable;
         // A rejected configuration has no groups, so whether one uses the file is unknown.
-        boolean unused = !balancer.used() && checked instanceof ConfigResult.Accepted;
+        boolean unused = !balancer.used() && result instanceof ConfigResult.Accepted;
         String use = unused ? " (haresources does not name it)" : "";
-        return balancer.file() + ": " + verdict + ": " + counts(balancer.problems()) + use;
+        return balancer.file() + ": " + verdict + ": " + formatCounts(balancer.problems()) + use;
     }
 
-    private static String verdict(ConfigResult checked, List<Problem> problems) {
-        return switch (checked) {
+    private static String verdict(ConfigResult result, List<Problem> problems) {
+        return switch (result) {
             case ConfigResult.Accepted _ ->
                     count(problems, Severity.ERROR) > 0
                             ? "INVALID, a virtual IP would not start"
@@ -222,15 +231,15 @@ public final class CheckCommand implements Callable<Integer> {
         };
     }
 
-    private static String counts(List<Problem> problems) {
-        return counted(problems, Severity.ERROR)
+    private static String formatCounts(List<Problem> problems) {
+        return formatCount(problems, Severity.ERROR)
                 + ", "
-                + counted(problems, Severity.WARNING)
+                + formatCount(problems, Severity.WARNING)
                 + ", "
-                + counted(problems, Severity.NOTE);
+                + formatCount(problems, Severity.NOTE);
     }
 
-    private static String counted(List<Problem> problems, Severity severity) {
+    private static String formatCount(List<Problem> problems, Severity severity) {
         long count = count(problems, severity);
         return count + " " + severity.word() + (count == 1 ? "" : "s");
     }
@@ -246,32 +255,32 @@ public final class CheckCommand implements Callable<Integer> {
             List<Verdict> balancers) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("valid", files.result().isPresent() && count(problems, Severity.ERROR) == 0);
-        object.put("problems", problems.stream().map(CheckCommand::jsonOf).toList());
+        object.put("problems", problems.stream().map(CheckCommand::toJson).toList());
         if (!files.unreadable().isEmpty()) {
             object.put("unreadable", files.unreadable());
         }
         if (files.result().isPresent()
                 && files.result().get() instanceof ConfigResult.Accepted accepted) {
-            object.putAll(Explanation.values(accepted.configuration()));
+            object.putAll(Explanation.jsonValues(accepted.configuration()));
         }
         if (!balancers.isEmpty()) {
-            object.put("balancers", balancers.stream().map(CheckCommand::jsonOf).toList());
+            object.put("balancers", balancers.stream().map(CheckCommand::toJson).toList());
         }
         Gson gson = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
         out.println(gson.toJson(object));
     }
 
-    private static Map<String, Object> jsonOf(Verdict balancer) {
+    private static Map<String, Object> toJson(Verdict balancer) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("file", balancer.file().toString());
         object.put("used", balancer.used());
         object.put("valid", balancer.valid());
-        object.put("problems", balancer.problems().stream().map(CheckCommand::jsonOf).toList());
+        object.put("problems", balancer.problems().stream().map(CheckCommand::toJson).toList());
         object.put("meaning", balancer.description());
         return object;
     }
 
-    private static Map<String, Object> jsonOf(Problem problem) {
+    private static Map<String, Object> toJson(Problem problem) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("file", problem.file());
         object.put("line", problem.line());
@@ -286,8 +295,9 @@ public final class CheckCommand implements Callable<Integer> {
      */
     private int exitCode(List<Problem> problems, List<Verdict> balancers) {
         List<Verdict> used = balancers.stream().filter(Verdict::used).toList();
-        boolean wrong = used.stream().anyMatch(b -> count(b.problems(), Severity.ERROR) > 0);
-        if (count(problems, Severity.ERROR) > 0 || wrong) {
+        boolean hasBalancerErrors =
+                used.stream().anyMatch(b -> count(b.problems(), Severity.ERROR) > 0);
+        if (count(problems, Severity.ERROR) > 0 || hasBalancerErrors) {
             return INVALID;
         }
         long warnings =

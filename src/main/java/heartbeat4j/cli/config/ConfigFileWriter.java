@@ -21,28 +21,28 @@ final class ConfigFileWriter {
     private static final int KEY_BYTES = 32;
     private static final Pattern KEY = Pattern.compile("(?m)^1 sha256 ([0-9a-f]{64})$");
 
-    private final Path folder;
+    private final Path directory;
     private final boolean force;
 
-    ConfigFileWriter(Path folder, boolean force) {
-        this.folder = folder;
+    ConfigFileWriter(Path directory, boolean force) {
+        this.directory = directory;
         this.force = force;
     }
 
     /** Reuses the key of an earlier import, because other nodes may already have it. */
-    String keyOrFresh() {
-        Matcher key = KEY.matcher(present(ConfigFiles.AUTHKEYS));
+    String existingOrNewKey() {
+        Matcher key = KEY.matcher(readExisting(ConfigFiles.AUTHKEYS));
         if (key.find()) {
             return key.group(1);
         }
-        byte[] fresh = new byte[KEY_BYTES];
-        new SecureRandom().nextBytes(fresh);
-        return HexFormat.of().formatHex(fresh);
+        byte[] newKey = new byte[KEY_BYTES];
+        new SecureRandom().nextBytes(newKey);
+        return HexFormat.of().formatHex(newKey);
     }
 
-    private String present(String name) {
+    private String readExisting(String name) {
         try {
-            return ConfigFiles.text(Files.readAllBytes(folder.resolve(name)));
+            return ConfigFiles.decode(Files.readAllBytes(directory.resolve(name)));
         } catch (IOException _) {
             return "";
         }
@@ -53,11 +53,12 @@ final class ConfigFileWriter {
         List<String> problems = new ArrayList<>();
         files.forEach(
                 (name, text) -> {
-                    boolean other =
-                            Files.exists(folder.resolve(name)) && !present(name).equals(text);
-                    if (other && !force) {
+                    boolean conflicts =
+                            Files.exists(directory.resolve(name))
+                                    && !readExisting(name).equals(text);
+                    if (conflicts && !force) {
                         problems.add(
-                                folder.resolve(name)
+                                directory.resolve(name)
                                         + " already exists with different contents; choose another"
                                         + " directory with -o, or replace it with --force");
                     }
@@ -66,34 +67,34 @@ final class ConfigFileWriter {
             return problems;
         }
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             for (var file : files.entrySet()) {
                 write(file.getKey(), file.getValue());
             }
         } catch (IOException e) {
-            problems.add(folder + " cannot be written: " + e);
+            problems.add(directory + " cannot be written: " + e);
         }
         return problems;
     }
 
     /** Sets the mode at creation, so that the key is never readable by others. */
     private void write(String name, String text) throws IOException {
-        String plain = text.startsWith("#!") ? "rwxr-xr-x" : "rw-r--r--";
-        String mode = name.equals(ConfigFiles.AUTHKEYS) ? "rw-------" : plain;
+        String defaultMode = text.startsWith("#!") ? "rwxr-xr-x" : "rw-r--r--";
+        String mode = name.equals(ConfigFiles.AUTHKEYS) ? "rw-------" : defaultMode;
         var permissions =
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
-        Path fresh = Files.createTempFile(folder, "." + name, "", permissions);
+        Path temporaryFile = Files.createTempFile(directory, "." + name, "", permissions);
         try {
-            Files.write(fresh, text.getBytes(StandardCharsets.ISO_8859_1));
-            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(mode));
-            Files.move(fresh, folder.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+            Files.write(temporaryFile, text.getBytes(StandardCharsets.ISO_8859_1));
+            Files.setPosixFilePermissions(temporaryFile, PosixFilePermissions.fromString(mode));
+            Files.move(temporaryFile, directory.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         } finally {
-            Files.deleteIfExists(fresh);
+            Files.deleteIfExists(temporaryFile);
         }
     }
 
     @Override
     public String toString() {
-        return folder.toString();
+        return directory.toString();
     }
 }

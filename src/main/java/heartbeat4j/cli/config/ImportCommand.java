@@ -94,10 +94,10 @@ public final class ImportCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         try {
             Path first = files.getFirst();
-            String text = text(first);
-            return LdirectordImport.recognises(first.toString(), text)
-                    ? balancer(LdirectordImport.run(first.toString(), text), out)
-                    : keepalived(out);
+            String text = readFile(first);
+            return LdirectordImport.isLdirectordFile(first.toString(), text)
+                    ? importLdirectord(LdirectordImport.run(first.toString(), text), out)
+                    : importKeepalived(out);
         } catch (IOException e) {
             spec.commandLine().getErr().println(e.getMessage());
             return NOT_WRITTEN;
@@ -106,21 +106,21 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private int keepalived(PrintWriter out) throws IOException {
-        ConfigFileWriter written = new ConfigFileWriter(folder.orElse(Path.of("ha.d")), force);
-        List<Input> inputs = inputs();
-        List<String> further = furtherNodes();
+    private int importKeepalived(PrintWriter out) throws IOException {
+        ConfigFileWriter writer = new ConfigFileWriter(folder.orElse(Path.of("ha.d")), force);
+        List<Input> inputs = readInputs();
+        List<String> additional = additionalNodes();
         ImportResult imported =
                 KeepalivedImport.run(
-                        inputs, further, ids, new IncludedFiles(), written.keyOrFresh());
-        return result(imported, ready -> write(ready, written, out), out);
+                        inputs, additional, ids, new IncludedFiles(), writer.existingOrNewKey());
+        return handleResult(imported, ready -> write(ready, writer, out), out);
     }
 
-    private int balancer(ImportResult imported, PrintWriter out) {
+    private int importLdirectord(ImportResult imported, PrintWriter out) {
         if (files.size() > 1) {
             throw usageError("only one ldirectord.cf can be imported at a time");
         }
-        return result(
+        return handleResult(
                 imported,
                 ready -> {
                     if (folder.isPresent()) {
@@ -130,7 +130,7 @@ public final class ImportCommand implements Callable<Integer> {
                     PrintWriter err = spec.commandLine().getErr();
                     ready.remarks().forEach(err::println);
                     printToDo(err, ready);
-                    String text = decoded(String.join("", ready.files().values()));
+                    String text = decodeUtf8(String.join("", ready.files().values()));
                     if (!System.out.charset().newEncoder().canEncode(text)) {
                         err.println(
                                 "some characters cannot be printed in this locale; write the"
@@ -144,18 +144,18 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     /** Decodes file contents, which have one character for each byte, as UTF-8 if possible. */
-    private static String decoded(String text) {
+    private static String decodeUtf8(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
         String decoded = new String(bytes, StandardCharsets.UTF_8);
         return decoded.indexOf('\ufffd') < 0 ? decoded : text;
     }
 
-    private static int result(
+    private static int handleResult(
             ImportResult imported, ToIntFunction<ImportResult.Ready> write, PrintWriter out) {
         return switch (imported) {
-            case ImportResult.Refused(var mistakes) -> {
-                mistakes.forEach(out::println);
-                out.println("nothing is written: " + counted(mistakes.size(), "error"));
+            case ImportResult.Refused(var errors) -> {
+                errors.forEach(out::println);
+                out.println("nothing is written: " + formatCount(errors.size(), "error"));
                 yield CheckCommand.INVALID;
             }
             case ImportResult.Unusable(var problems) -> {
@@ -167,14 +167,14 @@ public final class ImportCommand implements Callable<Integer> {
         };
     }
 
-    private static String counted(int count, String what) {
-        return count + " " + what + (count == 1 ? "" : "s");
+    private static String formatCount(int count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
-    private List<Input> inputs() throws IOException {
+    private List<Input> readInputs() throws IOException {
         List<Input> inputs = new ArrayList<>();
         for (int i = 0; i < files.size(); i++) {
-            inputs.add(new Input(node(i), files.get(i).toString(), text(files.get(i))));
+            inputs.add(new Input(nodeName(i), files.get(i).toString(), readFile(files.get(i))));
         }
         if (inputs.stream().map(Input::node).distinct().count() < inputs.size()) {
             throw usageError(
@@ -188,16 +188,17 @@ public final class ImportCommand implements Callable<Integer> {
         return new ParameterException(spec.commandLine(), message);
     }
 
-    private String node(int index) {
+    private String nodeName(int index) {
         if (index < nodes.size()) {
-            return checked(nodes.get(index));
+            return parseNodeArgument(nodes.get(index));
         }
         String file = String.valueOf(files.get(index).getFileName());
-        return checked(files.size() == 1 ? HostName.read() : file.replaceFirst("\\.[^.]*$", ""));
+        return parseNodeArgument(
+                files.size() == 1 ? HostName.read() : file.replaceFirst("\\.[^.]*$", ""));
     }
 
-    private String checked(String given) {
-        String[] parts = given.split("=", 2);
+    private String parseNodeArgument(String argument) {
+        String[] parts = argument.split("=", 2);
         String name =
                 KeepalivedImport.nodeName(parts[0])
                         .orElseThrow(
@@ -208,15 +209,16 @@ public final class ImportCommand implements Callable<Integer> {
         return name;
     }
 
-    private List<String> furtherNodes() {
-        List<String> further = new ArrayList<>();
-        int given = Math.min(files.size(), nodes.size());
-        nodes.subList(given, nodes.size()).forEach(name -> further.add(checked(name)));
-        peers.forEach(name -> further.add(checked(name)));
-        return further;
+    private List<String> additionalNodes() {
+        List<String> additional = new ArrayList<>();
+        int nodesWithFiles = Math.min(files.size(), nodes.size());
+        nodes.subList(nodesWithFiles, nodes.size())
+                .forEach(name -> additional.add(parseNodeArgument(name)));
+        peers.forEach(name -> additional.add(parseNodeArgument(name)));
+        return additional;
     }
 
-    private static String text(Path file) throws IOException {
+    private static String readFile(Path file) throws IOException {
         byte[] bytes;
         try (var in = Files.newInputStream(file)) {
             bytes = in.readNBytes(ConfigFiles.BYTES_MAX + 1);
@@ -228,20 +230,20 @@ public final class ImportCommand implements Callable<Integer> {
         if (bytes.length > ConfigFiles.BYTES_MAX) {
             throw new IOException(file + " is larger than " + ConfigFiles.BYTES_MAX + " bytes");
         }
-        return ConfigFiles.text(bytes);
+        return ConfigFiles.decode(bytes);
     }
 
-    private int write(ImportResult.Ready ready, ConfigFileWriter written, PrintWriter out) {
-        print(out, "Different here:", ready, Remark.Kind.DIFFERENT);
-        print(out, "Left out:", ready, Remark.Kind.LEFT_OUT);
-        List<String> problems = written.write(ready.files());
+    private int write(ImportResult.Ready ready, ConfigFileWriter writer, PrintWriter out) {
+        printRemarks(out, "Different here:", ready, Remark.Kind.DIFFERENT);
+        printRemarks(out, "Left out:", ready, Remark.Kind.LEFT_OUT);
+        List<String> problems = writer.write(ready.files());
         if (!problems.isEmpty()) {
             problems.forEach(out::println);
             out.println("nothing is written");
             return NOT_WRITTEN;
         }
         printToDo(out, ready);
-        out.println("Written to " + written + ": " + String.join(", ", ready.files().keySet()));
+        out.println("Written to " + writer + ": " + String.join(", ", ready.files().keySet()));
         return 0;
     }
 
@@ -254,7 +256,7 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private static void print(
+    private static void printRemarks(
             PrintWriter out, String title, ImportResult.Ready ready, Remark.Kind kind) {
         List<Remark> remarks = ready.remarks().stream().filter(r -> r.kind() == kind).toList();
         if (!remarks.isEmpty()) {

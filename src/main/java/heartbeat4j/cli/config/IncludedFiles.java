@@ -17,24 +17,26 @@ import java.util.stream.Stream;
 
 /** Finds the files that a configuration includes, as a shell does. */
 final class IncludedFiles implements IncludeResolver {
-    private static final String WILD = "*?[{";
+    private static final String WILDCARDS = "*?[{";
 
     @Override
-    public List<Source> matching(String pattern, String from) {
-        Path including = Path.of(from).getParent();
-        Path all = including == null ? Path.of(pattern) : including.resolve(pattern);
-        Path start = all.isAbsolute() ? all.getRoot() : Path.of("");
-        int plain = 0;
-        while (plain < all.getNameCount() - 1 && !wild(all.getName(plain))) {
-            start = start.resolve(all.getName(plain++));
+    public List<Source> findMatching(String pattern, String from) {
+        Path parentDirectory = Path.of(from).getParent();
+        Path fullPattern =
+                parentDirectory == null ? Path.of(pattern) : parentDirectory.resolve(pattern);
+        Path start = fullPattern.isAbsolute() ? fullPattern.getRoot() : Path.of("");
+        int literalNames = 0;
+        while (literalNames < fullPattern.getNameCount() - 1
+                && !hasWildcard(fullPattern.getName(literalNames))) {
+            start = start.resolve(fullPattern.getName(literalNames++));
         }
-        int depth = all.getNameCount() - plain;
+        int depth = fullPattern.getNameCount() - literalNames;
         List<Source> sources = new ArrayList<>();
-        try (Stream<Path> walk = Files.walk(start, depth + braces(pattern))) {
-            PathMatcher matcher = FileSystems.getDefault().getPathMatcher("glob:" + all);
+        try (Stream<Path> walk = Files.walk(start, depth + extraDepthForBraces(pattern))) {
+            PathMatcher matcher = FileSystems.getDefault().getPathMatcher("glob:" + fullPattern);
             for (Path file : walk.filter(matcher::matches).sorted().toList()) {
                 if (!Files.isDirectory(file)) {
-                    sources.add(source(file));
+                    sources.add(readSource(file));
                 }
             }
         } catch (IOException | UncheckedIOException | PatternSyntaxException _) {
@@ -43,11 +45,11 @@ final class IncludedFiles implements IncludeResolver {
         return sources;
     }
 
-    private static Source source(Path file) {
+    private static Source readSource(Path file) {
         String problem;
         try {
             if (Files.isRegularFile(file) && Files.size(file) <= ConfigFiles.BYTES_MAX) {
-                return new Source(file.toString(), ConfigFiles.text(Files.readAllBytes(file)));
+                return new Source(file.toString(), ConfigFiles.decode(Files.readAllBytes(file)));
             }
             problem = "is not a regular file of at most " + ConfigFiles.BYTES_MAX + " bytes";
         } catch (IOException e) {
@@ -56,12 +58,12 @@ final class IncludedFiles implements IncludeResolver {
         return new Source(file.toString(), "", Optional.of(problem));
     }
 
-    private static boolean wild(Path name) {
-        return name.toString().chars().anyMatch(c -> WILD.indexOf(c) >= 0);
+    private static boolean hasWildcard(Path name) {
+        return name.toString().chars().anyMatch(c -> WILDCARDS.indexOf(c) >= 0);
     }
 
     /** The extra search depth for alternatives in braces, which may contain directories. */
-    private static int braces(String pattern) {
+    private static int extraDepthForBraces(String pattern) {
         return pattern.contains("{") ? 4 : 0;
     }
 }

@@ -17,7 +17,7 @@ record CandidateKey(OptionalInt number, Method method, String secret) {
     private static final Pattern FORM = Pattern.compile("(?:(\\d{1,2}):)?([a-z0-9]+)(?::(.*))?");
 
     /** Validates {@code METHOD:KEY} or {@code N:METHOD:KEY}; the message never shows the key. */
-    static Optional<String> problem(String text) {
+    static Optional<String> validate(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
             return Optional.of("expected METHOD:KEY or N:METHOD:KEY, such as 1:sha1:text");
@@ -34,14 +34,14 @@ record CandidateKey(OptionalInt number, Method method, String secret) {
             return Optional.of("key number " + number + " is above " + Key.NUMBER_MAX);
         }
         boolean empty = matcher.group(3) == null || matcher.group(3).isEmpty();
-        if (method.get().keyed() == empty) {
+        if (method.get().needsSecret() == empty) {
             return Optional.of(
                     method.get().word() + (empty ? " needs a key" : " takes no key; write crc"));
         }
         return Optional.empty();
     }
 
-    /** The text must have no {@link #problem}. */
+    /** Parses a key that has passed {@link #validate}. */
     static CandidateKey parse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
@@ -54,11 +54,11 @@ record CandidateKey(OptionalInt number, Method method, String secret) {
                 matcher.group(3) == null ? "" : matcher.group(3));
     }
 
-    boolean fits(int keyNumber) {
+    boolean matchesNumber(int keyNumber) {
         return number.isEmpty() || number.getAsInt() == keyNumber;
     }
 
-    Key as(int keyNumber) {
+    Key toKey(int keyNumber) {
         return Key.of(keyNumber, method, secret);
     }
 

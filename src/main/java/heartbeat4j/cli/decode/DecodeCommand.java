@@ -60,7 +60,7 @@ public final class DecodeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         for (String key : keys) {
-            PacketInspector.keyProblem(key).ifPresent(this::refuse);
+            PacketInspector.validateKey(key).ifPresent(this::refuse);
         }
         PacketInspector inspector = PacketInspector.of(keys);
         PrintWriter out = spec.commandLine().getOut();
@@ -72,7 +72,7 @@ public final class DecodeCommand implements Callable<Integer> {
                 if (!line.isBlank() && !line.strip().startsWith("#")) {
                     PacketReport report = inspector.inspect(line);
                     print(out, report);
-                    exitCode = report.good() ? exitCode : BAD_PACKET;
+                    exitCode = report.isValid() ? exitCode : BAD_PACKET;
                 }
             }
         }
@@ -85,7 +85,7 @@ public final class DecodeCommand implements Callable<Integer> {
 
     private void print(PrintWriter out, PacketReport report) {
         if (json) {
-            out.println(report.json());
+            out.println(report.toJson());
         } else {
             report.lines().forEach(out::println);
         }

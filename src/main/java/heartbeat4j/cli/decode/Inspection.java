@@ -28,7 +28,7 @@ record Inspection(
         OUTER,
         INNER;
 
-        String word() {
+        String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -39,14 +39,14 @@ record Inspection(
         WRONG("wrong"),
         NOT_CHECKED("not checked");
 
-        private final String word;
+        private final String label;
 
-        Verification(String word) {
-            this.word = word;
+        Verification(String label) {
+            this.label = label;
         }
 
-        String word() {
-            return word;
+        String label() {
+            return label;
         }
     }
 
@@ -55,7 +55,7 @@ record Inspection(
     }
 
     /** False when it is malformed or wrongly signed. */
-    boolean good() {
+    boolean isValid() {
         return problem.isEmpty()
                 && signatures.stream().noneMatch(s -> s.verification() == Verification.WRONG);
     }

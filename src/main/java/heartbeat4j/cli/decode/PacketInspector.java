@@ -35,11 +35,14 @@ public final class PacketInspector {
     }
 
     /** The error message for an invalid {@code --key} argument. */
-    public static Optional<String> keyProblem(String key) {
-        return CandidateKey.problem(key);
+    public static Optional<String> validateKey(String key) {
+        return CandidateKey.validate(key);
     }
 
-    /** An inspector with keys that have no {@link #keyProblem}; without keys nothing is checked. */
+    /**
+     * Creates an inspector with keys that have passed {@link #validateKey}. Without keys, no
+     * signature is verified.
+     */
     public static PacketInspector of(List<String> keys) {
         return new PacketInspector(keys.stream().map(CandidateKey::parse).toList());
     }
@@ -51,7 +54,7 @@ public final class PacketInspector {
             return malformed("longer than " + Limits.PACKET_BYTES_MAX + " bytes");
         }
         try {
-            return new PacketReport(inspection(HexFormat.of().parseHex(digits)));
+            return new PacketReport(inspectDatagram(HexFormat.of().parseHex(digits)));
         } catch (IllegalArgumentException e) {
             return malformed("not a datagram in hex: " + e.getMessage());
         }
@@ -62,16 +65,16 @@ public final class PacketInspector {
                 new Inspection(0, Optional.empty(), List.of(), Optional.of(reason)));
     }
 
-    private Inspection inspection(byte[] datagram) {
+    private Inspection inspectDatagram(byte[] datagram) {
         return switch (Envelope.open(datagram)) {
-            case Envelope.Opened opened -> opened(datagram, opened);
+            case Envelope.Opened opened -> inspectEnvelope(datagram, opened);
             // Without a signature the fields may still be worth seeing, as in a local FIFO.
             case Envelope.Rejected(String reason) ->
-                    read(datagram.length, datagram, List.of(), Optional.of(reason));
+                    inspectBody(datagram.length, datagram, List.of(), Optional.of(reason));
         };
     }
 
-    private Inspection opened(byte[] datagram, Envelope.Opened opened) {
+    private Inspection inspectEnvelope(byte[] datagram, Envelope.Opened opened) {
         Form form =
                 switch (opened.encoding()) {
                     case NETSTRING -> Form.NETSTRING;
@@ -79,10 +82,10 @@ public final class PacketInspector {
                 };
         Signature outer =
                 verify(Place.OUTER, opened.keyNumber(), opened.token(), opened.signed(), form);
-        return read(datagram.length, opened.body(), List.of(outer), Optional.empty());
+        return inspectBody(datagram.length, opened.body(), List.of(outer), Optional.empty());
     }
 
-    private Inspection read(
+    private Inspection inspectBody(
             int bytes, byte[] body, List<Signature> outer, Optional<String> envelopeProblem) {
         return switch (PacketCodec.decode(body)) {
             case Decoded.Rejected<Packet>(String reason) ->
@@ -93,7 +96,7 @@ public final class PacketInspector {
                             Optional.of(envelopeProblem.orElse(reason)));
             case Decoded.Accepted<Packet>(Packet packet) -> {
                 List<Signature> all = new ArrayList<>(outer);
-                inner(packet).ifPresent(all::add);
+                verifyInnerSignature(packet).ifPresent(all::add);
                 Optional<String> problem = envelopeProblem.or(() -> messageProblem(packet));
                 yield new Inspection(bytes, Optional.of(packet), all, problem);
             }
@@ -110,27 +113,30 @@ public final class PacketInspector {
         };
     }
 
-    /** The field {@code auth}, except where the envelope has already taken it as the outer one. */
-    private Optional<Signature> inner(Packet packet) {
+    /**
+     * Verifies the signature in the field {@code auth}. Empty for an uncompressed classic packet,
+     * in which that field is the outer signature.
+     */
+    private Optional<Signature> verifyInnerSignature(Packet packet) {
         if (packet.encoding() == Encoding.CLASSIC && packet.compression().isEmpty()) {
             return Optional.empty();
         }
         for (Field field : packet.fields()) {
             if (field.name().equals("auth") && field.value() instanceof Field.Text(String text)) {
-                return Optional.of(inner(packet, text));
+                return Optional.of(verifyInnerSignature(packet, text));
             }
         }
         return Optional.empty();
     }
 
-    private Signature inner(Packet packet, String signature) {
-        String[] words = signature.strip().split("\\s+", 2);
-        if (words.length < 2 || !words[0].matches("\\d{1,4}")) {
+    private Signature verifyInnerSignature(Packet packet, String signature) {
+        String[] parts = signature.strip().split("\\s+", 2);
+        if (parts.length < 2 || !parts[0].matches("\\d{1,4}")) {
             return new Signature(Place.INNER, signature, Verification.WRONG, "malformed");
         }
         return switch (PacketCodec.innerSignedText(packet.fields())) {
             case Encoded.Body(byte[] text) ->
-                    verify(Place.INNER, Integer.parseInt(words[0]), words[1], text, Form.CLASSIC);
+                    verify(Place.INNER, Integer.parseInt(parts[0]), parts[1], text, Form.CLASSIC);
             case Encoded.Refused(String reason) ->
                     new Signature(Place.INNER, signature, Verification.NOT_CHECKED, reason);
         };
@@ -138,12 +144,13 @@ public final class PacketInspector {
 
     private Signature verify(Place place, int keyNumber, String token, byte[] signed, Form form) {
         String text = keyNumber + " " + token;
-        List<CandidateKey> fitting = keys.stream().filter(key -> key.fits(keyNumber)).toList();
-        if (keys.isEmpty() || fitting.isEmpty()) {
+        List<CandidateKey> candidates =
+                keys.stream().filter(key -> key.matchesNumber(keyNumber)).toList();
+        if (keys.isEmpty() || candidates.isEmpty()) {
             String detail = "no key given" + (keys.isEmpty() ? "" : " for number " + keyNumber);
             return new Signature(place, text, Verification.NOT_CHECKED, detail);
         }
-        for (CandidateKey key : fitting) {
+        for (CandidateKey key : candidates) {
             if (isValid(key, keyNumber, token, signed, form)) {
                 String detail = "key " + keyNumber + ", " + key.method().word();
                 return new Signature(place, text, Verification.VALID, detail);
@@ -158,8 +165,8 @@ public final class PacketInspector {
         if (keyNumber > Key.NUMBER_MAX) {
             return false;
         }
-        Keyring ring = Keyring.of(keyNumber, List.of(key.as(keyNumber)));
-        return switch (ring.verify(keyNumber, token, signed, form)) {
+        Keyring keyring = Keyring.of(keyNumber, List.of(key.toKey(keyNumber)));
+        return switch (keyring.verify(keyNumber, token, signed, form)) {
             case Verdict.Valid _ -> true;
             case Verdict.Invalid _ -> false;
         };

@@ -27,21 +27,21 @@ public final class PacketReport {
     }
 
     /** False when the packet is malformed or wrongly signed. */
-    public boolean good() {
-        return inspection.good();
+    public boolean isValid() {
+        return inspection.isValid();
     }
 
     /** The first line is the heading, the others are indented. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add(heading());
-        add(lines, INDENT, inspection.fields());
+        addFields(lines, INDENT, inspection.fields());
         for (Signature signature : inspection.signatures()) {
             lines.add(
                     INDENT
-                            + signature.place().word()
+                            + signature.place().label()
                             + " signature: "
-                            + signature.verification().word()
+                            + signature.verification().label()
                             + " ("
                             + signature.detail()
                             + ")");
@@ -58,27 +58,27 @@ public final class PacketReport {
         Packet packet = inspection.packet().get();
         String compressed =
                 packet.compression().map(c -> ", " + c.word() + " compressed").orElse("");
-        return word(packet.encoding()) + ", " + size + compressed;
+        return encodingName(packet.encoding()) + ", " + size + compressed;
     }
 
-    private static String word(Encoding encoding) {
+    private static String encodingName(Encoding encoding) {
         return encoding.name().toLowerCase(Locale.ROOT);
     }
 
-    private static void add(List<String> lines, String indent, List<Field> fields) {
-        int width = fields.stream().mapToInt(f -> shown(f.name()).length()).max().orElse(0);
+    private static void addFields(List<String> lines, String indent, List<Field> fields) {
+        int width = fields.stream().mapToInt(f -> escape(f.name()).length()).max().orElse(0);
         for (Field field : fields) {
-            String name = shown(field.name());
+            String name = escape(field.name());
             String start = indent + name + " ".repeat(width - name.length()) + INDENT;
             switch (field.value()) {
                 case Field.Text(String text) ->
-                        lines.add(start + "text    " + shown(text) + hint(field.name(), text));
+                        lines.add(start + "text    " + escape(text) + hint(field.name(), text));
                 case Field.Binary(var octets) -> lines.add(start + "binary  " + octets);
                 case Field.TextList(List<String> texts) ->
-                        lines.add(start + "list    " + shown(String.join(" | ", texts)));
+                        lines.add(start + "list    " + escape(String.join(" | ", texts)));
                 case Field.Struct(List<Field> inner) -> {
                     lines.add(start + "struct");
-                    add(lines, indent + INDENT, inner);
+                    addFields(lines, indent + INDENT, inner);
                 }
                 case Field.Compressed compressed -> {
                     lines.add(start + "compressed struct");
@@ -92,7 +92,7 @@ public final class PacketReport {
             List<String> lines, String indent, Field.Compressed value, List<Field> siblings) {
         switch (PacketCodec.unpack(value, siblings)) {
             case Decoded.Accepted<Field.Struct>(Field.Struct(List<Field> fields)) ->
-                    add(lines, indent, fields);
+                    addFields(lines, indent, fields);
             case Decoded.Rejected<Field.Struct>(String reason) ->
                     lines.add(indent + "unreadable: " + reason);
         }
@@ -113,55 +113,57 @@ public final class PacketReport {
     }
 
     /** A packet must not be able to write control sequences to the terminal. */
-    private static String shown(String text) {
-        StringBuilder shown = new StringBuilder();
+    private static String escape(String text) {
+        StringBuilder escaped = new StringBuilder();
         text.chars()
                 .forEach(
                         c -> {
                             if (c == '\n') {
-                                shown.append("\\n");
+                                escaped.append("\\n");
                             } else if (Character.isISOControl(c)
                                     || Character.isSurrogate((char) c)) {
-                                shown.append(String.format("\\u%04x", c));
+                                escaped.append(String.format("\\u%04x", c));
                             } else {
-                                shown.append((char) c);
+                                escaped.append((char) c);
                             }
                         });
-        return shown.toString();
+        return escaped.toString();
     }
 
     /** Formats the packet as one line of JSON. */
-    public String json() {
+    public String toJson() {
         JsonObject json = new JsonObject();
-        json.addProperty("good", good());
+        json.addProperty("good", isValid());
         json.addProperty("bytes", inspection.bytes());
         inspection
                 .packet()
                 .ifPresent(
                         packet -> {
-                            json.addProperty("encoding", word(packet.encoding()));
+                            json.addProperty("encoding", encodingName(packet.encoding()));
                             packet.compression()
                                     .map(Compression::word)
-                                    .ifPresent(word -> json.addProperty("compression", word));
-                            json.add("fields", json(packet.fields()));
+                                    .ifPresent(
+                                            algorithm ->
+                                                    json.addProperty("compression", algorithm));
+                            json.add("fields", toJson(packet.fields()));
                         });
         JsonArray signatures = new JsonArray();
-        inspection.signatures().forEach(signature -> signatures.add(json(signature)));
+        inspection.signatures().forEach(signature -> signatures.add(toJson(signature)));
         json.add("signatures", signatures);
         inspection.problem().ifPresent(problem -> json.addProperty("problem", problem));
         return json.toString();
     }
 
-    private static JsonObject json(Signature signature) {
+    private static JsonObject toJson(Signature signature) {
         JsonObject json = new JsonObject();
-        json.addProperty("place", signature.place().word());
+        json.addProperty("place", signature.place().label());
         json.addProperty("signature", signature.text());
-        json.addProperty("verdict", signature.verification().word());
+        json.addProperty("verdict", signature.verification().label());
         json.addProperty("detail", signature.detail());
         return json;
     }
 
-    private static JsonArray json(List<Field> fields) {
+    private static JsonArray toJson(List<Field> fields) {
         JsonArray array = new JsonArray();
         for (Field field : fields) {
             JsonObject json = new JsonObject();
@@ -175,20 +177,20 @@ public final class PacketReport {
                     texts.forEach(list::add);
                     json.add("list", list);
                 }
-                case Field.Struct(List<Field> inner) -> json.add("fields", json(inner));
-                case Field.Compressed compressed -> jsonCompressed(json, compressed, fields);
+                case Field.Struct(List<Field> inner) -> json.add("fields", toJson(inner));
+                case Field.Compressed compressed -> addCompressedJson(json, compressed, fields);
             }
             array.add(json);
         }
         return array;
     }
 
-    private static void jsonCompressed(
+    private static void addCompressedJson(
             JsonObject json, Field.Compressed value, List<Field> siblings) {
         json.addProperty("hex", value.octets().toString());
         switch (PacketCodec.unpack(value, siblings)) {
             case Decoded.Accepted<Field.Struct>(Field.Struct(List<Field> fields)) ->
-                    json.add("fields", json(fields));
+                    json.add("fields", toJson(fields));
             case Decoded.Rejected<Field.Struct>(String reason) ->
                     json.addProperty("problem", reason);
         }

@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 /** Pings the virtual IP fifty times a second, and reports which host answers and the gaps. */
 final class DemoClient {
     /** An output line of the echo client: the time of a reply and its TTL. */
-    private static final Pattern ANSWER = Pattern.compile("(\\d+) (6[56])");
+    private static final Pattern REPLY = Pattern.compile("(\\d+) (6[56])");
 
     /** hosts.sh sets each host's TTL to 65 plus its index, so a reply identifies its sender. */
-    private static final int TIME_TO_LIVE_OF_FIRST = 65;
+    private static final int FIRST_HOST_TTL = 65;
 
     /** A shorter gap is only a late reply, as on any busy machine. */
     private static final long GAP_MICROS_MIN = 100_000;
@@ -29,7 +29,7 @@ final class DemoClient {
 
     void start(DemoHosts hosts) throws IOException {
         Process client =
-                hosts.background(
+                hosts.startInBackground(
                         "run",
                         "switch",
                         Path.of(System.getProperty("java.home"), "bin/java").toString(),
@@ -41,16 +41,16 @@ final class DemoClient {
                         // Not imported: it runs as a separate process in the hosts' network.
                         "heartbeat4j.host.packet.EchoClient",
                         DemoHosts.VIP);
-        Thread.ofPlatform().daemon().start(() -> read(client));
+        Thread.ofPlatform().daemon().start(() -> readReplies(client));
     }
 
-    private void read(Process client) {
+    private void readReplies(Process client) {
         try (BufferedReader lines = client.inputReader(StandardCharsets.US_ASCII)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                Matcher answer = ANSWER.matcher(line);
-                if (answer.matches()) {
-                    int host = Integer.parseInt(answer.group(2)) - TIME_TO_LIVE_OF_FIRST;
-                    recordReply(Long.parseLong(answer.group(1)), DemoHosts.NAMES.get(host));
+                Matcher reply = REPLY.matcher(line);
+                if (reply.matches()) {
+                    int host = Integer.parseInt(reply.group(2)) - FIRST_HOST_TTL;
+                    recordReply(Long.parseLong(reply.group(1)), DemoHosts.NAMES.get(host));
                 }
             }
         } catch (IOException e) {
@@ -71,7 +71,7 @@ final class DemoClient {
         lastHost = host;
     }
 
-    synchronized void restart() {
+    synchronized void resetLongestGap() {
         longestGapMicros = 0;
     }
 
@@ -80,7 +80,7 @@ final class DemoClient {
     }
 
     /** The host that currently replies; "nobody" if the last reply is too old. */
-    synchronized String server() {
-        return DemoTimeline.now() - lastMicros > GAP_MICROS_MIN ? "nobody" : lastHost;
+    synchronized String respondingHost() {
+        return DemoTimeline.nowMicros() - lastMicros > GAP_MICROS_MIN ? "nobody" : lastHost;
     }
 }

@@ -38,7 +38,7 @@ public final class DemoCommand implements Callable<Integer> {
     private static final int PREREQUISITE_MISSING = 4;
 
     /** Set when the command re-executes itself in a user namespace; holds the original user. */
-    private static final String INSIDE = "HEARTBEAT_DEMO_INSIDE";
+    private static final String INSIDE_NAMESPACE_VARIABLE = "HEARTBEAT_DEMO_INSIDE";
 
     @Spec private CommandSpec spec;
 
@@ -64,20 +64,20 @@ public final class DemoCommand implements Callable<Integer> {
             err.println("ha demo: --fast and --slow exclude each other");
             return spec.exitCodeOnInvalidInput();
         }
-        Optional<String> lacking = DemoPrerequisites.missing(program);
-        if (lacking.isPresent()) {
-            err.println("ha demo: " + lacking.get());
+        Optional<String> missing = DemoPrerequisites.findMissing(program);
+        if (missing.isPresent()) {
+            err.println("ha demo: " + missing.get());
             return PREREQUISITE_MISSING;
         }
         try {
-            return DemoPrerequisites.root() ? show(out, err) : reexecute(err);
+            return DemoPrerequisites.isRoot() ? runDemo(out, err) : reexecute(err);
         } catch (IOException e) {
             err.println("ha demo: " + e.getMessage());
             return FAILED;
         }
     }
 
-    private int show(PrintWriter out, PrintWriter err) throws IOException {
+    private int runDemo(PrintWriter out, PrintWriter err) throws IOException {
         String parent =
                 System.getenv().getOrDefault("LAB_ROOT", System.getProperty("java.io.tmpdir"));
         Path root = Files.createTempDirectory(Path.of(parent), "heartbeat-demo-");
@@ -88,15 +88,15 @@ public final class DemoCommand implements Callable<Integer> {
         // Without a terminal, the console is null or not a terminal, depending on the JDK.
         boolean terminal =
                 Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
-        int exit = new DemoScenario(hosts, timing(), new DemoScreen(out, terminal)).run();
-        if (keep && exit == 0) {
+        int exitCode = new DemoScenario(hosts, timing(), new DemoScreen(out, terminal)).run();
+        if (keep && exitCode == 0) {
             Runtime.getRuntime().removeShutdownHook(cleaner);
-            DemoInstructions.explain(out, hosts, System.getenv(INSIDE) != null);
+            DemoInstructions.print(out, hosts, System.getenv(INSIDE_NAMESPACE_VARIABLE) != null);
         } else {
             hosts.close();
         }
         err.flush();
-        return exit;
+        return exitCode;
     }
 
     private DemoTiming timing() {
@@ -121,7 +121,8 @@ public final class DemoCommand implements Callable<Integer> {
         List<String> command = new ArrayList<>(List.of("unshare", "-Ur", self.command().get()));
         command.addAll(Arrays.asList(self.arguments().get()));
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().put(INSIDE, System.getProperty("user.name", "user"));
+        builder.environment()
+                .put(INSIDE_NAMESPACE_VARIABLE, System.getProperty("user.name", "user"));
         try {
             return builder.start().waitFor();
         } catch (InterruptedException e) {

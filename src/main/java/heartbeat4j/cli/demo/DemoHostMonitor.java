@@ -26,8 +26,8 @@ final class DemoHostMonitor {
 
     private final DemoTimeline timeline;
     private final String host;
-    private boolean address;
-    private boolean on;
+    private boolean hasAddress;
+    private boolean poweredOn;
 
     DemoHostMonitor(DemoTimeline timeline, String host) {
         this.timeline = timeline;
@@ -36,8 +36,8 @@ final class DemoHostMonitor {
 
     /** Must be called after each power-on, because a power cut kills the address monitor. */
     void start(DemoHosts hosts) throws IOException {
-        poweredOn(true);
-        Process monitor = hosts.background("run", host, "ip", "monitor", "address");
+        setPoweredOn(true);
+        Process monitor = hosts.startInBackground("run", host, "ip", "monitor", "address");
         Thread.ofPlatform().daemon().start(() -> readAddresses(monitor));
     }
 
@@ -45,7 +45,7 @@ final class DemoHostMonitor {
         try (BufferedReader lines = monitor.inputReader(StandardCharsets.US_ASCII)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.contains(" " + DemoHosts.VIP + "/")) {
-                    note(!line.startsWith("Deleted"));
+                    recordEvent(!line.startsWith("Deleted"));
                 }
             }
         } catch (IOException e) {
@@ -55,23 +55,23 @@ final class DemoHostMonitor {
     }
 
     /** Mutes events while the host is off: tearing down its namespace deletes each address. */
-    synchronized void poweredOn(boolean now) {
-        on = now;
-        address = false;
+    synchronized void setPoweredOn(boolean powered) {
+        poweredOn = powered;
+        hasAddress = false;
     }
 
-    private synchronized void note(boolean added) {
+    private synchronized void recordEvent(boolean added) {
         // A lease renewal is reported like a new address; show only changes.
-        if (on && added != address) {
-            address = added;
-            String what = added ? "has the address " : "gave up the address ";
-            timeline.add(DemoTimeline.now(), host + ": " + what + DemoHosts.VIP);
+        if (poweredOn && added != hasAddress) {
+            hasAddress = added;
+            String change = added ? "has the address " : "gave up the address ";
+            timeline.add(DemoTimeline.nowMicros(), host + ": " + change + DemoHosts.VIP);
         }
     }
 
     /** Follows the log until the hosts are removed; a power cut does not disturb it. */
     void followLog(DemoHosts hosts) {
-        Path log = hosts.disk(host).resolve("log/ha-log");
+        Path log = hosts.hostDirectory(host).resolve("log/ha-log");
         Thread.ofPlatform().daemon().start(() -> follow(log));
     }
 
@@ -96,20 +96,20 @@ final class DemoHostMonitor {
             if (end <= position) {
                 return position;
             }
-            byte[] fresh = new byte[(int) Math.min(end - position, 1 << 20)];
+            byte[] appended = new byte[(int) Math.min(end - position, 1 << 20)];
             file.seek(position);
-            file.readFully(fresh);
-            String text = new String(fresh, StandardCharsets.ISO_8859_1);
-            int whole = text.lastIndexOf('\n') + 1;
-            text.substring(0, whole).lines().forEach(this::note);
-            return position + whole;
+            file.readFully(appended);
+            String text = new String(appended, StandardCharsets.ISO_8859_1);
+            int completeLength = text.lastIndexOf('\n') + 1;
+            text.substring(0, completeLength).lines().forEach(this::recordEvent);
+            return position + completeLength;
         }
     }
 
-    private void note(String line) {
-        Matcher telling = RELEVANT.matcher(line);
-        if (telling.matches()) {
-            timeline.add(DemoTimeline.now(), host + ": " + telling.group(1));
+    private void recordEvent(String line) {
+        Matcher matcher = RELEVANT.matcher(line);
+        if (matcher.matches()) {
+            timeline.add(DemoTimeline.nowMicros(), host + ": " + matcher.group(1));
         }
     }
 }

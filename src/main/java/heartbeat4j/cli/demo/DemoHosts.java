@@ -30,24 +30,24 @@ final class DemoHosts implements AutoCloseable {
                 "LAB", LAB,
                 "LAB_ROOT", root.toString(),
                 "LAB_ETC", program.etc().toString(),
-                "LAB_PATH", program.commands().toString());
+                "LAB_PATH", program.commandDirectory().toString());
     }
 
     Path script() {
         return script;
     }
 
-    Path disk(String host) {
+    Path hostDirectory(String host) {
         return root.resolve(LAB).resolve(host);
     }
 
     void build(DemoTiming timing) throws IOException {
         run("up", "primary", "secondary");
         for (String host : NAMES) {
-            Path folder = disk(host).resolve("ha.d");
-            write(folder.resolve("ha.cf"), "rw-r--r--", timing.haCf());
-            write(folder.resolve("authkeys"), "rw-------", "auth 1\n1 sha1 only-a-demo\n");
-            write(folder.resolve("haresources"), "rw-r--r--", "primary " + VIP + "/24/eth0\n");
+            Path directory = hostDirectory(host).resolve("ha.d");
+            write(directory.resolve("ha.cf"), "rw-r--r--", timing.haCf());
+            write(directory.resolve("authkeys"), "rw-------", "auth 1\n1 sha1 only-a-demo\n");
+            write(directory.resolve("haresources"), "rw-r--r--", "primary " + VIP + "/24/eth0\n");
         }
     }
 
@@ -79,7 +79,7 @@ final class DemoHosts implements AutoCloseable {
     }
 
     /** Starts a long-running command. The caller reads its output; {@link #close} ends it. */
-    Process background(String... arguments) throws IOException {
+    Process startInBackground(String... arguments) throws IOException {
         return builder(arguments).start();
     }
 
@@ -93,7 +93,7 @@ final class DemoHosts implements AutoCloseable {
 
     /** When hosts.sh cut the power, in microseconds since the epoch. */
     long powerCutMicros(String host) throws IOException {
-        String seconds = Files.readString(disk(host).resolve("power_cut")).strip();
+        String seconds = Files.readString(hostDirectory(host).resolve("power_cut")).strip();
         return Long.parseLong(seconds.replace(".", "").replace(",", ""));
     }
 
@@ -103,7 +103,7 @@ final class DemoHosts implements AutoCloseable {
         for (String host : NAMES) {
             for (String log : List.of("ha-log", "ha-debug", "console")) {
                 text.append("--- ").append(host).append(" /var/log/").append(log).append('\n');
-                tail(disk(host).resolve("log").resolve(log))
+                tail(hostDirectory(host).resolve("log").resolve(log))
                         .forEach(l -> text.append(l).append('\n'));
             }
         }

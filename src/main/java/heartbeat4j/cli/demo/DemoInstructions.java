@@ -8,10 +8,9 @@ import java.nio.file.Files;
 final class DemoInstructions {
     private DemoInstructions() {}
 
-    static void explain(PrintWriter out, DemoHosts hosts, boolean userNamespace)
-            throws IOException {
+    static void print(PrintWriter out, DemoHosts hosts, boolean userNamespace) throws IOException {
         String root = hosts.environment().get("LAB_ROOT");
-        String prefix = userNamespace ? enter(hosts) : "";
+        String prefix = userNamespace ? nsenterPrefix(hosts) : "";
         out.println();
         out.println("The hosts are still running. Try these commands:");
         out.println(
@@ -27,8 +26,8 @@ final class DemoInstructions {
     }
 
     /** Without root the hosts run in a user namespace, which must be entered first. */
-    private static String enter(DemoHosts hosts) throws IOException {
-        String pid = Files.readString(hosts.disk("switch").resolve("init")).split(" ")[0];
+    private static String nsenterPrefix(DemoHosts hosts) throws IOException {
+        String pid = Files.readString(hosts.hostDirectory("switch").resolve("init")).split(" ")[0];
         return "nsenter -U --preserve-credentials -t " + pid + " ";
     }
 }

@@ -26,7 +26,7 @@ final class DemoPrerequisites {
 
     private DemoPrerequisites() {}
 
-    static Optional<String> missing(DemoProgram program) {
+    static Optional<String> findMissing(DemoProgram program) {
         if (DemoProgram.hostsScript().isEmpty()) {
             return Optional.of("share/lab/hosts.sh is missing from this installation");
         }
@@ -37,7 +37,7 @@ final class DemoPrerequisites {
         TreeSet<String> packages = new TreeSet<>();
         PROGRAMS.forEach(
                 (name, debianPackage) -> {
-                    if (!onPath(name)) {
+                    if (!isOnPath(name)) {
                         programs.add(name);
                         packages.add(debianPackage);
                     }
@@ -51,18 +51,18 @@ final class DemoPrerequisites {
                                 + String.join(" ", packages));
     }
 
-    private static boolean onPath(String name) {
+    private static boolean isOnPath(String name) {
         return List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin").stream()
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
 
-    static boolean root() throws IOException {
+    static boolean isRoot() throws IOException {
         return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     }
 
     /** Why an unprivileged user cannot create the namespaces; empty if that works. */
     static Optional<String> namespaceObstacle() throws IOException {
-        List<String> attempt =
+        List<String> command =
                 List.of(
                         "unshare",
                         "-Ur",
@@ -75,30 +75,30 @@ final class DemoPrerequisites {
                         "--fork",
                         "--mount-proc",
                         "true");
-        Process trial =
-                new ProcessBuilder(attempt)
+        Process process =
+                new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectInput(Path.of("/dev/null").toFile())
                         .start();
-        String answer =
-                new String(trial.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String output =
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         try {
-            return trial.waitFor() == 0 ? Optional.empty() : Optional.of(advice(answer));
+            return process.waitFor() == 0 ? Optional.empty() : Optional.of(advice(output));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of("interrupted");
         }
     }
 
-    private static String advice(String answer) {
-        String problem = "cannot create namespaces without root (" + answer + ").";
-        if (setting("/proc/sys/kernel/unprivileged_userns_clone").equals("0")) {
+    private static String advice(String output) {
+        String problem = "cannot create namespaces without root (" + output + ").";
+        if (readSysctl("/proc/sys/kernel/unprivileged_userns_clone").equals("0")) {
             return problem + remedy("kernel.unprivileged_userns_clone=1");
         }
-        if (setting("/proc/sys/kernel/apparmor_restrict_unprivileged_userns").equals("1")) {
+        if (readSysctl("/proc/sys/kernel/apparmor_restrict_unprivileged_userns").equals("1")) {
             return problem + remedy("kernel.apparmor_restrict_unprivileged_userns=0");
         }
-        if (setting("/proc/sys/user/max_user_namespaces").equals("0")) {
+        if (readSysctl("/proc/sys/user/max_user_namespaces").equals("0")) {
             return problem + remedy("user.max_user_namespaces=10000");
         }
         return problem + "\nRun it as root: sudo ha demo (in a container: started --privileged)";
@@ -108,7 +108,7 @@ final class DemoPrerequisites {
         return "\nEither run it as root: sudo ha demo\nor allow it: sudo sysctl -w " + sysctl;
     }
 
-    private static String setting(String file) {
+    private static String readSysctl(String file) {
         try {
             return Files.readString(Path.of(file)).strip();
         } catch (IOException e) {

@@ -27,7 +27,7 @@ enum DemoProgram {
     }
 
     /** The directory that comes first in the hosts' PATH, with "ha" and "cl_status". */
-    Path commands() {
+    Path commandDirectory() {
         return switch (this) {
             case ours -> home().resolve("bin");
             case c -> Path.of("/usr/share/heartbeat");
@@ -59,9 +59,9 @@ enum DemoProgram {
 
     /** The installation directory: the parent of the jar's directory, or target/heartbeat. */
     private static Path home() {
-        String given = System.getProperty("heartbeat.home");
-        if (given != null) {
-            return Path.of(given).toAbsolutePath();
+        String configured = System.getProperty("heartbeat.home");
+        if (configured != null) {
+            return Path.of(configured).toAbsolutePath();
         }
         try {
             Path code =
@@ -71,10 +71,10 @@ enum DemoProgram {
                                     .getCodeSource()
                                     .getLocation()
                                     .toURI());
-            Path folder = code.getParent();
-            return List.of("lib", "jar").contains(folder.getFileName().toString())
-                    ? folder.getParent()
-                    : folder.resolve("heartbeat");
+            Path directory = code.getParent();
+            return List.of("lib", "jar").contains(directory.getFileName().toString())
+                    ? directory.getParent()
+                    : directory.resolve("heartbeat");
         } catch (URISyntaxException e) {
             throw new IllegalStateException("cannot locate the heartbeat4j jar", e);
         }

@@ -14,7 +14,7 @@ final class DemoScenario {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** How long a state is shown before the next step. */
-    private static final Duration SHOWN = Duration.ofSeconds(2);
+    private static final Duration DISPLAY_TIME = Duration.ofSeconds(2);
 
     private final DemoHosts hosts;
     private final DemoTiming timing;
@@ -33,40 +33,43 @@ final class DemoScenario {
     /** Returns the exit code: 0, or 1 if a step failed. */
     int run() {
         try {
-            introduce();
-            begin();
-            takeover();
-            failback();
-            screen.line("Next");
-            screen.line("  ha demo --keep    leaves the two hosts running for experiments");
-            screen.line("  two real hosts    six steps: \"Two hosts\" in " + DemoProgram.manual());
+            printIntroduction();
+            startCluster();
+            demonstrateTakeover();
+            demonstrateFailback();
+            screen.printLine("Next");
+            screen.printLine("  ha demo --keep    leaves the two hosts running for experiments");
+            screen.printLine(
+                    "  two real hosts    six steps: \"Two hosts\" in " + DemoProgram.manual());
             return 0;
         } catch (IOException e) {
-            screen.line("FAILED: " + e.getMessage());
-            hosts.logs().lines().forEach(screen::line);
+            screen.printLine("FAILED: " + e.getMessage());
+            hosts.logs().lines().forEach(screen::printLine);
             return 1;
         }
     }
 
-    private void introduce() {
-        screen.line("Two hosts on this machine, each with its own network, processes and files:");
-        screen.line("  primary    198.51.100.5    serves %s".formatted(DemoHosts.VIP));
-        screen.line("  secondary  198.51.100.6    takes over when primary fails");
-        screen.line("  client     198.51.100.254  pings %s every 20 ms".formatted(DemoHosts.VIP));
-        screen.line(
+    private void printIntroduction() {
+        screen.printLine(
+                "Two hosts on this machine, each with its own network, processes and files:");
+        screen.printLine("  primary    198.51.100.5    serves %s".formatted(DemoHosts.VIP));
+        screen.printLine("  secondary  198.51.100.6    takes over when primary fails");
+        screen.printLine(
+                "  client     198.51.100.254  pings %s every 20 ms".formatted(DemoHosts.VIP));
+        screen.printLine(
                 "  ha.cf: keepalive %s, deadtime %s, auto_failback on"
                         .formatted(timing.keepalive(), timing.deadtime()));
-        screen.line("  haresources: primary %s/24/eth0".formatted(DemoHosts.VIP));
-        screen.line("");
+        screen.printLine("  haresources: primary %s/24/eth0".formatted(DemoHosts.VIP));
+        screen.printLine("");
     }
 
-    private void begin() throws IOException {
+    private void startCluster() throws IOException {
         hosts.build(timing);
         client.start(hosts);
         for (String host : DemoHosts.NAMES) {
-            DemoHostMonitor watch = new DemoHostMonitor(timeline, host);
-            monitors.put(host, watch);
-            watch.followLog(hosts);
+            DemoHostMonitor monitor = new DemoHostMonitor(timeline, host);
+            monitors.put(host, monitor);
+            monitor.followLog(hosts);
             startDaemon(host);
         }
         awaitServer("primary");
@@ -79,19 +82,19 @@ final class DemoScenario {
         power.put(host, "on");
     }
 
-    private void takeover() throws IOException {
-        client.restart();
+    private void demonstrateTakeover() throws IOException {
+        client.resetLongestGap();
         timeline.restart("POWER CUT: every process of primary dies at once");
-        monitors.get("primary").poweredOn(false);
+        monitors.get("primary").setPoweredOn(false);
         hosts.run("power_cut", "primary");
-        timeline.beganAt(hosts.powerCutMicros("primary"));
+        timeline.setStartTime(hosts.powerCutMicros("primary"));
         power.put("primary", "OFF");
         awaitServer("secondary");
         report("2. Primary loses power");
     }
 
-    private void failback() throws IOException {
-        client.restart();
+    private void demonstrateFailback() throws IOException {
+        client.resetLongestGap();
         timeline.restart("primary is switched on again");
         hosts.run("power_on", "primary");
         startDaemon("primary");
@@ -100,23 +103,23 @@ final class DemoScenario {
     }
 
     private void awaitServer(String host) throws IOException {
-        long end = System.nanoTime() + STEP_MAX.toNanos();
-        while (!client.server().equals(host)) {
-            if (System.nanoTime() - end > 0) {
+        long deadline = System.nanoTime() + STEP_MAX.toNanos();
+        while (!client.respondingHost().equals(host)) {
+            if (System.nanoTime() - deadline > 0) {
                 throw new IOException(
                         "%s does not answer for %s within %s s"
                                 .formatted(host, DemoHosts.VIP, STEP_MAX.toSeconds()));
             }
             pause();
         }
-        long shown = System.nanoTime() + SHOWN.toNanos();
-        while (System.nanoTime() - shown < 0) {
+        long displayUntil = System.nanoTime() + DISPLAY_TIME.toNanos();
+        while (System.nanoTime() - displayUntil < 0) {
             pause();
         }
     }
 
     private void pause() throws IOException {
-        screen.live(this::now);
+        screen.updateLiveLine(this::progressLine);
         try {
             Thread.sleep(PAUSE);
         } catch (InterruptedException e) {
@@ -126,20 +129,20 @@ final class DemoScenario {
     }
 
     /** The progress line: each host's power state, and which host replies to the client. */
-    private String now() {
+    private String progressLine() {
         StringBuilder text = new StringBuilder("  ");
         power.forEach((host, state) -> text.append(host).append(' ').append(state).append("   "));
-        return text + DemoHosts.VIP + " is answered by " + client.server();
+        return text + DemoHosts.VIP + " is answered by " + client.respondingHost();
     }
 
     private void report(String title) {
-        screen.line(title);
+        screen.printLine(title);
         List<String> lines = timeline.lines();
-        lines.forEach(screen::line);
+        lines.forEach(screen::printLine);
         if (client.longestGapMillis() > 0) {
-            screen.line(
+            screen.printLine(
                     "  The client saw an outage of %d ms.".formatted(client.longestGapMillis()));
         }
-        screen.line("");
+        screen.printLine("");
     }
 }

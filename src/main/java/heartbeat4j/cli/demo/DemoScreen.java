@@ -15,13 +15,13 @@ final class DemoScreen {
         this.terminal = terminal;
     }
 
-    void line(String text) {
+    void printLine(String text) {
         out.println((terminal ? ERASE_LINE : "") + text);
         out.flush();
     }
 
     /** Replaces the live line; does nothing without a terminal. */
-    void live(Supplier<String> text) {
+    void updateLiveLine(Supplier<String> text) {
         if (terminal) {
             out.print(ERASE_LINE + text.get());
             out.flush();

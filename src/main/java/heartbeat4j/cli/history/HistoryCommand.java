@@ -34,7 +34,10 @@ import java.util.concurrent.Callable;
             "2:invalid arguments"
         })
 public final class HistoryCommand implements Callable<Integer> {
-    /** Also fetched, so that a failover that began before {@code --since} is shown whole. */
+    /**
+     * How much more history than {@code --since} is fetched, so that a failover that began earlier
+     * is shown completely.
+     */
     private static final long MARGIN_SECONDS = 3600;
 
     @Spec private CommandSpec spec;
@@ -62,7 +65,7 @@ public final class HistoryCommand implements Callable<Integer> {
         OptionalLong seconds =
                 since == null
                         ? OptionalLong.of(HistoryQuery.ALL_SECONDS)
-                        : OperatorRequest.seconds(since);
+                        : OperatorRequest.parseSeconds(since);
         if (seconds.isEmpty()) {
             err.println("ha: " + OperatorRequest.invalidDuration(since).reason());
             return ExitCode.USAGE.number();
@@ -80,26 +83,26 @@ public final class HistoryCommand implements Callable<Integer> {
 
     private void show(RuntimePaths paths, long seconds, PrintWriter out) throws IOException {
         long from = since == null ? Long.MIN_VALUE : System.currentTimeMillis() - seconds * 1000;
-        Optional<String> noDaemon = Optional.empty();
+        Optional<String> daemonError = Optional.empty();
         HistoryReport report;
         try {
             report =
-                    HistoryQuery.cluster(
+                    HistoryQuery.queryCluster(
                             ControlClient.at(paths.controlSocket()), seconds + MARGIN_SECONDS);
         } catch (IOException e) {
-            noDaemon = Optional.of(String.valueOf(e.getMessage()));
-            report = HistoryQuery.files(paths.state());
+            daemonError = Optional.of(String.valueOf(e.getMessage()));
+            report = HistoryQuery.readFiles(paths.state());
         }
         report = (name == null ? report : select(report, name)).since(from);
         if (json) {
-            HistoryJson.write(report, noDaemon.isEmpty(), out);
+            HistoryJson.write(report, daemonError.isEmpty(), out);
             out.println();
             return;
         }
         List<String> lines = HistoryView.lines(report, ZoneId.systemDefault());
         out.println(lines.isEmpty() ? "No events." : String.join("\n", lines));
         HistoryView.problems(report).forEach(out::println);
-        noDaemon.ifPresent(why -> out.println("Missing: all other nodes: " + why));
+        daemonError.ifPresent(reason -> out.println("Missing: all other nodes: " + reason));
     }
 
     /** A node takes precedence over a resource of the same name. */

@@ -26,59 +26,59 @@ final class HistoryJson {
      * @param fromDaemon false if it was read from the local files, and so lacks all peers
      */
     static void write(HistoryReport report, boolean fromDaemon, Writer out) throws IOException {
-        new HistoryJson(out).report(report, fromDaemon);
+        new HistoryJson(out).writeReport(report, fromDaemon);
     }
 
-    private void report(HistoryReport report, boolean fromDaemon) throws IOException {
+    private void writeReport(HistoryReport report, boolean fromDaemon) throws IOException {
         json.beginObject();
-        text("source", fromDaemon ? "daemon" : "file");
+        writeIfNotEmpty("source", fromDaemon ? "daemon" : "file");
         json.name("nodes").beginArray();
         for (HistoryReport.Source source : report.sources()) {
             json.beginObject();
-            text("name", source.node());
+            writeIfNotEmpty("name", source.node());
             json.name("included").value(source.included());
-            text("problem", source.problem());
+            writeIfNotEmpty("problem", source.problem());
             json.endObject();
         }
         json.endArray().name("events").beginArray();
         for (TimedEvent event : report.events()) {
             json.beginObject();
-            fields(event);
+            writeEventFields(event);
             json.endObject();
         }
         json.endArray().name("failovers").beginArray();
         for (Failover failover : report.failovers()) {
-            failover(failover);
+            writeFailover(failover);
         }
         json.endArray().endObject().flush();
     }
 
-    private void fields(TimedEvent timed) throws IOException {
+    private void writeEventFields(TimedEvent timed) throws IOException {
         HistoryEvent event = timed.event();
-        text("time", Instant.ofEpochMilli(timed.millis()).toString());
-        text("node", timed.node());
-        text("kind", event.kind().code());
-        text("peer", event.peer());
-        text("group", event.group());
-        text("resource", event.resource());
-        text("subject", event.subject());
-        text("outcome", event.outcome());
-        text("reason", event.reason());
-        text("user", event.user());
+        writeIfNotEmpty("time", Instant.ofEpochMilli(timed.millis()).toString());
+        writeIfNotEmpty("node", timed.node());
+        writeIfNotEmpty("kind", event.kind().code());
+        writeIfNotEmpty("peer", event.peer());
+        writeIfNotEmpty("group", event.group());
+        writeIfNotEmpty("resource", event.resource());
+        writeIfNotEmpty("subject", event.subject());
+        writeIfNotEmpty("outcome", event.outcome());
+        writeIfNotEmpty("reason", event.reason());
+        writeIfNotEmpty("user", event.user());
         if (event.millis() != HistoryEvent.NO_DURATION) {
             json.name("duration_ms").value(event.millis());
         }
-        text("detail", event.detail());
+        writeIfNotEmpty("detail", event.detail());
     }
 
-    private void failover(Failover failover) throws IOException {
+    private void writeFailover(Failover failover) throws IOException {
         json.beginObject();
-        text("time", Instant.ofEpochMilli(failover.startMillis()).toString());
-        text("group", failover.group());
-        text("from", failover.from());
-        text("to", failover.to());
-        text("reason", failover.reason());
-        text("outcome", failover.result().code());
+        writeIfNotEmpty("time", Instant.ofEpochMilli(failover.startMillis()).toString());
+        writeIfNotEmpty("group", failover.group());
+        writeIfNotEmpty("from", failover.from());
+        writeIfNotEmpty("to", failover.to());
+        writeIfNotEmpty("reason", failover.reason());
+        writeIfNotEmpty("outcome", failover.result().code());
         json.name("duration_ms").value(failover.durationMillis());
         json.name("phases_ms").beginObject();
         for (Map.Entry<Failover.Stage, Long> stage : failover.stages().entrySet()) {
@@ -87,13 +87,13 @@ final class HistoryJson {
         json.endObject().name("steps").beginArray();
         for (TimedEvent step : failover.steps()) {
             json.beginObject().name("offset_ms").value(step.millis() - failover.startMillis());
-            fields(step);
+            writeEventFields(step);
             json.endObject();
         }
         json.endArray().endObject();
     }
 
-    private void text(String name, String value) throws IOException {
+    private void writeIfNotEmpty(String name, String value) throws IOException {
         if (!value.isEmpty()) {
             json.name(name).value(value);
         }

@@ -25,18 +25,19 @@ public final class HistoryQuery {
      *
      * @throws IOException with the reason, if the local daemon does not serve a history
      */
-    public static HistoryReport cluster(DaemonEndpoint daemon, long seconds) throws IOException {
+    public static HistoryReport queryCluster(DaemonEndpoint daemon, long seconds)
+            throws IOException {
         return query(daemon, seconds, Integer.MAX_VALUE);
     }
 
-    /** As {@link #cluster}, for this node only; it never waits for a peer. */
-    public static HistoryReport local(DaemonEndpoint daemon, long seconds) throws IOException {
+    /** As {@link #queryCluster}, for this node only; it never waits for a peer. */
+    public static HistoryReport queryLocal(DaemonEndpoint daemon, long seconds) throws IOException {
         return query(daemon, seconds, 1);
     }
 
     private static HistoryReport query(DaemonEndpoint daemon, long seconds, int nodesMax)
             throws IOException {
-        HistoryIndex index = HistoryIndex.parse(ask(daemon, ControlRequest.History.INDEX));
+        HistoryIndex index = HistoryIndex.parse(send(daemon, ControlRequest.History.INDEX));
         List<String> nodes = index.nodes().stream().limit(nodesMax).toList();
         HistoryCollector collector =
                 new HistoryCollector(ClockReading.system(), index.groups(), nodes.size());
@@ -47,14 +48,14 @@ public final class HistoryQuery {
                     (age, before) ->
                             String.join(
                                     "",
-                                    ask(daemon, new ControlRequest.History(node, age, before))));
+                                    send(daemon, new ControlRequest.History(node, age, before))));
         }
         return collector.report();
     }
 
-    private static List<String> ask(DaemonEndpoint daemon, ControlRequest request)
+    private static List<String> send(DaemonEndpoint daemon, ControlRequest request)
             throws IOException {
-        return switch (daemon.ask(request)) {
+        return switch (daemon.send(request)) {
             case ControlResult.Answered(List<String> lines) -> lines;
             case ControlResult.Refused(String reason) -> throw new IOException(reason);
             case ControlResult.UnknownCommand _ ->
@@ -65,9 +66,9 @@ public final class HistoryQuery {
     }
 
     /** The events in this node's files, which only root can read. */
-    static HistoryReport files(Path directory) throws IOException {
+    static HistoryReport readFiles(Path directory) throws IOException {
         HistoryCollector collector = new HistoryCollector(ClockReading.system(), List.of(), 1);
-        collector.read(directory);
+        collector.readFiles(directory);
         return collector.report();
     }
 }

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The history as text, one event a line. The steps of a failover keep their place in the one order
- * and show their offset from its beginning; a summary follows the last.
+ * Formats the history as text, one event per line, in chronological order. The steps of a failover
+ * also show their offset from its start, and a summary follows its last step.
  */
 public final class HistoryView {
     private static final DateTimeFormatter TIME =

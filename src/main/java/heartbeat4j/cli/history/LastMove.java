@@ -21,7 +21,7 @@ public final class LastMove {
     /** Empty if no move is recorded, or if the daemon serves no history. */
     public static List<String> lines(DaemonEndpoint daemon, String group) {
         try {
-            HistoryReport report = HistoryQuery.local(daemon, HistoryQuery.ALL_SECONDS);
+            HistoryReport report = HistoryQuery.queryLocal(daemon, HistoryQuery.ALL_SECONDS);
             return lines(report.ofGroup(group), ZoneId.systemDefault());
         } catch (IOException _) {
             // Earlier releases refuse the request; the rest of the explanation needs no history.

@@ -59,10 +59,12 @@ import java.util.concurrent.Callable;
 public final class PlanCommand implements Callable<Integer> {
     private static final int INVALID = 5;
 
-    /** After this time there is no plan. */
+    /**
+     * The simulation is abandoned after this time, and the command reports that there is no plan.
+     */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** Exactly one is set. */
+    /** The change to simulate; exactly one of the options is set. */
     private static final class Subject {
         @Option(
                 names = "--kill",
@@ -99,31 +101,31 @@ public final class PlanCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
-        ControlResult version = daemon.ask(new ControlRequest.Version());
+        ControlResult version = daemon.send(new ControlRequest.Version());
         if (version instanceof ControlResult.Unanswered unanswered) {
-            return unanswered(unanswered);
+            return reportRequestFailure(unanswered);
         }
         if (!version.equals(new ControlResult.Answered(List.of(Version.text())))) {
-            return otherVersion();
+            return reportVersionMismatch();
         }
-        return switch (daemon.ask(new ControlRequest.Snapshot())) {
+        return switch (daemon.send(new ControlRequest.Snapshot())) {
             case ControlResult.Answered(List<String> lines) ->
                     PlanInput.read(String.join("", lines))
                             .map(this::plan)
-                            .orElseGet(this::otherVersion);
-            case ControlResult.UnknownCommand _ -> otherVersion();
-            case ControlResult.Unanswered unanswered -> unanswered(unanswered);
+                            .orElseGet(this::reportVersionMismatch);
+            case ControlResult.UnknownCommand _ -> reportVersionMismatch();
+            case ControlResult.Unanswered unanswered -> reportRequestFailure(unanswered);
         };
     }
 
-    private int unanswered(ControlResult.Unanswered result) {
+    private int reportRequestFailure(ControlResult.Unanswered result) {
         RequestFailure failure = RequestFailure.of(result);
-        return noPlan(failure.reason(), failure.code().number());
+        return reportNoPlan(failure.reason(), failure.code().number());
     }
 
-    /** The placement code of this command would not be the daemon's. */
-    private int otherVersion() {
-        return noPlan(
+    /** Refuses to plan, because this command's placement code may differ from the daemon's. */
+    private int reportVersionMismatch() {
+        return reportNoPlan(
                 "the daemon runs another version than this command; run ha restart",
                 ExitCode.FAILURE.number());
     }
@@ -131,15 +133,15 @@ public final class PlanCommand implements Callable<Integer> {
     private int plan(PlanInput input) {
         ClusterSnapshot snapshot = input.snapshot();
         if (subject.kill != null) {
-            return plan(snapshot, new Change.Kill(node(snapshot, subject.kill)));
+            return plan(snapshot, new Change.Kill(parseNode(snapshot, subject.kill)));
         }
         if (subject.standby != null) {
-            return plan(snapshot, new Change.Standby(node(snapshot, subject.standby)));
+            return plan(snapshot, new Change.Standby(parseNode(snapshot, subject.standby)));
         }
         return planReload(input, subject.config);
     }
 
-    private NodeName node(ClusterSnapshot snapshot, String name) {
+    private NodeName parseNode(ClusterSnapshot snapshot, String name) {
         List<NodeName> nodes = snapshot.policy().nodes();
         if (!NodeName.isValid(name) || !nodes.contains(NodeName.of(name))) {
             throw new ParameterException(
@@ -157,19 +159,19 @@ public final class PlanCommand implements Callable<Integer> {
         problems.removeIf(it -> it.severity() == Severity.NOTE);
         if (!(checked instanceof ConfigResult.Accepted(Configuration changed, _, _))
                 || problems.stream().anyMatch(it -> it.severity() == Severity.ERROR)) {
-            return noPlan("the configuration in " + directory + " is invalid", INVALID);
+            return reportNoPlan("the configuration in " + directory + " is invalid", INVALID);
         }
         Optional<String> refusal =
                 ConfigReader.reloadError(directory, checked, input.snapshot().policy())
                         .map(Problem::toString)
-                        .or(() -> input.startup().refusal(changed, input.watchdogOpen()));
+                        .or(() -> input.startup().reloadRefusal(changed, input.watchdogOpen()));
         if (refusal.isPresent()) {
-            return noPlan("a reload would be refused: " + refusal.get(), INVALID);
+            return reportNoPlan("a reload would be refused: " + refusal.get(), INVALID);
         }
         if (!changed.nodes().equals(input.startup().nodes())) {
-            return noPlan("the node list changed, which is not simulated", INVALID);
+            return reportNoPlan("the node list changed, which is not simulated", INVALID);
         }
-        needsRestart.addAll(input.startup().deferred(changed));
+        needsRestart.addAll(input.startup().deferredChanges(changed));
         Policy policy = changed.policy();
         return plan(
                 input.snapshot(),
@@ -177,17 +179,19 @@ public final class PlanCommand implements Callable<Integer> {
     }
 
     private int plan(ClusterSnapshot snapshot, Change change) {
-        long begin = System.nanoTime();
+        long startNanos = System.nanoTime();
         Plan plan;
         try {
             plan =
                     Planner.plan(
-                            snapshot, change, () -> System.nanoTime() - begin > TIMEOUT.toNanos());
+                            snapshot,
+                            change,
+                            () -> System.nanoTime() - startNanos > TIMEOUT.toNanos());
         } catch (NoPlanException e) {
-            return noPlan(e.getMessage(), ExitCode.FAILURE.number());
+            return reportNoPlan(e.getMessage(), ExitCode.FAILURE.number());
         } catch (OutOfMemoryError _) {
             // The model is unreachable by now, and this JVM holds nothing else.
-            return noPlan("the cluster is too large to simulate", ExitCode.FAILURE.number());
+            return reportNoPlan("the cluster is too large to simulate", ExitCode.FAILURE.number());
         }
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
@@ -202,7 +206,7 @@ public final class PlanCommand implements Callable<Integer> {
         return (unplaced ? ExitCode.DEGRADED : ExitCode.OK).number();
     }
 
-    private int noPlan(String reason, int code) {
+    private int reportNoPlan(String reason, int code) {
         PrintWriter out = json ? spec.commandLine().getOut() : spec.commandLine().getErr();
         if (json) {
             out.println(PlanJson.noPlan(reason, problems, needsRestart));

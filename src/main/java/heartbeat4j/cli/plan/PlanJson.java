@@ -17,7 +17,7 @@ final class PlanJson {
     private PlanJson() {}
 
     static String plan(Plan plan, List<Problem> problems, List<String> needsRestart) {
-        JsonObject json = common(true, problems, needsRestart);
+        JsonObject json = commonFields(true, problems, needsRestart);
         json.add("steps", array(plan.steps(), PlanJson::step));
         json.add("groups", array(plan.groups(), PlanJson::outcome));
         json.add("assumptions", array(plan.assumptions(), JsonPrimitive::new));
@@ -25,12 +25,12 @@ final class PlanJson {
     }
 
     static String noPlan(String reason, List<Problem> problems, List<String> needsRestart) {
-        JsonObject json = common(false, problems, needsRestart);
+        JsonObject json = commonFields(false, problems, needsRestart);
         json.addProperty("reason", reason);
         return json.toString();
     }
 
-    private static JsonObject common(
+    private static JsonObject commonFields(
             boolean planned, List<Problem> problems, List<String> needsRestart) {
         JsonObject json = new JsonObject();
         json.addProperty("planned", planned);
@@ -69,7 +69,7 @@ final class PlanJson {
         return json;
     }
 
-    /** With the keys of {@code ha check --json}. */
+    /** Formats a problem with the same keys as {@code ha check --json}. */
     private static JsonObject problem(Problem problem) {
         JsonObject json = new JsonObject();
         json.addProperty("file", problem.file());

@@ -20,14 +20,14 @@ final class PlanView {
 
     static List<String> lines(Change change, Plan plan, List<String> needsRestart) {
         List<String> lines = new ArrayList<>();
-        lines.add(condition(change) + ": " + verdict(plan) + ".");
-        section(
+        lines.add(describeChange(change) + ": " + verdict(plan) + ".");
+        addSection(
                 lines,
                 "Steps",
                 IntStream.range(0, plan.steps().size())
-                        .mapToObj(i -> (i + 1) + ". " + step(plan.steps().get(i)))
+                        .mapToObj(i -> (i + 1) + ". " + describeStep(plan.steps().get(i)))
                         .toList());
-        section(
+        addSection(
                 lines,
                 "Groups",
                 plan.groups().stream()
@@ -36,15 +36,15 @@ final class PlanView {
                                         it.effect() != Effect.STAYS
                                                 || !it.reason().isEmpty()
                                                 || it.alternative().isPresent())
-                        .flatMap(PlanView::outcome)
+                        .flatMap(PlanView::describeOutcome)
                         .toList());
-        section(lines, "Needs a restart", needsRestart);
-        section(lines, "Assumptions", plan.assumptions());
+        addSection(lines, "Needs a restart", needsRestart);
+        addSection(lines, "Assumptions", plan.assumptions());
         // Names come from configuration files, and must not control the terminal.
         return lines.stream().map(it -> it.replaceAll("\\p{Cc}", "?")).toList();
     }
 
-    private static String condition(Change change) {
+    private static String describeChange(Change change) {
         return switch (change) {
             case Change.Kill(NodeName node) -> "If " + node + " fails";
             case Change.Standby(NodeName node) -> "If " + node + " goes into standby";
@@ -54,28 +54,28 @@ final class PlanView {
 
     private static String verdict(Plan plan) {
         List<String> parts = new ArrayList<>();
-        count(parts, plan, Effect.NOWHERE, "has nowhere to run", "have nowhere to run");
-        count(parts, plan, Effect.MOVES, "moves", "move");
-        count(parts, plan, Effect.STARTS, "starts", "start");
-        count(parts, plan, Effect.REMOVED, "is removed", "are removed");
-        count(parts, plan, Effect.STAYS, "stays", "stay");
-        count(parts, plan, Effect.DISABLED, "is disabled", "are disabled");
+        addCount(parts, plan, Effect.NOWHERE, "has nowhere to run", "have nowhere to run");
+        addCount(parts, plan, Effect.MOVES, "moves", "move");
+        addCount(parts, plan, Effect.STARTS, "starts", "start");
+        addCount(parts, plan, Effect.REMOVED, "is removed", "are removed");
+        addCount(parts, plan, Effect.STAYS, "stays", "stay");
+        addCount(parts, plan, Effect.DISABLED, "is disabled", "are disabled");
         if (plan.steps().isEmpty()) {
             parts.add("no script runs");
         }
         return String.join(", ", parts);
     }
 
-    private static void count(
-            List<String> parts, Plan plan, Effect effect, String one, String many) {
+    private static void addCount(
+            List<String> parts, Plan plan, Effect effect, String singular, String plural) {
         long count = plan.groups().stream().filter(it -> it.effect() == effect).count();
         String noun = !parts.isEmpty() ? "" : count == 1 ? "group " : "groups ";
         if (count > 0) {
-            parts.add(count + " " + noun + (count == 1 ? one : many));
+            parts.add(count + " " + noun + (count == 1 ? singular : plural));
         }
     }
 
-    private static String step(Plan.Step step) {
+    private static String describeStep(Plan.Step step) {
         return switch (step) {
             case Plan.Fence(NodeName node, NodeName victim) -> node + " fences " + victim;
             case Plan.Scripts(NodeName node, Verb verb, _, List<Resource> resources) ->
@@ -89,7 +89,7 @@ final class PlanView {
         };
     }
 
-    private static Stream<String> outcome(Outcome outcome) {
+    private static Stream<String> describeOutcome(Outcome outcome) {
         String from = outcome.from().map(NodeName::text).orElse("");
         String to = outcome.to().map(NodeName::text).orElse("");
         String effect =
@@ -112,7 +112,7 @@ final class PlanView {
                         .stream());
     }
 
-    private static void section(List<String> lines, String title, List<String> entries) {
+    private static void addSection(List<String> lines, String title, List<String> entries) {
         if (!entries.isEmpty()) {
             lines.add("");
             lines.add(title + ":");

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 final class AddressTable {
     private AddressTable() {}
 
-    static List<List<String>> addresses(List<Address> addresses) {
+    static List<List<String>> addressRows(List<Address> addresses) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(
                 List.of(
@@ -33,9 +33,11 @@ final class AddressTable {
                             address.address(),
                             address.group(),
                             lease.map(AddressTable::lifetime).orElse("none"),
-                            lease.flatMap(Lease::refreshedMillis).map(StatusView::ago).orElse("-"),
+                            lease.flatMap(Lease::refreshedMillis)
+                                    .map(StatusView::formatAgo)
+                                    .orElse("-"),
                             lease.map(l -> l.lost() + "x").orElse("-"),
-                            address.on(),
+                            address.interfaceName(),
                             address.state().text(),
                             address.reason()));
         }
@@ -46,16 +48,20 @@ final class AddressTable {
         return lease.seconds().isPresent() ? lease.seconds().getAsInt() + " s" : "none";
     }
 
-    static List<List<String>> overlaps(StatusDocument document) {
+    static List<List<String>> overlapRows(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("FAILURE", "DUPLICATE ADDRESS FOR", "REASON"));
         for (Overlap overlap : document.overlaps()) {
-            rows.add(List.of(overlap.when(), atMost(overlap.atMostMillis()), overlap.because()));
+            rows.add(
+                    List.of(
+                            overlap.when(),
+                            formatUpperBound(overlap.atMostMillis()),
+                            overlap.reason()));
         }
         return rows;
     }
 
-    private static String atMost(OptionalLong millis) {
+    private static String formatUpperBound(OptionalLong millis) {
         return millis.isEmpty()
                 ? "as long as it lasts"
                 : "%d.%d s at most"

@@ -10,21 +10,21 @@ import java.util.List;
 /**
  * The numbers in the first line of a status. Ping nodes are not counted.
  *
- * @param here the groups that are started on this node
+ * @param startedLocally the groups that are started on this node
  */
-record ClusterCounts(long online, long nodes, long started, long here, long groups) {
+record ClusterCounts(long online, long nodes, long started, long startedLocally, long groups) {
     static ClusterCounts of(StatusDocument document, List<GroupSummary> groups) {
-        List<Node> members = document.nodes().stream().filter(node -> !node.ping()).toList();
+        List<Node> members = document.nodes().stream().filter(node -> !node.isPingNode()).toList();
         return new ClusterCounts(
                 members.stream().filter(node -> node.state().is(NodeStatus.ACTIVE)).count(),
                 members.size(),
-                groups.stream().filter(GroupSummary::started).count(),
-                startedOn(document.self(), groups),
+                groups.stream().filter(GroupSummary::isStarted).count(),
+                countStartedOn(document.self(), groups),
                 groups.size());
     }
 
-    static long startedOn(String node, List<GroupSummary> groups) {
-        return groups.stream().filter(it -> it.started() && it.nodes().contains(node)).count();
+    static long countStartedOn(String node, List<GroupSummary> groups) {
+        return groups.stream().filter(it -> it.isStarted() && it.nodes().contains(node)).count();
     }
 
     String describe() {

@@ -57,18 +57,19 @@ public final class ExplainCommand implements Callable<Integer> {
 
     static ExitCode explain(Path socket, Optional<String> name, PrintWriter out, PrintWriter err) {
         DaemonEndpoint daemon = ControlClient.at(socket);
-        return StatusQuery.ask(
+        return StatusQuery.query(
                 daemon,
                 out,
                 err,
                 (document, _) -> {
-                    ExplainView view = new ExplainView(document, scriptErrors(daemon));
-                    Optional<String> explained = name.isEmpty() ? view.all() : view.of(name.get());
-                    if (explained.isEmpty()) {
-                        err.println(unknown(name.orElse(""), view));
+                    ExplainView view = new ExplainView(document, queryScriptErrors(daemon));
+                    Optional<String> explanation =
+                            name.isEmpty() ? view.explainAll() : view.explain(name.get());
+                    if (explanation.isEmpty()) {
+                        err.println(unknownNameMessage(name.orElse(""), view));
                         return ExitCode.FAILURE;
                     }
-                    out.println(explained.get());
+                    out.println(explanation.get());
                     out.flush();
                     name.flatMap(view::findGroup)
                             .filter(_ -> document.observed().isEmpty())
@@ -79,14 +80,14 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     /** Empty for users other than root, from an observer, and from an older daemon. */
-    private static List<String> scriptErrors(DaemonEndpoint daemon) {
-        return daemon.ask(new ControlRequest.ScriptErrors())
+    private static List<String> queryScriptErrors(DaemonEndpoint daemon) {
+        return daemon.send(new ControlRequest.ScriptErrors())
                         instanceof ControlResult.Answered(List<String> lines)
                 ? lines
                 : List.of();
     }
 
-    private static String unknown(String name, ExplainView view) {
+    private static String unknownNameMessage(String name, ExplainView view) {
         return "ha: unknown group or node %s; valid names: %s"
                 .formatted(name, String.join(", ", view.names()));
     }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param scriptErrors the output of failed scripts; each line has a group, a tab and a text
  */
 record ExplainView(StatusDocument document, List<String> scriptErrors) {
-    private static final int DECISIONS = 10;
+    private static final int DECISIONS_MAX = 10;
 
     /** The names of all groups and nodes. */
     List<String> names() {
@@ -33,17 +33,19 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     }
 
     /** Explains all groups, or all nodes if there are no groups. */
-    Optional<String> all() {
+    Optional<String> explainAll() {
         Stream<String> parts =
                 document.groups().isEmpty()
-                        ? document.nodes().stream().map(this::node)
-                        : document.groups().stream().map(this::group);
+                        ? document.nodes().stream().map(this::explainNode)
+                        : document.groups().stream().map(this::explainGroup);
         return Optional.of(String.join("\n\n", parts.toList()));
     }
 
     /** Explains one group or node; empty if the name is unknown. */
-    Optional<String> of(String name) {
-        return findGroup(name).map(this::group).or(() -> document.node(name).map(this::node));
+    Optional<String> explain(String name) {
+        return findGroup(name)
+                .map(this::explainGroup)
+                .or(() -> document.node(name).map(this::explainNode));
     }
 
     /** A node takes precedence over a group that matches only by a script or another spelling. */
@@ -51,40 +53,44 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         return document.groups().stream()
                 .filter(group -> group.name().equals(name))
                 .findFirst()
-                .or(() -> document.groups().stream().filter(it -> named(it, name)).findFirst())
+                .or(
+                        () ->
+                                document.groups().stream()
+                                        .filter(it -> matchesName(it, name))
+                                        .findFirst())
                 .or(() -> document.group(name).filter(_ -> document.node(name).isEmpty()));
     }
 
     /** Matches the group's name without netmask and interface, or a resource. */
-    private static boolean named(GroupView group, String name) {
+    private static boolean matchesName(GroupView group, String name) {
         return group.name().startsWith(name + "/")
                 || group.resources().stream().map(ResourceView::text).anyMatch(name::equals);
     }
 
-    String group(GroupView group) {
+    String explainGroup(GroupView group) {
         StringJoiner lines = new StringJoiner("\n");
         lines.add("group " + group.name() + ", which prefers " + group.preferred());
         document.observed()
                 .ifPresentOrElse(
-                        observed -> observedGroup(group, observed, lines),
-                        () -> ownGroup(group, lines));
-        decisions(lines, decision -> concerns(text(decision), group));
+                        observed -> addObserverDetails(group, observed, lines),
+                        () -> addDaemonDetails(group, lines));
+        addDecisions(lines, decision -> appliesTo(text(decision), group));
         return lines.toString();
     }
 
-    private void observedGroup(
+    private void addObserverDetails(
             GroupView group, StatusDocument.Observed observed, StringJoiner lines) {
         String wanted = observed.wanted().get(group.name());
-        String would = wanted == null ? "would wait" : "would run it on " + wanted;
-        lines.add("  heartbeat4j   " + would + ": " + group.reason());
+        String prediction = wanted == null ? "would wait" : "would run it on " + wanted;
+        lines.add("  heartbeat4j   " + prediction + ": " + group.reason());
         String announced = new ObserverView(document, observed, false).announcedBy(group);
         lines.add("  announced by  " + announced);
     }
 
-    private void ownGroup(GroupView group, StringJoiner lines) {
+    private void addDaemonDetails(GroupView group, StringJoiner lines) {
         List<String> owners = document.owners(group);
         group.wanted()
-                .map(it -> it.node() + ": " + it.because())
+                .map(it -> it.node() + ": " + it.reason())
                 .or(
                         () ->
                                 Optional.of("no node: none is eligible now")
@@ -96,9 +102,9 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
                         fence ->
                                 lines.add(
                                         "  waits for     fencing of %s %s"
-                                                .formatted(fence.node(), fencing(fence))));
+                                                .formatted(fence.node(), describeFence(fence))));
         document.condition().waits().stream()
-                .filter(wait -> concerns(wait, group))
+                .filter(wait -> appliesTo(wait, group))
                 .forEach(wait -> lines.add("  waits         " + wait));
         document.describeFindings(group).forEach(text -> lines.add("  note          " + text));
         lines.add("  on this node  " + group.state() + ": " + group.reason());
@@ -107,27 +113,28 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
             lines.add("    " + resource.text() + "  " + lastRun);
         }
         document.addresses().stream()
-                .filter(address -> address.attention() && address.group().equals(group.name()))
+                .filter(address -> address.needsAttention() && address.group().equals(group.name()))
                 .map(a -> "    address %s %s: %s".formatted(a.address(), a.state(), a.reason()))
                 .forEach(lines::add);
-        HealthView.of(document, group.name()).forEach(lines::add);
+        HealthView.linesForGroup(document, group.name()).forEach(lines::add);
         String prefix = group.name() + "\t";
         scriptErrors.stream()
                 .filter(line -> line.startsWith(prefix))
                 .forEach(line -> lines.add("  " + line.substring(prefix.length())));
     }
 
-    private String node(Node node) {
+    private String explainNode(Node node) {
         StringJoiner lines = new StringJoiner("\n");
         lines.add("node " + node.name() + (node.self() ? " (this node)" : ""));
-        String heard =
+        String lastHeartbeat =
                 node.silentMillis().isPresent()
-                        ? ", last heartbeat " + StatusView.ago(node.silentMillis().getAsLong())
+                        ? ", last heartbeat "
+                                + StatusView.formatAgo(node.silentMillis().getAsLong())
                         : node.self() ? "" : ", no heartbeat received";
-        lines.add("  state         " + node.state() + heard);
-        String unheard = document.condition().diagnoses().get(node.name());
-        if (unheard != null) {
-            lines.add("  because       " + unheard);
+        lines.add("  state         " + node.state() + lastHeartbeat);
+        String diagnosis = document.condition().diagnoses().get(node.name());
+        if (diagnosis != null) {
+            lines.add("  because       " + diagnosis);
         }
         node.version().ifPresent(version -> lines.add("  version       " + version));
         document.admin().settings().stream()
@@ -135,10 +142,10 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
                         it ->
                                 it.kind().is(SettingKind.STANDBY)
                                         && it.target().equals(Optional.of(node.name())))
-                .forEach(it -> lines.add("  standby       " + SettingsView.origin(it)));
+                .forEach(it -> lines.add("  standby       " + SettingsView.describeOrigin(it)));
         lines.add("  holds         " + node.holdings().map(OpenEnum::text).orElse("unknown"));
         if (node.self() && document.condition().health() > 0) {
-            lines.add("  condition     " + document.condition().words());
+            lines.add("  condition     " + document.condition().detail());
         }
         if (node.self() && !document.condition().tiebreaker().isEmpty()) {
             lines.add("  tie-breaker   " + document.condition().tiebreaker());
@@ -148,24 +155,24 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         lines.add("  links         " + (links.isEmpty() ? "-" : String.join(", ", links)));
         document.fences().stream()
                 .filter(fence -> fence.node().equals(node.name()))
-                .forEach(fence -> lines.add("  fencing       " + fencing(fence)));
-        decisions(lines, decision -> Mentions.in(text(decision)).node(node.name()));
+                .forEach(fence -> lines.add("  fencing       " + describeFence(fence)));
+        addDecisions(lines, decision -> Mentions.in(text(decision)).containsNode(node.name()));
         return lines.toString();
     }
 
-    private static String fencing(PendingFence fence) {
+    private static String describeFence(PendingFence fence) {
         return "by " + fence.device() + ": " + fence.describe();
     }
 
-    private void decisions(StringJoiner lines, Predicate<Decision> concerned) {
+    private void addDecisions(StringJoiner lines, Predicate<Decision> filter) {
         List<Decision> newest =
                 document.newestDecisions(Integer.MAX_VALUE).stream()
-                        .filter(concerned)
-                        .limit(DECISIONS)
+                        .filter(filter)
+                        .limit(DECISIONS_MAX)
                         .toList();
         lines.add(newest.isEmpty() ? "  no decisions yet" : "  last decisions");
         for (Decision decision : newest) {
-            StatusView.decision("    ", decision, lines);
+            StatusView.addDecision("    ", decision, lines);
         }
     }
 
@@ -173,13 +180,15 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
      * True unless the text names only other groups. Most decisions name none, because they move a
      * whole local or foreign resource set.
      */
-    private boolean concerns(String text, GroupView group) {
+    private boolean appliesTo(String text, GroupView group) {
         Mentions mentions = Mentions.in(text);
-        return mentions.group(group.name())
-                || document.groups().stream().map(GroupView::name).noneMatch(mentions::group);
+        return mentions.containsGroup(group.name())
+                || document.groups().stream()
+                        .map(GroupView::name)
+                        .noneMatch(mentions::containsGroup);
     }
 
     private static String text(Decision decision) {
-        return decision.what() + " " + decision.because();
+        return decision.text() + " " + decision.reason();
     }
 }

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 
 /** Formats groups as the rows of a table that fits the terminal. */
 final class GroupTable {
-    private static final int RESOURCES = 4;
+    private static final int RESOURCES_COLUMN = 4;
 
     private GroupTable() {}
 
@@ -26,17 +26,17 @@ final class GroupTable {
                                     it.group().name(),
                                     it.state().text(),
                                     nodes,
-                                    age(it.group().ageMillis()),
+                                    formatAge(it.group().ageMillis()),
                                     "")));
         }
-        int width = TextLayout.widths(rows)[RESOURCES];
+        int width = TextLayout.widths(rows)[RESOURCES_COLUMN];
         for (int i = 0; i < groups.size(); i++) {
-            rows.get(i + 1).set(RESOURCES, resources(groups.get(i).group(), width));
+            rows.get(i + 1).set(RESOURCES_COLUMN, formatResources(groups.get(i).group(), width));
         }
         return TextLayout.fit(rows);
     }
 
-    static String age(OptionalLong millis) {
+    static String formatAge(OptionalLong millis) {
         return millis.isPresent() ? AgeFormat.of(millis.getAsLong()) : "-";
     }
 
@@ -44,7 +44,7 @@ final class GroupTable {
      * Drops the arguments, then the last resources, until the list fits. The arguments of the first
      * resource are in the group's name.
      */
-    private static String resources(GroupView group, int width) {
+    private static String formatResources(GroupView group, int width) {
         List<String> texts =
                 new ArrayList<>(group.resources().stream().map(ResourceView::text).toList());
         if (texts.isEmpty()) {

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 final class HealthView {
     private HealthView() {}
 
-    static List<List<String>> checks(StatusDocument document) {
+    static List<List<String>> checkRows(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(
                 List.of(
@@ -29,31 +29,31 @@ final class HealthView {
                     List.of(
                             check.name(),
                             OpenEnum.textOf(check.state()),
-                            ago(check.sinceMillis(), "-"),
-                            next(check.nextMillis()),
-                            onFailure(check),
+                            formatAgo(check.sinceMillis(), "-"),
+                            formatNextCheck(check.nextMillis()),
+                            failureEffect(check),
                             check.groups().isEmpty() ? "all" : String.join(", ", check.groups()),
-                            check.answer()));
+                            check.describeLastResult()));
         }
         return rows;
     }
 
-    private static String ago(OptionalLong millis, String otherwise) {
-        return millis.isPresent() ? StatusView.ago(millis.getAsLong()) : otherwise;
+    private static String formatAgo(OptionalLong millis, String fallback) {
+        return millis.isPresent() ? StatusView.formatAgo(millis.getAsLong()) : fallback;
     }
 
-    private static String next(OptionalLong millis) {
+    private static String formatNextCheck(OptionalLong millis) {
         return millis.isEmpty()
                 ? "-"
                 : "in %d.%d s"
                         .formatted(millis.getAsLong() / 1000, millis.getAsLong() % 1000 / 100);
     }
 
-    private static String onFailure(HealthCheckStatus check) {
+    private static String failureEffect(HealthCheckStatus check) {
         return check.weight().isEmpty() ? "unhealthy" : "penalty " + check.weight().getAsInt();
     }
 
-    static List<List<String>> notified(StatusDocument document) {
+    static List<List<String>> notifyRows(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "NOTIFIED", "ENDED", "COMMAND", "RESULT"));
         for (NotifyStatus status : document.notified()) {
@@ -61,7 +61,7 @@ final class HealthView {
                     List.of(
                             status.group(),
                             status.role(),
-                            ago(status.endedMillis(), "running"),
+                            formatAgo(status.endedMillis(), "running"),
                             status.command(),
                             status.outcome()));
         }
@@ -69,12 +69,12 @@ final class HealthView {
     }
 
     /** One line for each health check and notify command that applies to the group. */
-    static List<String> of(StatusDocument document, String group) {
+    static List<String> linesForGroup(StatusDocument document, String group) {
         List<String> lines = new ArrayList<>();
         for (HealthCheckStatus check : document.checks()) {
-            if (check.concerns(group)) {
-                String follows =
-                        !check.failing()
+            if (check.appliesTo(group)) {
+                String consequence =
+                        !check.isFailing()
                                 ? ""
                                 : check.weight().isEmpty()
                                         ? ", so this node is unhealthy for the group"
@@ -85,8 +85,8 @@ final class HealthView {
                                 .formatted(
                                         check.name(),
                                         OpenEnum.textOf(check.state()),
-                                        check.answer(),
-                                        follows));
+                                        check.describeLastResult(),
+                                        consequence));
             }
         }
         for (NotifyStatus status : document.notified()) {

@@ -10,20 +10,21 @@ record Mentions(Set<String> tokens) {
 
     static Mentions in(String text) {
         Set<String> tokens = new HashSet<>();
-        for (StringTokenizer all = new StringTokenizer(text); all.hasMoreTokens(); ) {
-            String token = trim(all.nextToken());
+        for (StringTokenizer tokenizer = new StringTokenizer(text); tokenizer.hasMoreTokens(); ) {
+            String token = trimPunctuation(tokenizer.nextToken());
             tokens.add(token.endsWith("'s") ? token.substring(0, token.length() - 2) : token);
         }
         return new Mentions(tokens);
     }
 
-    boolean node(String name) {
-        return tokens.contains(trim(name));
+    boolean containsNode(String name) {
+        return tokens.contains(trimPunctuation(name));
     }
 
     /** A group that is named after a virtual IP is also mentioned by the bare address. */
-    boolean group(String name) {
-        return tokens.contains(trim(name)) || tokens.contains(trim(address(name)));
+    boolean containsGroup(String name) {
+        return tokens.contains(trimPunctuation(name))
+                || tokens.contains(trimPunctuation(address(name)));
     }
 
     /** The address in 10.0.0.1/24 or IPaddr2::10.0.0.1/24; any other name is unchanged. */
@@ -36,7 +37,7 @@ record Mentions(Set<String> tokens) {
         return argument.split("/", 2)[0];
     }
 
-    private static String trim(String token) {
+    private static String trimPunctuation(String token) {
         int start = 0;
         int end = token.length();
         while (start < end && PUNCTUATION.indexOf(token.charAt(start)) >= 0) {

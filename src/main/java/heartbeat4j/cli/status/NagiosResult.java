@@ -19,7 +19,7 @@ import java.util.StringJoiner;
  * Plugins guidelines. The line is mailed around, so it quotes no script output.
  */
 record NagiosResult(ExitCode code, String line) {
-    /** Further problems are only counted. */
+    /** The number of problems that are printed; further ones are only counted. */
     private static final int PROBLEMS_MAX = 3;
 
     /** Longer texts are shortened, so that the line fits NRPE's 1024 bytes. */
@@ -39,27 +39,34 @@ record NagiosResult(ExitCode code, String line) {
     }
 
     private static NagiosResult critical(String reason) {
-        return new NagiosResult(ExitCode.PLUGIN_CRITICAL, "HEARTBEAT CRITICAL - " + clean(reason));
+        return new NagiosResult(
+                ExitCode.PLUGIN_CRITICAL, "HEARTBEAT CRITICAL - " + sanitize(reason));
     }
 
     private static NagiosResult unknown(String reason) {
-        return new NagiosResult(ExitCode.PLUGIN_UNKNOWN, "HEARTBEAT UNKNOWN - " + clean(reason));
+        return new NagiosResult(ExitCode.PLUGIN_UNKNOWN, "HEARTBEAT UNKNOWN - " + sanitize(reason));
     }
 
     private static NagiosResult of(StatusDocument document, Optional<String> name) {
-        Optional<GroupView> only = name.flatMap(document::group);
-        if (name.isPresent() && only.isEmpty()) {
-            return unknown(StatusQuery.unknownGroup(name.get()));
+        Optional<GroupView> selectedGroup = name.flatMap(document::group);
+        if (name.isPresent() && selectedGroup.isEmpty()) {
+            return unknown(StatusQuery.unknownGroupMessage(name.get()));
         }
         StatusProblems all = StatusProblems.of(document);
-        StatusProblems problems = only.map(group -> all.about(document, group)).orElse(all);
+        StatusProblems problems =
+                selectedGroup.map(group -> all.forGroup(document, group)).orElse(all);
         List<GroupSummary> groups =
                 GroupSummary.of(document).stream()
-                        .filter(it -> only.isEmpty() || it.group().equals(only.get()))
+                        .filter(
+                                it ->
+                                        selectedGroup.isEmpty()
+                                                || it.group().equals(selectedGroup.get()))
                         .toList();
         ClusterCounts counts = ClusterCounts.of(document, groups);
         StringJoiner text = new StringJoiner(", ");
-        problems.list().stream().limit(PROBLEMS_MAX).forEach(it -> text.add(clean(it.summary())));
+        problems.list().stream()
+                .limit(PROBLEMS_MAX)
+                .forEach(it -> text.add(sanitize(it.summary())));
         if (problems.list().size() > PROBLEMS_MAX) {
             text.add("and " + (problems.list().size() - PROBLEMS_MAX) + " more");
         }
@@ -83,15 +90,18 @@ record NagiosResult(ExitCode code, String line) {
         data.add("nodes_online=" + counts.online() + ";;;0;" + counts.nodes());
         if (!observer) {
             data.add("groups_started=" + counts.started() + ";;;0;" + counts.groups());
-            data.add("groups_here=" + counts.here() + ";;;0;" + counts.groups());
+            data.add("groups_here=" + counts.startedLocally() + ";;;0;" + counts.groups());
         }
         data.add("warnings=" + problems.count(StatusProblem.Severity.WARNING) + ";;;0");
         data.add("critical=" + problems.count(StatusProblem.Severity.CRITICAL) + ";;;0");
         return data.toString();
     }
 
-    /** A vertical bar would start the performance data. */
-    private static String clean(String text) {
+    /**
+     * Shortens the text, and replaces control characters and vertical bars. A vertical bar would
+     * start the performance data.
+     */
+    private static String sanitize(String text) {
         return TextLayout.shorten(
                 TextLayout.controlsToSpaces(text).replace('|', '/'), TEXT_CHARS_MAX);
     }

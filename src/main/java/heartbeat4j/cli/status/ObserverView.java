@@ -10,12 +10,12 @@ import java.util.StringJoiner;
 
 /** Formats an observer's status: what the cluster does, compared with what heartbeat4j would do. */
 record ObserverView(StatusDocument document, StatusDocument.Observed observed, boolean coloured) {
-    /** Ends without a newline. */
-    String text() {
-        StatusView parts = new StatusView(document, coloured);
+    /** Renders the status, without a trailing newline. */
+    String render() {
+        StatusView statusView = new StatusView(document, coloured);
         StringJoiner lines = new StringJoiner("\n");
         lines.add(
-                parts.paint(StatusView.BOLD, document.self())
+                statusView.colourize(StatusView.BOLD, document.self())
                         + " is observing (sends no packets, starts no resources), "
                         + document.phase());
         lines.add(
@@ -26,19 +26,19 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
                         + ", auto_failback "
                         + document.failback());
         lines.add("");
-        parts.nodes(lines);
+        statusView.addNodes(lines);
         lines.add("");
-        groups(parts, lines);
-        parts.decisions(lines);
+        addGroups(statusView, lines);
+        statusView.addDecisions(lines);
         if (!observed.differences().isEmpty()) {
             lines.add("");
-            lines.add(parts.paint(StatusView.RED, "Different from heartbeat4j"));
+            lines.add(statusView.colourize(StatusView.RED, "Different from heartbeat4j"));
             observed.differences().forEach(problem -> lines.add("  " + problem));
         }
         return lines.toString();
     }
 
-    private void groups(StatusView parts, StringJoiner lines) {
+    private void addGroups(StatusView statusView, StringJoiner lines) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "ANNOUNCED BY", "PREFERS", "HEARTBEAT4J WOULD", "REASON"));
         for (GroupView group : document.groups()) {
@@ -51,7 +51,7 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
                             wanted == null ? "wait" : "run it on " + wanted,
                             group.reason()));
         }
-        parts.table(rows, lines);
+        statusView.addTable(rows, lines);
     }
 
     /** Heartbeat 3 announces only changes, so the owner is unknown at first. */

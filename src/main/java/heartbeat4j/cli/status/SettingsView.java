@@ -16,7 +16,7 @@ final class SettingsView {
     /** One line for each active setting. */
     static List<String> lines(StatusDocument document) {
         return document.admin().settings().stream()
-                .map(it -> subject(document, it) + ": " + origin(it))
+                .map(it -> subject(document, it) + ": " + describeOrigin(it))
                 .toList();
     }
 
@@ -42,7 +42,7 @@ final class SettingsView {
     }
 
     /** Who set it and when, and when it ends. */
-    static String origin(AdminView.Setting setting) {
+    static String describeOrigin(AdminView.Setting setting) {
         String when =
                 DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss xx")
                         .format(
@@ -53,10 +53,12 @@ final class SettingsView {
                         setting.user(),
                         setting.node(),
                         when,
-                        setting.leftMillis().map(it -> ", ends in " + duration(it)).orElse(""));
+                        setting.leftMillis()
+                                .map(it -> ", ends in " + formatDuration(it))
+                                .orElse(""));
     }
 
-    private static String duration(long millis) {
+    private static String formatDuration(long millis) {
         long seconds = Math.ceilDiv(millis, 1000);
         long minutes = Math.ceilDiv(seconds, 60);
         if (seconds < 120) {

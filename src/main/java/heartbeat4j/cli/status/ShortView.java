@@ -23,13 +23,19 @@ import java.util.stream.Collectors;
 
 /** Formats the default output of {@code ha status}: verdict, problems, nodes and groups. */
 final class ShortView {
-    /** Further groups are only counted; those that are not running are listed first then. */
+    /**
+     * The number of groups that are listed. If there are more, those that are not running come
+     * first and the rest are only counted.
+     */
     static final int GROUPS_MAX = 20;
 
-    /** Of more problems with one code, only the first is shown. */
-    private static final int ALIKE_MAX = 2;
+    /** If more problems than this have the same code, only the first is shown. */
+    private static final int PROBLEMS_PER_CODE_MAX = 2;
 
-    /** Further settings, and further waits, are only counted. */
+    /**
+     * The number of settings, of waits and of notes that are printed; further ones are only
+     * counted.
+     */
     private static final int NOTES_MAX = 3;
 
     /** Script output in a problem's text is shortened to about three lines. */
@@ -37,60 +43,64 @@ final class ShortView {
 
     private final StatusDocument document;
     private final StatusProblems problems;
-    private final StatusView style;
+    private final StatusView statusView;
     private final List<GroupSummary> groups;
 
     ShortView(StatusDocument document, StatusProblems problems, boolean coloured) {
         this.document = document;
         this.problems = problems;
-        this.style = new StatusView(document, coloured);
+        this.statusView = new StatusView(document, coloured);
         this.groups = GroupSummary.of(document);
     }
 
     /** The whole cluster; ends without a newline. */
-    String text() {
+    String render() {
         StringJoiner lines = new StringJoiner("\n");
         String counts = ClusterCounts.of(document, groups).describe();
-        lines.add(verdict(counts + (document.settled() ? "" : ", in transition")));
-        notes(SettingsView.lines(document), lines);
-        notes(document.condition().waits(), lines);
-        notes(document.notes(), lines);
-        problems(lines);
+        lines.add(verdictLine(counts + (document.settled() ? "" : ", in transition")));
+        addNotes(SettingsView.lines(document), lines);
+        addNotes(document.condition().waits(), lines);
+        addNotes(document.notes(), lines);
+        addProblems(lines);
         lines.add("");
-        nodes(lines);
+        addNodes(lines);
         lines.add("");
-        groups(lines);
+        addGroups(lines);
         return lines.toString();
     }
 
     /** One group in detail; ends without a newline. */
-    String text(GroupView group) {
+    String render(GroupView group) {
         StringJoiner lines = new StringJoiner("\n");
         if (document.observed().isPresent()) {
-            lines.add(verdict(document.self() + " is observing"));
+            lines.add(verdictLine(document.self() + " is observing"));
         } else {
-            lines.add(verdict(describe(groups.get(document.groups().indexOf(group)))));
+            lines.add(verdictLine(describe(groups.get(document.groups().indexOf(group)))));
         }
-        problems(lines);
+        addProblems(lines);
         lines.add("");
-        lines.add(new ExplainView(document, List.of()).group(group));
+        lines.add(new ExplainView(document, List.of()).explainGroup(group));
         List<StatusDocument.Address> addresses =
                 document.addresses().stream()
                         .filter(it -> it.group().equals(group.name()))
                         .toList();
-        style.optionalTable(AddressTable.addresses(addresses), lines);
+        statusView.addTableIfNotEmpty(AddressTable.addressRows(addresses), lines);
         return lines.toString();
     }
 
-    private static String describe(GroupSummary it) {
+    private static String describe(GroupSummary summary) {
         String state =
-                it.state().constant().map(ShortView::describeState).orElse("is " + it.state());
-        String nodes = it.nodes().isEmpty() ? "" : " on " + String.join(" and ", it.nodes());
+                summary.state()
+                        .constant()
+                        .map(ShortView::describeState)
+                        .orElse("is " + summary.state());
+        String nodes =
+                summary.nodes().isEmpty() ? "" : " on " + String.join(" and ", summary.nodes());
         String age =
-                it.group().ageMillis().isEmpty()
+                summary.group().ageMillis().isEmpty()
                         ? ""
-                        : ", age " + GroupTable.age(it.group().ageMillis());
-        return "group " + it.group().name() + " " + state + nodes + age;
+                        : ", age " + GroupTable.formatAge(summary.group().ageMillis());
+        return "group " + summary.group().name() + " " + state + nodes + age;
     }
 
     private static String describeState(GroupStatus state) {
@@ -104,39 +114,39 @@ final class ShortView {
         };
     }
 
-    private String verdict(String summary) {
+    private String verdictLine(String summary) {
         String colour =
                 switch (problems.verdict()) {
                     case OK -> StatusView.GREEN;
                     case WARNING -> StatusView.YELLOW;
                     case CRITICAL -> StatusView.RED;
                 };
-        return style.paint(colour, problems.verdict().name()) + ": " + summary;
+        return statusView.colourize(colour, problems.verdict().name()) + ": " + summary;
     }
 
-    private void notes(List<String> notes, StringJoiner lines) {
+    private void addNotes(List<String> notes, StringJoiner lines) {
         notes.stream()
                 .limit(NOTES_MAX)
                 .flatMap(
                         it ->
                                 TextLayout.wrap("", "  ", TextLayout.shorten(it, TEXT_CHARS_MAX))
                                         .stream())
-                .forEach(line -> lines.add(style.paint(StatusView.YELLOW, line)));
+                .forEach(line -> lines.add(statusView.colourize(StatusView.YELLOW, line)));
         if (notes.size() > NOTES_MAX) {
-            lines.add("  " + more(notes.size() - NOTES_MAX));
+            lines.add("  " + omittedHint(notes.size() - NOTES_MAX));
         }
     }
 
-    private static String more(int count) {
+    private static String omittedHint(int count) {
         return "and " + count + " more; see ha status --verbose";
     }
 
-    private void problems(StringJoiner lines) {
+    private void addProblems(StringJoiner lines) {
         if (problems.list().isEmpty()) {
             return;
         }
         lines.add("");
-        lines.add(style.paint(StatusView.RED, "Needs attention"));
+        lines.add(statusView.colourize(StatusView.RED, "Needs attention"));
         Map<StatusProblem.Code, List<StatusProblem>> byCode =
                 problems.list().stream()
                         .collect(
@@ -144,19 +154,19 @@ final class ShortView {
                                         StatusProblem::code,
                                         LinkedHashMap::new,
                                         Collectors.toList()));
-        for (List<StatusProblem> alike : byCode.values()) {
-            boolean many = alike.size() > ALIKE_MAX;
-            for (StatusProblem problem : many ? alike.subList(0, 1) : alike) {
+        for (List<StatusProblem> sameCode : byCode.values()) {
+            boolean collapsed = sameCode.size() > PROBLEMS_PER_CODE_MAX;
+            for (StatusProblem problem : collapsed ? sameCode.subList(0, 1) : sameCode) {
                 String text = TextLayout.shorten(problem.text(), TEXT_CHARS_MAX);
-                String others = many ? " (" + more(alike.size() - 1) + ")" : "";
+                String others = collapsed ? " (" + omittedHint(sameCode.size() - 1) + ")" : "";
                 TextLayout.wrap("  ", "    ", text + others).forEach(lines::add);
-                nextStep(problem.nextStep(), lines);
+                addNextStep(problem.nextStep(), lines);
             }
         }
     }
 
     /** A command that does not fit the line starts a new one, so that it can be copied. */
-    private static void nextStep(String step, StringJoiner lines) {
+    private static void addNextStep(String step, StringJoiner lines) {
         List<String> wrapped = TextLayout.wrap("    next: ", "      ", step);
         int command = step.indexOf(" ha ");
         if (wrapped.size() == 1 || command < 0) {
@@ -167,12 +177,14 @@ final class ShortView {
         }
     }
 
-    private void nodes(StringJoiner lines) {
+    private void addNodes(StringJoiner lines) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "STATE", "GROUPS", "LAST SEEN", "LINKS"));
         for (Node node : document.nodes()) {
             String started =
-                    node.ping() ? "-" : Long.toString(ClusterCounts.startedOn(node.name(), groups));
+                    node.isPingNode()
+                            ? "-"
+                            : Long.toString(ClusterCounts.countStartedOn(node.name(), groups));
             rows.add(
                     List.of(
                             node.name(),
@@ -181,7 +193,7 @@ final class ShortView {
                             StatusView.lastSeen(node),
                             StatusView.linksOf(node)));
         }
-        style.table(TextLayout.fit(rows), lines);
+        statusView.addTable(TextLayout.fit(rows), lines);
     }
 
     private String state(Node node) {
@@ -196,16 +208,16 @@ final class ShortView {
         return node.state().text();
     }
 
-    private void groups(StringJoiner lines) {
+    private void addGroups(StringJoiner lines) {
         if (groups.isEmpty()) {
             lines.add("No resource groups are configured in haresources.");
         } else if (groups.size() <= GROUPS_MAX) {
-            style.table(GroupTable.rows(groups), lines);
+            statusView.addTable(GroupTable.rows(groups), lines);
         } else {
             List<GroupSummary> sorted =
-                    groups.stream().sorted(Comparator.comparing(GroupSummary::started)).toList();
-            style.table(GroupTable.rows(sorted.subList(0, GROUPS_MAX)), lines);
-            lines.add(more(groups.size() - GROUPS_MAX));
+                    groups.stream().sorted(Comparator.comparing(GroupSummary::isStarted)).toList();
+            statusView.addTable(GroupTable.rows(sorted.subList(0, GROUPS_MAX)), lines);
+            lines.add(omittedHint(groups.size() - GROUPS_MAX));
         }
     }
 }

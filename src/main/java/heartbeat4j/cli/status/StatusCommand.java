@@ -36,7 +36,7 @@ import java.util.concurrent.Callable;
             "12:the daemon did not respond within 5 s"
         })
 public final class StatusCommand implements Callable<Integer> {
-    private static final Duration WATCH_STEP = Duration.ofSeconds(1);
+    private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
     private static final String HOME_AND_CLEAR = "\033[H\033[2J";
 
     @Spec private CommandSpec spec;
@@ -89,8 +89,8 @@ public final class StatusCommand implements Callable<Integer> {
         DaemonEndpoint daemon = ControlClient.at(socket);
         ExitCode code = StatusQuery.show(daemon, out, err, options);
         while (watch && !out.checkError()) {
-            Thread.sleep(WATCH_STEP);
-            out.print(Terminal.present() && !json ? HOME_AND_CLEAR : "");
+            Thread.sleep(WATCH_INTERVAL);
+            out.print(Terminal.isPresent() && !json ? HOME_AND_CLEAR : "");
             code = StatusQuery.show(daemon, out, err, options);
         }
         return code.number();
@@ -109,6 +109,6 @@ public final class StatusCommand implements Callable<Integer> {
         return new StatusOptions(
                 StatusOptions.Format.of(json, nagios, verbose),
                 Optional.ofNullable(group),
-                Terminal.coloured());
+                Terminal.isColourEnabled());
     }
 }

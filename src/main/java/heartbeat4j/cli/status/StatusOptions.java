@@ -30,10 +30,10 @@ public record StatusOptions(Format format, Optional<String> group, boolean colou
 
     /** Parses the common command lines; empty if the arguments need picocli. */
     public static Optional<StatusOptions> parse(List<String> arguments, boolean coloured) {
-        return SimpleArguments.read(arguments, 0, FORMATS)
+        return SimpleArguments.parse(arguments, 0, FORMATS)
                 .or(
                         () ->
-                                SimpleArguments.read(arguments, 1, FORMATS)
+                                SimpleArguments.parse(arguments, 1, FORMATS)
                                         .filter(it -> !it.has("--json")))
                 .filter(it -> it.options().size() <= 1)
                 .map(
@@ -42,8 +42,8 @@ public record StatusOptions(Format format, Optional<String> group, boolean colou
                                         format(it), it.operands().stream().findFirst(), coloured));
     }
 
-    private static Format format(SimpleArguments given) {
-        boolean verbose = given.has("--verbose") || given.has("-v");
-        return Format.of(given.has("--json"), given.has("--nagios"), verbose);
+    private static Format format(SimpleArguments parsed) {
+        boolean verbose = parsed.has("--verbose") || parsed.has("-v");
+        return Format.of(parsed.has("--json"), parsed.has("--nagios"), verbose);
     }
 }

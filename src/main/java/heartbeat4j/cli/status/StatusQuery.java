@@ -29,12 +29,13 @@ public final class StatusQuery {
             DaemonEndpoint daemon, PrintWriter out, PrintWriter err, StatusOptions options) {
         if (options.format() == StatusOptions.Format.NAGIOS) {
             NagiosResult result =
-                    NagiosResult.of(daemon.ask(new ControlRequest.Status()), options.group());
+                    NagiosResult.of(daemon.send(new ControlRequest.Status()), options.group());
             out.println(result.line());
             out.flush();
             return result.code();
         }
-        return ask(daemon, out, err, (document, json) -> print(document, json, options, out, err));
+        return query(
+                daemon, out, err, (document, json) -> print(document, json, options, out, err));
     }
 
     private static ExitCode print(
@@ -48,41 +49,41 @@ public final class StatusQuery {
         if (options.group().isPresent()) {
             Optional<GroupView> group = document.group(options.group().get());
             if (group.isEmpty()) {
-                err.println("ha: " + unknownGroup(options.group().get()));
+                err.println("ha: " + unknownGroupMessage(options.group().get()));
                 return ExitCode.FAILURE;
             }
-            problems = problems.about(document, group.get());
-            out.println(new ShortView(document, problems, coloured).text(group.get()));
+            problems = problems.forGroup(document, group.get());
+            out.println(new ShortView(document, problems, coloured).render(group.get()));
         } else if (options.format() == StatusOptions.Format.JSON) {
             out.println(json);
         } else if (document.observed().isPresent()) {
-            out.println(new ObserverView(document, document.observed().get(), coloured).text());
+            out.println(new ObserverView(document, document.observed().get(), coloured).render());
         } else if (options.format() == StatusOptions.Format.VERBOSE) {
-            out.println(new StatusView(document, coloured).text());
+            out.println(new StatusView(document, coloured).render());
         } else {
-            out.println(new ShortView(document, problems, coloured).text());
+            out.println(new ShortView(document, problems, coloured).render());
         }
         return problems.list().isEmpty() ? ExitCode.OK : ExitCode.DEGRADED;
     }
 
-    static String unknownGroup(String name) {
+    static String unknownGroupMessage(String name) {
         return name + " matches no group, or several; ha status --verbose lists the groups";
     }
 
-    static ExitCode ask(DaemonEndpoint daemon, PrintWriter out, PrintWriter err, View view) {
+    static ExitCode query(DaemonEndpoint daemon, PrintWriter out, PrintWriter err, View view) {
         ExitCode code =
-                switch (daemon.ask(new ControlRequest.Status())) {
+                switch (daemon.send(new ControlRequest.Status())) {
                     case ControlResult.Answered(List<String> lines) ->
-                            read(String.join("", lines), err, view);
+                            parseAndShow(String.join("", lines), err, view);
                     case ControlResult.NotRunning _ -> {
                         // This is a result, not an error, so it goes to standard output.
                         out.println("Heartbeat is not running on this machine.");
                         yield ExitCode.FAILURE;
                     }
                     case ControlResult.Unanswered other -> {
-                        RequestFailure none = RequestFailure.of(other);
-                        err.println("ha: " + none.reason());
-                        yield none.code();
+                        RequestFailure failure = RequestFailure.of(other);
+                        err.println("ha: " + failure.reason());
+                        yield failure.code();
                     }
                 };
         out.flush();
@@ -90,7 +91,7 @@ public final class StatusQuery {
         return code;
     }
 
-    private static ExitCode read(String json, PrintWriter err, View view) {
+    private static ExitCode parseAndShow(String json, PrintWriter err, View view) {
         return switch (StatusJson.read(json)) {
             case StatusJson.Read.Invalid(String reason) -> {
                 err.println("ha: " + reason);

@@ -14,77 +14,77 @@ import java.util.StringJoiner;
 
 /** Formats the full detail of a status, for {@code ha status --verbose}. */
 public record StatusView(StatusDocument document, boolean coloured) {
-    private static final int DECISIONS = 5;
+    private static final int DECISIONS_MAX = 5;
     static final String GREEN = "32";
     static final String YELLOW = "33";
     static final String RED = "31";
     static final String BOLD = "1";
 
-    /** Ends without a newline. */
-    public String text() {
+    /** Renders the status, without a trailing newline. */
+    public String render() {
         StringJoiner lines = new StringJoiner("\n");
         lines.add(headline());
         lines.add("");
         List<String> notes = new ArrayList<>(SettingsView.lines(document));
         notes.addAll(document.notes());
-        notes.forEach(line -> lines.add(paint(YELLOW, line)));
+        notes.forEach(line -> lines.add(colourize(YELLOW, line)));
         if (!notes.isEmpty()) {
             lines.add("");
         }
-        nodes(lines);
+        addNodes(lines);
         lines.add("");
         if (!document.pings().isEmpty()) {
             lines.add(document.pings());
             lines.add("");
         }
-        condition(lines);
+        addCondition(lines);
         document.quorum()
                 .ifPresent(
                         quorum -> {
-                            String word = quorum.present() ? "quorum: " : "no quorum: ";
-                            lines.add(word + quorum.summary());
+                            String prefix = quorum.present() ? "quorum: " : "no quorum: ";
+                            lines.add(prefix + quorum.summary());
                             lines.add("");
                         });
-        groups(lines);
-        optionalTable(AddressTable.addresses(document.addresses()), lines);
-        optionalTable(AddressTable.overlaps(document), lines);
-        helpers(lines);
-        balancer(lines);
-        optionalTable(HealthView.checks(document), lines);
-        optionalTable(HealthView.notified(document), lines);
-        decisions(lines);
-        dropped(lines);
-        problems(lines);
+        addGroups(lines);
+        addTableIfNotEmpty(AddressTable.addressRows(document.addresses()), lines);
+        addTableIfNotEmpty(AddressTable.overlapRows(document), lines);
+        addHelpers(lines);
+        addBalancer(lines);
+        addTableIfNotEmpty(HealthView.checkRows(document), lines);
+        addTableIfNotEmpty(HealthView.notifyRows(document), lines);
+        addDecisions(lines);
+        addDroppedPackets(lines);
+        addProblems(lines);
         return lines.toString();
     }
 
     /** Adds the tie-breaker state, this node's health and what it is waiting for. */
-    private void condition(StringJoiner lines) {
+    private void addCondition(StringJoiner lines) {
         var condition = document.condition();
         if (!condition.tiebreaker().isEmpty()) {
             lines.add(condition.tiebreaker());
             lines.add("");
         }
         if (condition.health() > 0) {
-            lines.add(paint(YELLOW, condition.words()));
+            lines.add(colourize(YELLOW, condition.detail()));
             lines.add("");
         }
-        condition.waits().forEach(wait -> lines.add(paint(YELLOW, wait)));
+        condition.waits().forEach(wait -> lines.add(colourize(YELLOW, wait)));
         if (!condition.waits().isEmpty()) {
             lines.add("");
         }
     }
 
     private String headline() {
-        return paint(BOLD, document.self())
+        return colourize(BOLD, document.self())
                 + " is "
                 + document.state()
                 + ", holds "
                 + document.describeHoldings()
                 + ", "
                 + (document.settled()
-                        ? paint(GREEN, "settled")
-                        : paint(YELLOW, "in transition (" + document.phase() + ")"))
+                        ? colourize(GREEN, "settled")
+                        : colourize(YELLOW, "in transition (" + document.phase() + ")"))
                 + "\nheartbeat "
                 + document.version()
                 + ", pid "
@@ -93,10 +93,10 @@ public record StatusView(StatusDocument document, boolean coloured) {
                 + document.failback();
     }
 
-    void nodes(StringJoiner lines) {
+    void addNodes(StringJoiner lines) {
         List<List<String>> rows = new ArrayList<>();
-        boolean versions = document.nodes().stream().anyMatch(it -> it.version().isPresent());
-        int columns = versions ? 6 : 5;
+        boolean hasVersions = document.nodes().stream().anyMatch(it -> it.version().isPresent());
+        int columns = hasVersions ? 6 : 5;
         rows.add(
                 List.of("NODE", "STATE", "HOLDS", "LAST SEEN", "LINKS", "VERSION")
                         .subList(0, columns));
@@ -106,16 +106,16 @@ public record StatusView(StatusDocument document, boolean coloured) {
                     List.of(
                                     node.name(),
                                     node.state().text(),
-                                    holds(node),
+                                    holdingsOf(node),
                                     lastSeen(node),
                                     linksOf(node),
                                     version)
                             .subList(0, columns));
         }
-        table(rows, lines);
+        addTable(rows, lines);
     }
 
-    private String holds(Node node) {
+    private String holdingsOf(Node node) {
         return node.self()
                 ? document.holdings().text()
                 : node.holdings().map(OpenEnum::text).orElse("-");
@@ -126,7 +126,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
             return "this node";
         }
         return node.silentMillis().isPresent()
-                ? ago(node.silentMillis().getAsLong())
+                ? formatAgo(node.silentMillis().getAsLong())
                 : CellColours.NEVER;
     }
 
@@ -137,7 +137,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         return links.toString();
     }
 
-    private void groups(StringJoiner lines) {
+    private void addGroups(StringJoiner lines) {
         if (document.groups().isEmpty()) {
             lines.add("No resource groups are configured in haresources.");
             return;
@@ -155,18 +155,18 @@ public record StatusView(StatusDocument document, boolean coloured) {
                             group.claimed() ? "yes" : "no",
                             group.reason()));
         }
-        table(rows, lines);
+        addTable(rows, lines);
     }
 
     /** Adds a table unless it has only its heading. */
-    void optionalTable(List<List<String>> rows, StringJoiner lines) {
+    void addTableIfNotEmpty(List<List<String>> rows, StringJoiner lines) {
         if (rows.size() > 1) {
             lines.add("");
-            table(rows, lines);
+            addTable(rows, lines);
         }
     }
 
-    private void helpers(StringJoiner lines) {
+    private void addHelpers(StringJoiner lines) {
         if (document.helpers().isEmpty()) {
             return;
         }
@@ -174,26 +174,26 @@ public record StatusView(StatusDocument document, boolean coloured) {
         rows.add(List.of("HELPER", "STATE", "REASON"));
         document.helpers().forEach(h -> rows.add(List.of(h.name(), h.state().text(), h.reason())));
         lines.add("");
-        table(rows, lines);
+        addTable(rows, lines);
     }
 
-    private void balancer(StringJoiner lines) {
+    private void addBalancer(StringJoiner lines) {
         document.balancer()
                 .ifPresent(
                         it -> {
                             String idle =
-                                    it.idle().isEmpty()
+                                    it.withoutServer().isEmpty()
                                             ? "all have servers"
-                                            : it.idle().size() + " without a server";
+                                            : it.withoutServer().size() + " without a server";
                             lines.add("");
                             lines.add(
-                                    paint(BOLD, "LOAD BALANCER")
+                                    colourize(BOLD, "LOAD BALANCER")
                                             + "  %d services, %s".formatted(it.services(), idle));
                             it.notes().forEach(note -> lines.add("  note: " + note));
                         });
     }
 
-    void table(List<List<String>> rows, StringJoiner lines) {
+    void addTable(List<List<String>> rows, StringJoiner lines) {
         int columns = rows.getFirst().size();
         int[] widths = new int[columns];
         for (List<String> row : rows) {
@@ -205,55 +205,57 @@ public record StatusView(StatusDocument document, boolean coloured) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < columns; i++) {
                 String cell = row.get(i);
-                line.append(row == rows.getFirst() ? paint(BOLD, cell) : painted(cell));
+                line.append(row == rows.getFirst() ? colourize(BOLD, cell) : colourByState(cell));
                 line.append(" ".repeat(i == columns - 1 ? 0 : widths[i] - cell.length() + 2));
             }
             lines.add(line.toString().stripTrailing());
         }
     }
 
-    private String painted(String cell) {
-        return CellColours.of(cell).map(colour -> paint(colour, cell)).orElse(cell);
+    private String colourByState(String cell) {
+        return CellColours.of(cell).map(colour -> colourize(colour, cell)).orElse(cell);
     }
 
-    void decisions(StringJoiner lines) {
-        List<StatusDocument.Decision> newest = document.newestDecisions(DECISIONS);
+    void addDecisions(StringJoiner lines) {
+        List<StatusDocument.Decision> newest = document.newestDecisions(DECISIONS_MAX);
         if (newest.isEmpty()) {
             return;
         }
         lines.add("");
-        lines.add(paint(BOLD, "LAST DECISIONS"));
+        lines.add(colourize(BOLD, "LAST DECISIONS"));
         for (StatusDocument.Decision decision : newest) {
-            decision("  ", decision, lines);
+            addDecision("  ", decision, lines);
         }
     }
 
-    /** The decision is a log line, so its reason cannot continue the sentence. */
-    static void decision(String indent, StatusDocument.Decision decision, StringJoiner lines) {
+    /**
+     * Adds a decision. Its text is a complete log message, so the reason gets a line of its own.
+     */
+    static void addDecision(String indent, StatusDocument.Decision decision, StringJoiner lines) {
         lines.add(
                 indent
-                        + ago(decision.agoMillis())
+                        + formatAgo(decision.agoMillis())
                         + ": "
-                        + TextLayout.controlsToSpaces(decision.what()));
-        if (!decision.because().isEmpty()) {
-            lines.add(indent + "  why: " + TextLayout.controlsToSpaces(decision.because()));
+                        + TextLayout.controlsToSpaces(decision.text()));
+        if (!decision.reason().isEmpty()) {
+            lines.add(indent + "  why: " + TextLayout.controlsToSpaces(decision.reason()));
         }
     }
 
-    private void dropped(StringJoiner lines) {
+    private void addDroppedPackets(StringJoiner lines) {
         StringJoiner counts = new StringJoiner(", ");
         document.dropped().forEach((reason, count) -> counts.add(count + " " + reason));
         if (counts.length() > 0) {
             lines.add("");
-            lines.add(paint(BOLD, "DROPPED PACKETS") + "  " + counts);
+            lines.add(colourize(BOLD, "DROPPED PACKETS") + "  " + counts);
         }
     }
 
-    private void problems(StringJoiner lines) {
+    private void addProblems(StringJoiner lines) {
         List<StatusProblem> problems = StatusProblems.of(document).list();
         if (!problems.isEmpty()) {
             lines.add("");
-            lines.add(paint(RED, "Needs attention"));
+            lines.add(colourize(RED, "Needs attention"));
         }
         for (StatusProblem problem : problems) {
             lines.add("  " + problem.text());
@@ -261,7 +263,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         }
     }
 
-    static String ago(long millis) {
+    static String formatAgo(long millis) {
         if (millis < 10_000) {
             return String.format(Locale.ROOT, "%.1f s ago", millis / 1000.0);
         }
@@ -272,7 +274,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         return seconds < 7200 ? seconds / 60 + " min ago" : seconds / 3600 + " h ago";
     }
 
-    String paint(String colour, String text) {
+    String colourize(String colour, String text) {
         return coloured ? "\033[" + colour + "m" + text + "\033[0m" : text;
     }
 }

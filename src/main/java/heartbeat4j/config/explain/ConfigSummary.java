@@ -28,63 +28,67 @@ public final class ConfigSummary {
     public static List<String> of(Configuration configuration) {
         ConfigSummary table = new ConfigSummary();
         List<String> nodes =
-                configuration.nodes().stream().map(node -> node(configuration, node)).toList();
-        table.row("Nodes", String.join(", ", nodes));
-        table.rows("Links", configuration.media().stream().map(ConfigSummary::medium).toList());
-        table.row("Timing", timing(configuration.timing()));
-        table.row("Failback", failback(configuration));
-        table.row(
+                configuration.nodes().stream()
+                        .map(node -> formatNode(configuration, node))
+                        .toList();
+        table.addRow("Nodes", String.join(", ", nodes));
+        table.addRows(
+                "Links", configuration.media().stream().map(ConfigSummary::formatMedium).toList());
+        table.addRow("Timing", formatTiming(configuration.timing()));
+        table.addRow("Failback", formatFailback(configuration));
+        table.addRow(
                 "Fence device",
-                ConfigText.visible(
+                ConfigText.printable(
                         configuration.fencing().method().map(FenceMethod::name).orElse("none")));
         if (nodes.size() > 1) {
-            table.row("Guarantee", configuration.guarantee().description());
+            table.addRow("Guarantee", configuration.guarantee().description());
         }
-        table.rows("Groups", configuration.groups().stream().map(ConfigSummary::group).toList());
-        table.rows("Health checks", checks(configuration.health()));
+        table.addRows(
+                "Groups", configuration.groups().stream().map(ConfigSummary::formatGroup).toList());
+        table.addRows("Health checks", formatChecks(configuration.health()));
         configuration
                 .daemon()
                 .metrics()
-                .ifPresent(at -> table.row("Metrics", "http://" + at + "/metrics"));
+                .ifPresent(address -> table.addRow("Metrics", "http://" + address + "/metrics"));
         return List.copyOf(table.lines);
     }
 
-    private void row(String label, String value) {
+    private void addRow(String label, String value) {
         lines.add("%-15s%s".formatted(label, value));
     }
 
-    private void rows(String label, List<String> values) {
-        row(label, values.isEmpty() ? "none" : values.getFirst());
-        values.stream().skip(1).forEach(value -> row("", value));
+    private void addRows(String label, List<String> values) {
+        addRow(label, values.isEmpty() ? "none" : values.getFirst());
+        values.stream().skip(1).forEach(value -> addRow("", value));
     }
 
-    private static String node(Configuration configuration, NodeName node) {
-        return ConfigText.visible(node.text())
+    private static String formatNode(Configuration configuration, NodeName node) {
+        return ConfigText.printable(node.text())
                 + (node.equals(configuration.self()) ? " (this node)" : "")
                 + (configuration.quorum().witnesses().contains(node) ? " (witness)" : "");
     }
 
-    private static String medium(MediumConfig medium) {
-        return ConfigText.visible(Explanation.medium(medium).replaceFirst("^link ", ""));
+    private static String formatMedium(MediumConfig medium) {
+        return ConfigText.printable(Explanation.describeMedium(medium).replaceFirst("^link ", ""));
     }
 
     /** As in haresources: the nodes in order of preference, then the resources. */
-    private static String group(Group group) {
+    private static String formatGroup(Group group) {
         List<String> nodes = group.order().stream().map(NodeName::text).toList();
         List<String> resources = group.resources().stream().map(Resource::text).toList();
-        return ConfigText.visible(String.join(",", nodes) + ": " + String.join(" ", resources));
+        return ConfigText.printable(String.join(",", nodes) + ": " + String.join(" ", resources));
     }
 
-    private static String timing(Timing timing) {
+    private static String formatTiming(Timing timing) {
         return "keepalive %s, warntime %s, deadtime %s, initdead %s"
                 .formatted(
-                        time(timing.keepalive()),
-                        time(timing.warntime()),
-                        time(timing.deadtime()),
-                        time(timing.initdead()));
+                        formatDuration(timing.keepalive()),
+                        formatDuration(timing.warntime()),
+                        formatDuration(timing.deadtime()),
+                        formatDuration(timing.initdead()));
     }
 
-    private static String failback(Configuration configuration) {
+    private static String formatFailback(Configuration configuration) {
         String mode = configuration.failback().name().toLowerCase(Locale.ROOT);
         if (configuration.failback() == Failback.OFF) {
             return mode;
@@ -92,26 +96,26 @@ public final class ConfigSummary {
         HealthConfig health = configuration.health();
         return mode
                 + (health.preemptDelay().isPositive()
-                        ? ", after " + time(health.preemptDelay())
+                        ? ", after " + formatDuration(health.preemptDelay())
                         : "")
                 + health.failbackWindow()
                         .map(window -> ", between " + window.description())
                         .orElse("");
     }
 
-    private static List<String> checks(HealthConfig health) {
+    private static List<String> formatChecks(HealthConfig health) {
         return Stream.concat(
-                        health.monitors().stream().map(ConfigSummary::monitor),
+                        health.monitors().stream().map(ConfigSummary::formatMonitor),
                         health.watches().stream().map(it -> "track " + it.check().name().text()))
-                .map(ConfigText::visible)
+                .map(ConfigText::printable)
                 .toList();
     }
 
-    private static String monitor(Monitor monitor) {
+    private static String formatMonitor(Monitor monitor) {
         return "monitor " + monitor.resource().map(Resource::text).orElse(monitor.group().text());
     }
 
-    private static String time(Duration time) {
-        return ConfigText.duration(time.toMillis());
+    private static String formatDuration(Duration time) {
+        return ConfigText.formatDuration(time.toMillis());
     }
 }

@@ -39,7 +39,7 @@ public final class Explanation {
     /** The description for a user who may not read authkeys. */
     public static List<String> withoutKeys(Configuration configuration) {
         Explanation explanation = new Explanation(configuration);
-        String keys = explanation.keys();
+        String keys = explanation.describeKeys();
         return explanation.lines().stream().filter(line -> !line.equals(keys)).toList();
     }
 
@@ -50,41 +50,44 @@ public final class Explanation {
                         + String.join(", ", names(configuration.nodes()))
                         + "; this node is "
                         + configuration.self());
-        lines.addAll(media());
-        lines.addAll(times(configuration.timing()));
-        lines.add("auto_failback: " + failback());
-        groupsMove().ifPresent(lines::add);
-        connectivity().ifPresent(lines::add);
-        lines.add(keys());
-        lines.add(fencing());
-        lines.add(stopFailure());
+        lines.addAll(describeMedia());
+        lines.addAll(describeTiming(configuration.timing()));
+        lines.add("auto_failback: " + describeFailback());
+        describeGroupMoves().ifPresent(lines::add);
+        describeIpfail().ifPresent(lines::add);
+        lines.add(describeKeys());
+        lines.add(describeFencing());
+        lines.add(describeStopFailure());
         lines.add(LeaseExplanation.of(configuration));
-        lines.add(LeaseExplanation.restart(configuration));
+        lines.add(LeaseExplanation.describeRestart(configuration));
         lines.add("virtual IPs: " + configuration.addressRules());
-        HealthExplanation.linkTracking(configuration).ifPresent(lines::add);
-        lines.add(quorum());
+        HealthExplanation.describeLinkTracking(configuration).ifPresent(lines::add);
+        lines.add(describeQuorum());
         if (configuration.nodes().size() > 1) {
             lines.add(configuration.guarantee().explanation());
         }
         DampingAndTiebreakerExplanation.of(configuration).forEach(lines::add);
-        configuration.daemon().watchdog().ifPresent(device -> lines.add(watchdog(device)));
-        configuration.programs().forEach(client -> lines.add(program(client)));
-        lines.addAll(groups());
-        lines.addAll(timeouts());
+        configuration.daemon().watchdog().ifPresent(device -> lines.add(describeWatchdog(device)));
+        configuration.programs().forEach(client -> lines.add(describeProgram(client)));
+        lines.addAll(describeGroups());
+        lines.addAll(describeTimeouts());
         lines.addAll(HealthExplanation.of(configuration));
-        configuration.daemon().metrics().ifPresent(at -> lines.addAll(metrics(at)));
+        configuration
+                .daemon()
+                .metrics()
+                .ifPresent(address -> lines.addAll(describeMetrics(address)));
         return lines;
     }
 
-    private List<String> metrics(ListenAddress at) {
+    private List<String> describeMetrics(ListenAddress address) {
         List<String> lines = new ArrayList<>();
-        lines.add("metrics: http://%s serves /metrics and /health".formatted(at));
+        lines.add("metrics: http://%s serves /metrics and /health".formatted(address));
         PublicNames.ofGroups(configuration.groups())
                 .forEach(
                         (group, name) ->
                                 lines.add(
                                         "metrics: /owner/%s is group %s"
-                                                .formatted(name, ConfigText.visible(group))));
+                                                .formatted(name, ConfigText.printable(group))));
         return lines;
     }
 
@@ -92,11 +95,11 @@ public final class Explanation {
         return nodes.stream().map(NodeName::text).toList();
     }
 
-    private List<String> media() {
-        return configuration.media().stream().map(Explanation::medium).toList();
+    private List<String> describeMedia() {
+        return configuration.media().stream().map(Explanation::describeMedium).toList();
     }
 
-    static String medium(MediumConfig medium) {
+    static String describeMedium(MediumConfig medium) {
         return switch (medium) {
             case MediumConfig.Bcast m ->
                     "link " + m.networkInterface() + ": broadcast, port " + m.port();
@@ -131,37 +134,40 @@ public final class Explanation {
         return ucast.host().equals(address) ? address : ucast.host() + " (" + address + ")";
     }
 
-    private List<String> times(Timing timing) {
+    private List<String> describeTiming(Timing timing) {
         return List.of(
-                time(Directive.KEEPALIVE, timing.keepalive(), "interval between heartbeats"),
-                time(
+                describeTime(
+                        Directive.KEEPALIVE, timing.keepalive(), "interval between heartbeats"),
+                describeTime(
                         Directive.WARNTIME,
                         timing.warntime(),
                         "silence after which a warning is logged"),
-                time(
+                describeTime(
                         Directive.DEADTIME,
                         timing.deadtime(),
                         "silence after which a node is declared dead and its groups fail over"),
-                time(Directive.INITDEAD, timing.initdead(), "deadtime while this node starts"));
+                describeTime(
+                        Directive.INITDEAD, timing.initdead(), "deadtime while this node starts"));
     }
 
-    private String time(Directive directive, Duration duration, String meaning) {
-        return "%s %s%s: %s".formatted(directive, shown(duration), origin(directive), meaning);
+    private String describeTime(Directive directive, Duration duration, String meaning) {
+        return "%s %s%s: %s"
+                .formatted(directive, formatDuration(duration), originSuffix(directive), meaning);
     }
 
-    private String origin(Directive directive) {
-        if (configuration.given().contains(directive)) {
+    private String originSuffix(Directive directive) {
+        if (configuration.explicitDirectives().contains(directive)) {
             return "";
         }
         boolean derived = directive == Directive.WARNTIME || directive == Directive.INITDEAD;
         return derived ? " (from deadtime)" : " (default)";
     }
 
-    private static String shown(Duration duration) {
-        return ConfigText.duration(duration.toMillis());
+    private static String formatDuration(Duration duration) {
+        return ConfigText.formatDuration(duration.toMillis());
     }
 
-    private String failback() {
+    private String describeFailback() {
         return switch (configuration.failback()) {
             case ON ->
                     "on: a group fails back "
@@ -175,9 +181,11 @@ public final class Explanation {
     }
 
     /** Empty unless some node is the preferred node of several groups. */
-    private Optional<String> groupsMove() {
-        long homes = configuration.groups().stream().map(Group::preferred).distinct().count();
-        if (configuration.nodes().size() < 2 || homes == configuration.groups().size()) {
+    private Optional<String> describeGroupMoves() {
+        long preferredNodeCount =
+                configuration.groups().stream().map(Group::preferred).distinct().count();
+        if (configuration.nodes().size() < 2
+                || preferredNodeCount == configuration.groups().size()) {
             return Optional.empty();
         }
         boolean pair = configuration.nodes().size() == 2;
@@ -199,44 +207,47 @@ public final class Explanation {
                 });
     }
 
-    private Optional<String> connectivity() {
-        String where = "groups move to the node that reaches more ping nodes";
+    private Optional<String> describeIpfail() {
+        String effect = "groups move to the node that reaches more ping nodes";
         return switch (configuration.ipfail()) {
             case NOT_ASKED_FOR -> Optional.empty();
             case BUILT_IN ->
-                    Optional.of("ipfail: %s; built in, no program is started".formatted(where));
+                    Optional.of("ipfail: %s; built in, no program is started".formatted(effect));
             case OFF_IN_LEGACY -> Optional.of("ipfail: off, as always with auto_failback legacy");
         };
     }
 
-    private String keys() {
+    private String describeKeys() {
         return "packets are signed with key %d (%s); %d key(s) are accepted"
                 .formatted(
-                        configuration.keys().signing(),
+                        configuration.keys().signingKeyNumber(),
                         configuration.keys().signingKey().method().word(),
                         configuration.keys().keys().size());
     }
 
-    private String fencing() {
+    private String describeFencing() {
         return configuration
                 .fencing()
                 .method()
                 .map(
-                        by ->
+                        method ->
                                 ("a dead node is fenced with %s before its groups are taken"
                                                 + " over%s")
-                                        .formatted(ConfigText.visible(by.name()), fenceDelay()))
+                                        .formatted(
+                                                ConfigText.printable(method.name()),
+                                                describeFenceDelay()))
                 .orElse("no fence device: a dead node's groups are taken over without fencing");
     }
 
-    private String fenceDelay() {
+    private String describeFenceDelay() {
         Duration delay = configuration.fencing().delay();
         return delay.isPositive() && configuration.nodes().size() == 2
-                ? "; the node that runs fewer groups waits %s first".formatted(shown(delay))
+                ? "; the node that runs fewer groups waits %s first"
+                        .formatted(formatDuration(delay))
                 : "";
     }
 
-    private String stopFailure() {
+    private String describeStopFailure() {
         return switch (configuration.fencing().stopFailure()) {
             case REBOOT -> "if a stop fails: this node reboots immediately";
             case FENCE_ME -> "if a stop fails: this node asks a peer to fence it";
@@ -247,7 +258,7 @@ public final class Explanation {
     }
 
     /** Describes what happens in a network partition. */
-    private String quorum() {
+    private String describeQuorum() {
         int nodes = configuration.nodes().size();
         int majority = nodes / 2 + 1;
         if (nodes > 2) {
@@ -259,77 +270,78 @@ public final class Explanation {
         }
         return configuration.fencing().method().isPresent()
                 ? "if the nodes lose contact, each fences the other before it takes over"
-                : configuration.tiebreaker().configured()
+                : configuration.tiebreaker().isConfigured()
                         ? "if the nodes lose contact, the tie-breaker decides"
                         : "if the nodes lose contact, both run all groups (split brain); prevent"
                                 + " that with two independent links, a fence device, a tiebreaker"
                                 + " or a witness";
     }
 
-    private String watchdog(String device) {
+    private String describeWatchdog(String device) {
         if (configuration.quorum().selfFence()) {
             if (configuration.quorum().witnesses().contains(configuration.self())) {
                 return "self_fence: this node is a witness and opens no watchdog";
             }
             return "self_fence: watchdog %s resets this node when it loses quorum"
-                            .formatted(ConfigText.visible(device))
+                            .formatted(ConfigText.printable(device))
                     + " and cannot stop its groups in time";
         }
         return "watchdog %s resets this node when its heartbeat stops for about deadtime"
-                .formatted(ConfigText.visible(device));
+                .formatted(ConfigText.printable(device));
     }
 
-    private static String program(Configuration.Client client) {
+    private static String describeProgram(Configuration.Client client) {
         return "program %s is kept running as user %s%s"
                 .formatted(
-                        ConfigText.visible(client.command()),
+                        ConfigText.printable(client.command()),
                         client.user(),
                         client.failfast() ? "; this node reboots when it fails" : "");
     }
 
-    private List<String> groups() {
+    private List<String> describeGroups() {
         if (configuration.groups().isEmpty()) {
             return List.of("no resource group");
         }
-        return configuration.groups().stream().map(Explanation::group).toList();
+        return configuration.groups().stream().map(Explanation::describeGroup).toList();
     }
 
-    private static String group(Group group) {
+    private static String describeGroup(Group group) {
         List<String> resources =
-                group.resources().stream().map(r -> ConfigText.visible(r.text())).toList();
+                group.resources().stream().map(r -> ConfigText.printable(r.text())).toList();
         return "group %s prefers %s: %s"
                 .formatted(
-                        ConfigText.visible(group.name().text()),
+                        ConfigText.printable(group.name().text()),
                         String.join(", then ", names(group.order())),
                         String.join(", ", resources));
     }
 
-    private List<String> timeouts() {
+    private List<String> describeTimeouts() {
         ScriptLimits limits = configuration.limits();
-        return withOwnTimeouts(limits).stream()
+        return resourcesWithTimeouts(limits).stream()
                 .map(
                         resource ->
                                 "timeouts of %s: start %s, stop %s"
                                         .formatted(
-                                                ConfigText.visible(resource.text()),
-                                                ValueParser.written(
+                                                ConfigText.printable(resource.text()),
+                                                ValueParser.formatDuration(
                                                         limits.of(resource, Verb.START)),
-                                                ValueParser.written(
+                                                ValueParser.formatDuration(
                                                         limits.of(resource, Verb.STOP))))
                 .toList();
     }
 
-    private static List<Resource> withOwnTimeouts(ScriptLimits limits) {
+    private static List<Resource> resourcesWithTimeouts(ScriptLimits limits) {
         return limits.timeouts().stream().map(ResourceTimeout::resource).distinct().toList();
     }
 
     /** The main settings as values for JSON output. */
-    public static Map<String, Object> values(Configuration configuration) {
+    public static Map<String, Object> jsonValues(Configuration configuration) {
         Timing timing = configuration.timing();
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("self", configuration.self().text());
         values.put("nodes", names(configuration.nodes()));
-        values.put("media", configuration.media().stream().map(Explanation::medium).toList());
+        values.put(
+                "media", configuration.media().stream().map(Explanation::describeMedium).toList());
         values.put("keepalive_ms", timing.keepalive().toMillis());
         values.put("warntime_ms", timing.warntime().toMillis());
         values.put("deadtime_ms", timing.deadtime().toMillis());
@@ -352,7 +364,7 @@ public final class Explanation {
 
     private static List<Map<String, Object>> timeoutValues(ScriptLimits limits) {
         List<Map<String, Object>> all = new ArrayList<>();
-        for (Resource resource : withOwnTimeouts(limits)) {
+        for (Resource resource : resourcesWithTimeouts(limits)) {
             Map<String, Object> values = new LinkedHashMap<>();
             values.put("resource", resource.text());
             values.put("start_ms", limits.of(resource, Verb.START).toMillis());

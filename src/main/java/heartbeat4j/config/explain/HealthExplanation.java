@@ -25,51 +25,57 @@ public final class HealthExplanation {
     static List<String> of(Configuration configuration) {
         HealthConfig health = configuration.health();
         List<String> lines = new ArrayList<>();
-        health.monitors().forEach(monitor -> lines.add(monitor(monitor)));
+        health.monitors().forEach(monitor -> lines.add(describeMonitor(monitor)));
         if (health.monitors().isEmpty() && !configuration.groups().isEmpty()) {
             lines.add(
                     "no monitor: a service that crashes stays down; add \"monitor %s\""
                                     .formatted(
-                                            shown(configuration.groups().getFirst().name().text()))
+                                            printable(
+                                                    configuration
+                                                            .groups()
+                                                            .getFirst()
+                                                            .name()
+                                                            .text()))
                             + " to check that group");
         }
-        health.watches().forEach(watch -> lines.add(watch(watch)));
-        health.notifies().forEach(notify -> lines.add(notify(notify)));
+        health.watches().forEach(watch -> lines.add(describeTrackedCheck(watch)));
+        health.notifies().forEach(notify -> lines.add(describeNotify(notify)));
         return lines;
     }
 
     /** Describes the implicit link check of virtual IP interfaces; empty if it cannot matter. */
-    static Optional<String> linkTracking(Configuration configuration) {
-        boolean addresses =
+    static Optional<String> describeLinkTracking(Configuration configuration) {
+        boolean hasVirtualIps =
                 configuration.groups().stream()
                         .flatMap(group -> group.resources().stream())
                         .anyMatch(resource -> AddressArgument.of(resource).isPresent());
-        if (!addresses || configuration.nodes().size() == 1) {
+        if (!hasVirtualIps || configuration.nodes().size() == 1) {
             return Optional.empty();
         }
-        String dead = "whose interface is down or has no carrier";
+        String linkDown = "whose interface is down or has no carrier";
         return Optional.of(
-                configuration.health().addressInterfaces()
+                configuration.health().trackAddressInterfaces()
                         ? "link tracking: a virtual IP %s moves to a node with a working link"
-                                .formatted(dead)
+                                .formatted(linkDown)
                         : "link tracking: a virtual IP %s does not move (track_interface off)"
-                                .formatted(dead));
+                                .formatted(linkDown));
     }
 
-    private static String monitor(Monitor monitor) {
-        String group = "group " + shown(monitor.group().text());
-        String asked =
+    private static String describeMonitor(Monitor monitor) {
+        String group = "group " + printable(monitor.group().text());
+        String subject =
                 monitor.resource()
-                        .map(resource -> shown(resource.text()) + " is")
+                        .map(resource -> printable(resource.text()) + " is")
                         .orElse("all of " + group + " is");
-        Duration hanging =
-                Durations.times(monitor.interval().plus(monitor.timeout()), monitor.fall());
+        Duration hangDetectionTime =
+                Durations.multiply(monitor.interval().plus(monitor.timeout()), monitor.fall());
         String moves = monitor.resource().isPresent() ? group + " moves" : "the group moves";
         return "%s checked every %s; after %s %s%s"
                 .formatted(
-                        asked,
-                        time(monitor.interval()),
-                        failures(monitor.fall(), monitor.interval(), hanging),
+                        subject,
+                        formatDuration(monitor.interval()),
+                        describeDetectionTime(
+                                monitor.fall(), monitor.interval(), hangDetectionTime),
                         switch (monitor.restarts()) {
                             case 0 -> moves;
                             case 1 -> "it is restarted once, then " + moves;
@@ -77,43 +83,45 @@ public final class HealthExplanation {
                                     "it is restarted, %d times at most, then %s"
                                             .formatted(monitor.restarts(), moves);
                         },
-                        grace(monitor));
+                        describeGrace(monitor));
     }
 
-    private static String grace(Monitor monitor) {
+    private static String describeGrace(Monitor monitor) {
         return monitor.grace().isZero()
                 ? ""
                 : "; after a start, failures do not count for %s or until the first success"
-                        .formatted(ValueParser.written(monitor.grace()));
+                        .formatted(ValueParser.formatDuration(monitor.grace()));
     }
 
     /** The detection time: for a failure just before a check, just after one, and for a hang. */
-    private static String failures(int fall, Duration interval, Duration hanging) {
-        String latest = time(Durations.times(interval, fall));
-        String soonest = time(Durations.times(interval, fall - 1L));
+    private static String describeDetectionTime(
+            int fall, Duration interval, Duration hangDetectionTime) {
+        String latest = formatDuration(Durations.multiply(interval, fall));
+        String soonest = formatDuration(Durations.multiply(interval, fall - 1L));
         boolean seconds = soonest.endsWith(" s") && latest.endsWith(" s");
         return "%s (%s to %s, %s if the check hangs)"
                 .formatted(
                         fall == 1 ? "one failure" : fall + " failures in a row",
                         seconds ? soonest.replace(" s", "") : soonest,
                         latest,
-                        time(hanging));
+                        formatDuration(hangDetectionTime));
     }
 
-    private static String watch(Watch watch) {
+    private static String describeTrackedCheck(Watch watch) {
         Check check = watch.check();
         String failureCondition =
-                failureCondition(watch.probe(), shown(check.name().text()), check.fall());
+                failureCondition(watch.probe(), printable(check.name().text()), check.fall());
         boolean all = check.groups().isEmpty();
-        String groups = all ? "all groups" : groups(check.groups());
+        String groups = all ? "all groups" : formatGroups(check.groups());
         return check.weight().isPresent()
                 ? "%s this node loses %s for %s; a healthier node takes over"
-                        .formatted(failureCondition, points(check.weight().getAsInt()), groups)
+                        .formatted(
+                                failureCondition, formatPoints(check.weight().getAsInt()), groups)
                 : "%s this node is unhealthy for %s; a healthy node takes over"
                         .formatted(failureCondition, groups);
     }
 
-    public static String points(int points) {
+    public static String formatPoints(int points) {
         return points == 1 ? "1 point" : points + " points";
     }
 
@@ -123,8 +131,11 @@ public final class HealthExplanation {
                     "%s runs every %s; after %s"
                             .formatted(
                                     name,
-                                    time(script.interval()),
-                                    failures(fall, script.interval(), hanging(script, fall)));
+                                    formatDuration(script.interval()),
+                                    describeDetectionTime(
+                                            fall,
+                                            script.interval(),
+                                            hangDetectionTime(script, fall)));
             case Probe.Interface _ -> "while interface %s is down".formatted(name);
             case Probe.Program(_, int quorum, _) ->
                     quorum == 1
@@ -135,21 +146,21 @@ public final class HealthExplanation {
     }
 
     /** The detection time for a script that hangs; each such run delays the next one. */
-    private static Duration hanging(Probe.Script script, int fall) {
+    private static Duration hangDetectionTime(Probe.Script script, int fall) {
         Duration longer =
                 script.interval().compareTo(script.timeout()) > 0
                         ? script.interval()
                         : script.timeout();
-        return script.interval().plus(Durations.times(longer, fall - 1L)).plus(script.timeout());
+        return script.interval().plus(Durations.multiply(longer, fall - 1L)).plus(script.timeout());
     }
 
-    private static String groups(List<GroupName> groups) {
-        List<String> names = groups.stream().map(group -> shown(group.text())).toList();
+    private static String formatGroups(List<GroupName> groups) {
+        List<String> names = groups.stream().map(group -> printable(group.text())).toList();
         return "group " + String.join(" and ", names);
     }
 
-    private static String notify(Notify notify) {
-        String group = notify.group().map(name -> groups(List.of(name))).orElse("a group");
+    private static String describeNotify(Notify notify) {
+        String group = notify.group().map(name -> formatGroups(List.of(name))).orElse("a group");
         String when =
                 notify.role()
                         .map(
@@ -162,7 +173,7 @@ public final class HealthExplanation {
                                         })
                         .orElse("when this node's role changes for %s");
         return "%s, user %s runs %s"
-                .formatted(when.formatted(group), notify.user(), shown(notify.command()));
+                .formatted(when.formatted(group), notify.user(), printable(notify.command()));
     }
 
     /** Describes when a group fails back to its preferred node. */
@@ -170,7 +181,7 @@ public final class HealthExplanation {
         String when =
                 health.preemptDelay().isPositive()
                         ? "once its preferred node has been healthy for "
-                                + time(health.preemptDelay())
+                                + formatDuration(health.preemptDelay())
                         : "as soon as its preferred node is back";
         return when
                 + health.failbackWindow()
@@ -178,11 +189,11 @@ public final class HealthExplanation {
                         .orElse("");
     }
 
-    private static String time(Duration time) {
-        return ConfigText.duration(time.toMillis());
+    private static String formatDuration(Duration time) {
+        return ConfigText.formatDuration(time.toMillis());
     }
 
-    private static String shown(String text) {
-        return ConfigText.visible(text);
+    private static String printable(String text) {
+        return ConfigText.printable(text);
     }
 }

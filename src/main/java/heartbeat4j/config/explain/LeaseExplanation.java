@@ -20,19 +20,19 @@ final class LeaseExplanation {
         AddressLease lease = configuration.lease();
         String withoutProbe =
                 lease.seconds(timing).stream()
-                        .mapToObj(seconds -> held(seconds, timing))
+                        .mapToObj(seconds -> describeLease(seconds, timing))
                         .findFirst()
-                        .orElseGet(() -> none(lease, timing));
+                        .orElseGet(() -> describeNoLease(lease, timing));
         boolean probes = configuration.addressRules().probe().isPresent();
         return "address_lease: "
                 + lease.seconds(timing, probes).stream()
                         .filter(_ -> probes)
-                        .mapToObj(seconds -> withProbe(seconds) + withoutProbe)
+                        .mapToObj(seconds -> describeWithProbe(seconds) + withoutProbe)
                         .findFirst()
                         .orElse(withoutProbe);
     }
 
-    private static String withProbe(int seconds) {
+    private static String describeWithProbe(int seconds) {
         String text =
                 "%d s; if this daemon hangs or is killed, its virtual IPs expire after that"
                         + " time, and a heartbeat4j peer takes them over once its probes get no"
@@ -41,7 +41,7 @@ final class LeaseExplanation {
     }
 
     /** Describes how long a planned restart may take without a failover. */
-    static String restart(Configuration configuration) {
+    static String describeRestart(Configuration configuration) {
         int seconds =
                 AddressLease.restartSeconds(AddressLease.RESTART_SECONDS, configuration.timing());
         return seconds == 0
@@ -55,29 +55,32 @@ final class LeaseExplanation {
                                         : "");
     }
 
-    private static String held(int seconds, Timing timing) {
-        Duration gone = AddressLease.expiredAfter(seconds);
+    private static String describeLease(int seconds, Timing timing) {
+        Duration expiry = AddressLease.expiredAfter(seconds);
         String text =
                 "%d s; if this daemon hangs or is killed, its virtual IPs expire %s after its"
                         + " last heartbeat";
-        String start = text.formatted(seconds, ConfigText.duration(gone.toMillis()));
-        Duration beyond = gone.minus(timing.deadtime());
-        return beyond.isPositive()
+        String start = text.formatted(seconds, ConfigText.formatDuration(expiry.toMillis()));
+        Duration overlap = expiry.minus(timing.deadtime());
+        return overlap.isPositive()
                 ? start
                         + "; a heartbeat4j peer waits for that, but Heartbeat 3 takes over after"
                         + " deadtime, so both nodes have them for up to "
-                        + ConfigText.duration(beyond.toMillis())
+                        + ConfigText.formatDuration(overlap.toMillis())
                 : start + ", before the peer may take them over";
     }
 
-    private static String none(AddressLease lease, Timing timing) {
+    private static String describeNoLease(AddressLease lease, Timing timing) {
         if (lease instanceof AddressLease.Off) {
             return "off" + UNBOUNDED;
         }
-        int least = AddressLease.minSeconds(timing.keepalive());
-        String needed = ConfigText.duration(AddressLease.expiredAfter(least).toMillis());
+        int minSeconds = AddressLease.minSeconds(timing.keepalive());
+        String needed = ConfigText.formatDuration(AddressLease.expiredAfter(minSeconds).toMillis());
         return "none, because the shortest lease, %d s, takes %s to expire and deadtime is %s"
-                        .formatted(least, needed, ConfigText.duration(timing.deadtime().toMillis()))
+                        .formatted(
+                                minSeconds,
+                                needed,
+                                ConfigText.formatDuration(timing.deadtime().toMillis()))
                 + UNBOUNDED
                 + "; a deadtime of "
                 + needed

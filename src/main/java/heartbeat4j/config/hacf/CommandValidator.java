@@ -20,18 +20,18 @@ final class CommandValidator {
             List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
     /** Interpreters and wrappers, which run the program that an argument names. */
-    private static final Pattern RUNS_ANOTHER =
+    private static final Pattern INTERPRETER_OR_WRAPPER =
             Pattern.compile(
                     "(|ba|da|k|z|a)sh|busybox|env|timeout|nice|ionice|nohup|setsid|stdbuf|flock"
                             + "|python[0-9.]*|perl|ruby|php[0-9.]*|node|lua[0-9.]*|tclsh|expect");
 
     private final HostFacts host;
-    private final DirectiveOptions settings;
+    private final DirectiveOptions options;
     private final String user;
 
-    private CommandValidator(HostFacts host, DirectiveOptions settings, String user) {
+    private CommandValidator(HostFacts host, DirectiveOptions options, String user) {
         this.host = host;
-        this.settings = settings;
+        this.options = options;
         this.user = user;
     }
 
@@ -39,33 +39,33 @@ final class CommandValidator {
      * Returns the command for {@code sh -c "exec ..."}, with the full path of its program. Reports
      * an error and returns empty if the command cannot be run or is unsafe.
      */
-    static Optional<String> of(HostFacts host, DirectiveOptions settings, String user) {
-        String text = settings.rest().strip();
+    static Optional<String> parse(HostFacts host, DirectiveOptions options, String user) {
+        String text = options.rest().strip();
         if (text.isEmpty()) {
-            if (settings.valid()) {
-                settings.error("a command is missing at the end of the line");
+            if (options.isValid()) {
+                options.error("a command is missing at the end of the line");
             }
             return Optional.empty();
         }
         if (!host.userExists(user) || host.user(user).isEmpty()) {
-            settings.error("there is no user %s on this host", ConfigText.quoted(user));
+            options.error("there is no user %s on this host", ConfigText.quoted(user));
             return Optional.empty();
         }
-        return switch (CommandText.read(text)) {
+        return switch (CommandText.parse(text)) {
             case Reading.Bad(String error) -> {
-                settings.error("%s", ConfigText.visible(error));
+                options.error("%s", ConfigText.printable(error));
                 yield Optional.empty();
             }
             case Reading.Good(CommandText command) ->
-                    new CommandValidator(host, settings, user).validate(command);
+                    new CommandValidator(host, options, user).validate(command);
         };
     }
 
     private Optional<String> validate(CommandText command) {
         Optional<String> misplaced =
-                command.arguments().stream().filter(settings::isOption).findFirst();
+                command.arguments().stream().filter(options::isOption).findFirst();
         if (misplaced.isPresent()) {
-            settings.error(
+            options.error(
                     "option %s must precede the command; to pass it as an argument, quote the"
                             + " whole command",
                     ConfigText.quoted(misplaced.get()));
@@ -73,17 +73,17 @@ final class CommandValidator {
         }
         // "script" is keepalived's keyword; the program script(1) is never meant here.
         if (command.program().equals("script")) {
-            settings.error("remove the keyword \"script\" before the command");
+            options.error("remove the keyword \"script\" before the command");
             return Optional.empty();
         }
-        Optional<String> path = pathOf(command.program());
+        Optional<String> path = resolvePath(command.program());
         if (path.isEmpty() || !isSafe(path.get(), true)) {
             return Optional.empty();
         }
         String name = path.get().substring(path.get().lastIndexOf('/') + 1);
-        if (RUNS_ANOTHER.matcher(name).matches()) {
-            Optional<String> other = fileNamedIn(command.arguments());
-            if (other.isPresent() && !isSafe(other.get(), false)) {
+        if (INTERPRETER_OR_WRAPPER.matcher(name).matches()) {
+            Optional<String> script = fileNamedIn(command.arguments());
+            if (script.isPresent() && !isSafe(script.get(), false)) {
                 return Optional.empty();
             }
         }
@@ -91,28 +91,28 @@ final class CommandValidator {
     }
 
     /** Whether the name is that of a program in the search path. */
-    static boolean isProgram(HostFacts host, String word) {
-        return !word.isEmpty() && !word.contains("/") && find(host, word).isPresent();
+    static boolean isProgram(HostFacts host, String token) {
+        return !token.isEmpty() && !token.contains("/") && find(host, token).isPresent();
     }
 
     private static Optional<String> find(HostFacts host, String program) {
         return SEARCH_PATH.stream()
-                .map(folder -> folder + "/" + program)
-                .filter(path -> host.file(path) == FileKind.EXECUTABLE)
+                .map(directory -> directory + "/" + program)
+                .filter(path -> host.fileKind(path) == FileKind.EXECUTABLE)
                 .findFirst();
     }
 
-    private Optional<String> pathOf(String program) {
+    private Optional<String> resolvePath(String program) {
         if (program.startsWith("/")) {
             return Optional.of(program);
         }
         if (program.contains("/")) {
-            settings.error("command %s is not a full path", ConfigText.quoted(program));
+            options.error("command %s is not a full path", ConfigText.quoted(program));
             return Optional.empty();
         }
         Optional<String> found = find(host, program);
         if (found.isEmpty()) {
-            settings.error(
+            options.error(
                     "there is no program %s in %s; install it, or write its full path",
                     ConfigText.quoted(program), String.join(", ", SEARCH_PATH));
         }
@@ -122,19 +122,21 @@ final class CommandValidator {
     /** Finds the file in {@code python3 /opt/check.py} or {@code sh -c '/opt/check | grep ok'}. */
     private Optional<String> fileNamedIn(List<String> arguments) {
         return arguments.stream()
-                .map(argument -> ConfigText.firstWord(ConfigText.withoutLeadingWhite(argument)))
-                .filter(word -> word.startsWith("/"))
+                .map(
+                        argument ->
+                                ConfigText.firstWord(ConfigText.withoutLeadingWhitespace(argument)))
+                .filter(token -> token.startsWith("/"))
                 .filter(
-                        word ->
-                                host.file(word) == FileKind.EXECUTABLE
-                                        || host.file(word) == FileKind.PLAIN)
+                        token ->
+                                host.fileKind(token) == FileKind.EXECUTABLE
+                                        || host.fileKind(token) == FileKind.PLAIN)
                 .findFirst();
     }
 
     private boolean isSafe(String path, boolean executed) {
         SafeProgram.Verdict verdict = SafeProgram.check(host, user, path, executed);
-        verdict.errors().forEach(error -> settings.error("%s", error));
-        verdict.warnings().forEach(warning -> settings.warn("%s", warning));
+        verdict.errors().forEach(error -> options.error("%s", error));
+        verdict.warnings().forEach(warning -> options.warn("%s", warning));
         return verdict.errors().isEmpty();
     }
 }

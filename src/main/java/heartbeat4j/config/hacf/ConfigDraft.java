@@ -99,7 +99,7 @@ public final class ConfigDraft {
         return Collections.unmodifiableSet(places.keySet());
     }
 
-    public boolean occurred(Directive directive) {
+    public boolean isSet(Directive directive) {
         return places.containsKey(directive);
     }
 
@@ -117,12 +117,12 @@ public final class ConfigDraft {
                 .orElse(hostFacts.servicePort("ha-cluster").orElse(MediumConfig.UDPPORT_DEFAULT));
     }
 
-    public boolean knows(NodeName node) {
+    public boolean hasNode(NodeName node) {
         return nodes.contains(node);
     }
 
     /** Counts a node or ping node; false at the limit. */
-    boolean countNode(Place place) {
+    boolean tryCountNode(Place place) {
         nodeCount++;
         if (nodeCount == NODES_MAX + 1) {
             place.error("more than %d nodes, ping nodes included", NODES_MAX);
@@ -143,7 +143,7 @@ public final class ConfigDraft {
     }
 
     public Guarantee guarantee() {
-        if (withoutFenceDevice().isEmpty()) {
+        if (nodesWithoutFenceDevice().isEmpty()) {
             return Guarantee.FENCING;
         }
         if (nodes.size() <= 2) {
@@ -158,10 +158,10 @@ public final class ConfigDraft {
     }
 
     /** The nodes that may take over groups but cannot fence. */
-    public List<NodeName> withoutFenceDevice() {
-        if (occurred(Directive.STONITH)
-                || occurred(Directive.FENCE_COMMAND)
-                || occurred(Directive.FENCE_AGENT)
+    public List<NodeName> nodesWithoutFenceDevice() {
+        if (isSet(Directive.STONITH)
+                || isSet(Directive.FENCE_COMMAND)
+                || isSet(Directive.FENCE_AGENT)
                 || stonithHosts.contains("*")) {
             return List.of();
         }

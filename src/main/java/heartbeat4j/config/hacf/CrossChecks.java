@@ -37,33 +37,33 @@ public final class CrossChecks {
 
     public static void run(ConfigDraft draft) {
         CrossChecks checks = new CrossChecks(draft);
-        checks.media();
-        checks.nodes();
+        checks.checkMedia();
+        checks.checkNodes();
         UnicastChecks.run(draft);
-        checks.pairOnly();
+        checks.checkTwoNodeSettings();
         FenceConfigValidator.run(draft);
-        checks.pingNodes();
-        checks.tiebreaker();
-        checks.ipfail();
-        checks.times();
-        checks.lease();
-        checks.logging();
-        checks.failback();
+        checks.checkPingNodes();
+        checks.checkTiebreaker();
+        checks.checkIpfail();
+        checks.checkTimes();
+        checks.checkLease();
+        checks.checkLogging();
+        checks.checkFailback();
         HealthConfigValidator.run(draft);
         int udpport = draft.udpport();
         draft.scalars.setNumber(Directive.UDPPORT, udpport);
         draft.scalars.setTextIfAbsent(Directive.UDPPORT, "" + udpport);
     }
 
-    private void media() {
-        boolean tried = MEDIA.stream().anyMatch(draft::occurred);
-        boolean any = !draft.media.isEmpty();
-        if (!any && !tried) {
+    private void checkMedia() {
+        boolean hasMediumDirective = MEDIA.stream().anyMatch(draft::isSet);
+        boolean hasValidMedium = !draft.media.isEmpty();
+        if (!hasValidMedium && !hasMediumDirective) {
             draft.wholeFile()
                     .error(
                             "no heartbeat link is configured; add for example \"ucast eth0"
                                     + " ADDRESS-OF-PEER\"");
-        } else if (any && draft.media.stream().allMatch(m -> m.link().isEmpty())) {
+        } else if (hasValidMedium && draft.media.stream().allMatch(m -> m.link().isEmpty())) {
             draft.wholeFile()
                     .warn(
                             "no configured medium carries heartbeats; add a ucast, bcast or"
@@ -71,24 +71,24 @@ public final class CrossChecks {
         }
     }
 
-    private void nodes() {
+    private void checkNodes() {
         Place place = draft.placeOf(Directive.NODE);
         if (draft.nodes.isEmpty()) {
             // Invalid names are already reported as errors, but an ignored name is not.
-            if (!draft.occurred(Directive.NODE) || !draft.problems.failed(draft.file)) {
+            if (!draft.isSet(Directive.NODE) || !draft.problems.hasErrors(draft.file)) {
                 place.error(
                         "no nodes are configured; add \"node %s OTHER\"",
-                        ConfigText.visible(draft.self.text()));
+                        ConfigText.printable(draft.self.text()));
             }
-        } else if (!draft.knows(draft.self)) {
+        } else if (!draft.hasNode(draft.self)) {
             String shortName = ConfigText.untilFirst(".", draft.self.text());
-            boolean related =
+            boolean sameShortName =
                     draft.nodes.stream()
                             .anyMatch(n -> ConfigText.untilFirst(".", n.text()).equals(shortName));
             place.error(
                     "this node, %s, is not among the nodes; node names must match \"uname -n\"%s",
                     ConfigText.quoted(draft.self.text()),
-                    related ? ", including whether it has a domain" : "");
+                    sameShortName ? ", including whether it has a domain" : "");
         } else if (!draft.witnesses.isEmpty() && draft.nodes.size() - draft.witnesses.size() < 2) {
             draft.placeOf(Directive.WITNESS)
                     .error("a witness requires at least two nodes that are not witnesses");
@@ -98,13 +98,13 @@ public final class CrossChecks {
     }
 
     /** Warns about settings that have no effect with more than two nodes. */
-    private void pairOnly() {
-        if (draft.nodes.size() > 2 && draft.clients.stream().anyMatch(Client::ipfail)) {
+    private void checkTwoNodeSettings() {
+        if (draft.nodes.size() > 2 && draft.clients.stream().anyMatch(Client::isIpfail)) {
             draft.placeOf(Directive.RESPAWN).warn("ipfail has no effect with more than two nodes");
         }
     }
 
-    private void tiebreaker() {
+    private void checkTiebreaker() {
         if (draft.tiebreakers.isEmpty()) {
             return;
         }
@@ -130,7 +130,7 @@ public final class CrossChecks {
     }
 
     /** Drops ping nodes that have the name of a cluster node: names must be unique. */
-    private void pingNodes() {
+    private void checkPingNodes() {
         for (NodeName node : draft.nodes) {
             if (draft.pingNodes.remove(node.text()) != null) {
                 draft.placeOf(Directive.PING)
@@ -142,95 +142,103 @@ public final class CrossChecks {
         }
     }
 
-    /** Skips times that could not be parsed, which are already reported. */
-    private void times() {
+    /**
+     * Validates the timing directives and derives those that are not set. Times that could not be
+     * parsed are skipped, because they have already been reported.
+     */
+    private void checkTimes() {
         if (draft.scalars.millis(Directive.KEEPALIVE).isEmpty()
                 || draft.scalars.millis(Directive.DEADTIME).isEmpty()) {
             return;
         }
         long keepalive = draft.scalars.millis(Directive.KEEPALIVE).orElseThrow();
         long deadtime = draft.scalars.millis(Directive.DEADTIME).orElseThrow();
-        derive(Directive.WARNTIME, Math.max(1, deadtime / 2), deadtime / 2);
+        deriveIfUnset(Directive.WARNTIME, Math.max(1, deadtime / 2), deadtime / 2);
         if (deadtime <= 2 * keepalive) {
             Directive given =
-                    draft.occurred(Directive.DEADTIME) ? Directive.DEADTIME : Directive.KEEPALIVE;
+                    draft.isSet(Directive.DEADTIME) ? Directive.DEADTIME : Directive.KEEPALIVE;
             draft.placeOf(given)
                     .error(
                             "deadtime %s must be more than twice keepalive %s",
-                            ConfigText.duration(deadtime), ConfigText.duration(keepalive));
+                            ConfigText.formatDuration(deadtime),
+                            ConfigText.formatDuration(keepalive));
         }
-        initdead(deadtime);
-        boolean pingTimeGiven = draft.occurred(Directive.DEADPING);
-        derive(Directive.DEADPING, deadtime, deadtime);
+        checkInitdead(deadtime);
+        boolean deadpingSet = draft.isSet(Directive.DEADPING);
+        deriveIfUnset(Directive.DEADPING, deadtime, deadtime);
         long deadping = draft.scalars.millis(Directive.DEADPING).orElse(deadtime);
-        if (pingTimeGiven && deadping <= 2 * keepalive) {
+        if (deadpingSet && deadping <= 2 * keepalive) {
             draft.placeOf(Directive.DEADPING)
                     .error(
                             "deadping %s must be more than twice keepalive %s",
-                            ConfigText.duration(deadping), ConfigText.duration(keepalive));
+                            ConfigText.formatDuration(deadping),
+                            ConfigText.formatDuration(keepalive));
         }
         long warntime = draft.scalars.millis(Directive.WARNTIME).orElse(deadtime / 2);
-        if (draft.occurred(Directive.WARNTIME) && (warntime >= deadtime || warntime <= keepalive)) {
+        if (draft.isSet(Directive.WARNTIME) && (warntime >= deadtime || warntime <= keepalive)) {
             draft.placeOf(Directive.WARNTIME)
                     .warn(
                             "warntime %s should lie between keepalive %s and deadtime %s",
-                            ConfigText.duration(warntime),
-                            ConfigText.duration(keepalive),
-                            ConfigText.duration(deadtime));
+                            ConfigText.formatDuration(warntime),
+                            ConfigText.formatDuration(keepalive),
+                            ConfigText.formatDuration(deadtime));
         }
     }
 
-    private void lease() {
+    private void checkLease() {
         Optional<Duration> keepalive = draft.scalars.duration(Directive.KEEPALIVE);
         if (keepalive.isPresent() && draft.lease instanceof AddressLease.Fixed(int seconds)) {
-            int least = AddressLease.minSeconds(keepalive.get());
-            if (seconds < least) {
+            int minSeconds = AddressLease.minSeconds(keepalive.get());
+            if (seconds < minSeconds) {
                 draft.placeOf(Directive.ADDRESS_LEASE)
                         .error(
                                 "address_lease %d is too short for keepalive %s; write %d or auto",
-                                seconds, ConfigText.duration(keepalive.get().toMillis()), least);
+                                seconds,
+                                ConfigText.formatDuration(keepalive.get().toMillis()),
+                                minSeconds);
             }
         }
     }
 
-    private void derive(Directive directive, long millis, long recorded) {
-        if (!draft.occurred(directive)) {
+    private void deriveIfUnset(Directive directive, long millis, long recorded) {
+        if (!draft.isSet(directive)) {
             draft.scalars.setMillis(directive, millis);
             draft.scalars.setText(directive, recorded + "ms");
         }
     }
 
-    private void initdead(long deadtime) {
-        long usual = deadtime > 10_000 ? deadtime : deadtime < 6_000 ? 12_000 : 2 * deadtime;
-        derive(Directive.INITDEAD, usual, usual);
-        long initdead = draft.scalars.millis(Directive.INITDEAD).orElse(usual);
+    private void checkInitdead(long deadtime) {
+        long defaultMillis =
+                deadtime > 10_000 ? deadtime : deadtime < 6_000 ? 12_000 : 2 * deadtime;
+        deriveIfUnset(Directive.INITDEAD, defaultMillis, defaultMillis);
+        long initdead = draft.scalars.millis(Directive.INITDEAD).orElse(defaultMillis);
         Place place = draft.placeOf(Directive.INITDEAD);
         if (initdead < deadtime) {
             place.error(
                     "initdead %s is less than deadtime %s",
-                    ConfigText.duration(initdead), ConfigText.duration(deadtime));
+                    ConfigText.formatDuration(initdead), ConfigText.formatDuration(deadtime));
         } else if (initdead < INITDEAD_SHORT_MILLIS) {
             place.warn(
                     "initdead %s is short: a node that boots slowly would be declared dead",
-                    ConfigText.duration(initdead));
+                    ConfigText.formatDuration(initdead));
         }
     }
 
-    private void logging() {
+    private void checkLogging() {
         String facility = draft.scalars.text(Directive.LOGFACILITY).orElse("none");
-        boolean none =
+        boolean noDestination =
                 facility.equals("none")
-                        && !draft.occurred(Directive.LOGFILE)
-                        && !draft.occurred(Directive.DEBUGFILE);
+                        && !draft.isSet(Directive.LOGFILE)
+                        && !draft.isSet(Directive.DEBUGFILE);
         if (!facility.equals("none")) {
             // Recorded for scripts that write to these files unconditionally.
             draft.scalars.setTextIfAbsent(Directive.LOGFILE, "/dev/null");
             draft.scalars.setTextIfAbsent(Directive.DEBUGFILE, "/dev/null");
         }
-        if (!none) {
+        if (!noDestination) {
             return;
         }
-        if (!draft.occurred(Directive.USE_LOGD)) {
+        if (!draft.isSet(Directive.USE_LOGD)) {
             draft.scalars.setText(Directive.USE_LOGD, "yes");
             draft.wholeFile().note("no log destination is set; add \"logfacility local0\"");
         } else if (!draft.scalars.bool(Directive.USE_LOGD).orElse(true)) {
@@ -241,8 +249,8 @@ public final class CrossChecks {
         }
     }
 
-    private void ipfail() {
-        if (draft.clients.stream().noneMatch(Client::ipfail)) {
+    private void checkIpfail() {
+        if (draft.clients.stream().noneMatch(Client::isIpfail)) {
             return;
         }
         Place place = draft.placeOf(Directive.RESPAWN);
@@ -255,19 +263,17 @@ public final class CrossChecks {
         }
     }
 
-    private void failback() {
+    private void checkFailback() {
         boolean legacy =
                 ConfigText.lowerCase(draft.scalars.text(Directive.AUTO_FAILBACK).orElse(""))
                         .equals("legacy");
-        if (legacy && !draft.occurred(Directive.NICE_FAILBACK)) {
+        if (legacy && !draft.isSet(Directive.NICE_FAILBACK)) {
             draft.placeOf(Directive.AUTO_FAILBACK)
                     .warn(
                             "auto_failback %s: groups fail back to a returning node, and"
                                     + " Heartbeat 3 disables hb_standby; write auto_failback on or"
                                     + " off",
-                            draft.occurred(Directive.AUTO_FAILBACK)
-                                    ? "legacy"
-                                    : "defaults to legacy");
+                            draft.isSet(Directive.AUTO_FAILBACK) ? "legacy" : "defaults to legacy");
         }
     }
 }

@@ -22,17 +22,17 @@ final class DampingAndTiebreakerParser {
         this.draft = draft;
     }
 
-    void flapDamping(Place place, List<String> words) {
-        if (words.equals(List.of("off"))) {
+    void parseFlapDamping(Place place, List<String> arguments) {
+        if (arguments.equals(List.of("off"))) {
             draft.flaps = FlapLimit.OFF;
             return;
         }
         Optional<Duration> period =
-                Optional.of(words)
-                        .filter(two -> two.size() == 2)
-                        .flatMap(two -> ValueParser.duration(two.get(1)))
+                Optional.of(arguments)
+                        .filter(pair -> pair.size() == 2)
+                        .flatMap(pair -> ValueParser.parseDuration(pair.get(1)))
                         .filter(Duration::isPositive);
-        int moves = words.isEmpty() ? 0 : ValueParser.integer(words.getFirst()).value();
+        int moves = arguments.isEmpty() ? 0 : ValueParser.parseInt(arguments.getFirst()).value();
         if (period.isEmpty() || moves < 2 || moves > FlapLimit.MOVES_MAX) {
             place.error(
                     "flap_damping needs off, or a number of moves (2 to %d) and a period; write"
@@ -43,25 +43,25 @@ final class DampingAndTiebreakerParser {
         }
     }
 
-    void tiebreaker(Place place, List<String> words) {
-        if (words.size() < 2 || !words.getFirst().equals("ping")) {
+    void parseTiebreaker(Place place, List<String> arguments) {
+        if (arguments.size() < 2 || !arguments.getFirst().equals("ping")) {
             place.error("tiebreaker needs \"ping ADDRESS\", as \"tiebreaker ping 192.0.2.1\"");
             return;
         }
-        for (String word : words.subList(1, words.size())) {
+        for (String argument : arguments.subList(1, arguments.size())) {
             boolean address =
-                    IpParser.strict(word).isPresent()
-                            || (!word.contains("%") && IpParser.v6(word).isPresent());
-            if (!address || !NodeName.isValid(word)) {
+                    IpParser.parseDottedQuad(argument).isPresent()
+                            || (!argument.contains("%") && IpParser.parseV6(argument).isPresent());
+            if (!address || !NodeName.isValid(argument)) {
                 place.error(
                         "tiebreaker ping: %s is not an address; host names and zones are not"
                                 + " supported",
-                        ConfigText.quoted(word));
+                        ConfigText.quoted(argument));
             } else if (draft.tiebreakers.size() >= ADDRESSES_MAX) {
                 place.error("tiebreaker: more than %d addresses", ADDRESSES_MAX);
                 return;
             } else {
-                draft.tiebreakers.add(NodeName.of(word));
+                draft.tiebreakers.add(NodeName.of(argument));
             }
         }
     }

@@ -22,26 +22,26 @@ import java.util.regex.Pattern;
 
 /**
  * The {@code KEY=VALUE} options of a directive, and its remaining arguments. Errors are reported as
- * they are found; {@link #valid()} returns whether there were none.
+ * they are found; {@link #isValid()} returns whether there were none.
  */
 final class DirectiveOptions {
     private static final String SEPARATORS = " \t\n\r\f,";
     private static final Pattern KEY = Pattern.compile("([A-Za-z_]+)=");
-    private static final Pattern UNIT_APART =
+    private static final Pattern SEPARATED_UNIT =
             Pattern.compile("(" + ValueParser.UNITS + ")(\\s.*)?");
 
     /** {@code group=} is accepted as a synonym, because the two are easily confused. */
     private static final String GROUPS = "groups";
 
     private static final String WITHOUT_SPACES = "write %s without spaces";
-    private static final List<String> TIMES =
+    private static final List<String> DURATION_KEYS =
             List.of("interval", "timeout", "grace", "start", "stop");
 
     private final Place place;
     private final String subject;
     private final List<String> keys;
     private final Map<String, String> values = new LinkedHashMap<>();
-    private final List<String> words = new ArrayList<>();
+    private final List<String> operands = new ArrayList<>();
     private String rest;
     private boolean failed;
 
@@ -57,28 +57,29 @@ final class DirectiveOptions {
      *
      * @param subject the prefix of messages: the directive, and its name argument if it has one
      */
-    static DirectiveOptions among(Place place, String subject, String text, List<String> keys) {
-        DirectiveOptions settings = new DirectiveOptions(place, subject, text, keys);
-        while (settings.next()) {
-            settings.words.add(settings.value(false));
+    static DirectiveOptions parse(Place place, String subject, String text, List<String> keys) {
+        DirectiveOptions options = new DirectiveOptions(place, subject, text, keys);
+        while (options.consumeOptions()) {
+            options.operands.add(options.consumeValue(false));
         }
-        return settings;
+        return options;
     }
 
     /** Parses the options that precede a command; {@link #rest()} is the command. */
-    static DirectiveOptions before(Place place, String subject, String text, List<String> keys) {
-        DirectiveOptions settings = new DirectiveOptions(place, subject, text, keys);
-        settings.next();
-        return settings;
+    static DirectiveOptions parseBeforeCommand(
+            Place place, String subject, String text, List<String> keys) {
+        DirectiveOptions options = new DirectiveOptions(place, subject, text, keys);
+        options.consumeOptions();
+        return options;
     }
 
     /** Consumes options up to the next other argument; returns false if there is none. */
-    private boolean next() {
+    private boolean consumeOptions() {
         rest = ConfigText.withoutLeading(SEPARATORS, rest);
         Matcher key = KEY.matcher(rest);
         while (key.lookingAt()) {
             rest = rest.substring(key.end());
-            take(key.group(1), value(isList(key.group(1))));
+            addOption(key.group(1), consumeValue(isList(key.group(1))));
             rest = ConfigText.withoutLeading(SEPARATORS, rest);
             key = KEY.matcher(rest);
         }
@@ -91,7 +92,7 @@ final class DirectiveOptions {
     }
 
     /** Consumes one value. A list continues after a comma, even with spaces around it. */
-    private String value(boolean list) {
+    private String consumeValue(boolean list) {
         char first = rest.isEmpty() ? ' ' : rest.charAt(0);
         int end = first == '"' || first == '\'' ? rest.indexOf(first, 1) : -1;
         if (end > 0) {
@@ -101,43 +102,48 @@ final class DirectiveOptions {
         }
         String value = ConfigText.firstWord(rest);
         rest = rest.substring(value.length());
-        String behind = ConfigText.withoutLeading(SEPARATORS, rest);
-        boolean comma = value.endsWith(",") || ConfigText.withoutLeadingWhite(rest).startsWith(",");
-        if (list && comma && !behind.isEmpty() && !KEY.matcher(behind).lookingAt()) {
-            rest = behind;
-            return value + "," + value(true);
+        String remainder = ConfigText.withoutLeading(SEPARATORS, rest);
+        boolean comma =
+                value.endsWith(",") || ConfigText.withoutLeadingWhitespace(rest).startsWith(",");
+        if (list && comma && !remainder.isEmpty() && !KEY.matcher(remainder).lookingAt()) {
+            rest = remainder;
+            return value + "," + consumeValue(true);
         }
         return ConfigText.withoutTrailing(",", value);
     }
 
-    private void take(String written, String value) {
-        String key = isList(written) && keys.contains(GROUPS) ? GROUPS : written;
+    private void addOption(String writtenKey, String value) {
+        String key = isList(writtenKey) && keys.contains(GROUPS) ? GROUPS : writtenKey;
         if (!keys.contains(key)) {
             String hint =
-                    written.equals("script") || written.equals("command")
+                    writtenKey.equals("script") || writtenKey.equals("command")
                             ? "; put the command at the end of the line, without an option name"
-                            : written.equals(written.toUpperCase(Locale.ROOT))
+                            : writtenKey.equals(writtenKey.toUpperCase(Locale.ROOT))
                                     ? "; set an environment variable with \"env %s=%s COMMAND\""
                                             .formatted(
-                                                    ConfigText.visible(written),
-                                                    ConfigText.visible(value))
+                                                    ConfigText.printable(writtenKey),
+                                                    ConfigText.printable(value))
                                     : ConfigText.nearest(key, keys)
-                                            .map(near -> ", did you mean \"" + near + "=\"?")
+                                            .map(
+                                                    suggestion ->
+                                                            ", did you mean \""
+                                                                    + suggestion
+                                                                    + "=\"?")
                                             .orElse(
                                                     "; valid options are "
                                                             + String.join("=, ", keys)
                                                             + "=");
-            error("unknown option %s%s", ConfigText.quoted(written + "="), hint);
+            error("unknown option %s%s", ConfigText.quoted(writtenKey + "="), hint);
         } else if (value.isEmpty()) {
-            String next = ConfigText.firstWord(ConfigText.withoutLeadingWhite(rest));
-            rest = ConfigText.withoutLeadingWhite(rest).substring(next.length());
+            String next = ConfigText.firstWord(ConfigText.withoutLeadingWhitespace(rest));
+            rest = ConfigText.withoutLeadingWhitespace(rest).substring(next.length());
             error(
                     WITHOUT_SPACES,
-                    ConfigText.quoted(written + "=" + (next.isEmpty() ? "..." : next)));
+                    ConfigText.quoted(writtenKey + "=" + (next.isEmpty() ? "..." : next)));
         } else if (values.put(key, value) != null) {
-            error("%s= occurs twice", written);
-        } else if (TIMES.contains(key) && value.matches("[0-9.]+")) {
-            Matcher unit = UNIT_APART.matcher(rest.strip());
+            error("%s= occurs twice", writtenKey);
+        } else if (DURATION_KEYS.contains(key) && value.matches("[0-9.]+")) {
+            Matcher unit = SEPARATED_UNIT.matcher(rest.strip());
             if (unit.matches()) {
                 String shown = unit.group(1).equals("ms") ? "ms" : unit.group(1).substring(0, 1);
                 error(WITHOUT_SPACES, ConfigText.quoted(key + "=" + value + shown));
@@ -152,10 +158,10 @@ final class DirectiveOptions {
             error("ha.cf has no blocks; put all options on this line");
             rest = "";
         }
-        List<String> next = ConfigText.words(rest);
+        List<String> next = ConfigText.splitWords(rest);
         String key = next.isEmpty() ? "" : next.getFirst();
         boolean equals = next.size() > 1 && next.get(1).startsWith("=");
-        // There is a program of that name, which does the same.
+        // "timeout 5 COMMAND" is valid: it runs the command under the program timeout(1).
         boolean program = key.equals("timeout") && !equals;
         if (keys.contains(key) && next.size() > 1 && !program) {
             String value = next.get(1).replace("=", "");
@@ -166,15 +172,15 @@ final class DirectiveOptions {
     }
 
     /** Removes enclosing quotation marks. */
-    static String unquoted(String word) {
-        return word.length() > 2 && word.matches("([\"']).*\\1")
-                ? word.substring(1, word.length() - 1)
-                : word;
+    static String unquote(String argument) {
+        return argument.length() > 2 && argument.matches("([\"']).*\\1")
+                ? argument.substring(1, argument.length() - 1)
+                : argument;
     }
 
     /** The arguments that are not options. */
-    List<String> words() {
-        return List.copyOf(words);
+    List<String> operands() {
+        return List.copyOf(operands);
     }
 
     /** The command that follows the options. */
@@ -182,25 +188,25 @@ final class DirectiveOptions {
         return rest;
     }
 
-    boolean valid() {
+    boolean isValid() {
         return !failed;
     }
 
-    Duration time(String key, Duration fallback, Duration least, Duration most) {
+    Duration duration(String key, Duration fallback, Duration min, Duration max) {
         String text = values.get(key);
         if (text == null) {
             return fallback;
         }
-        Optional<Duration> time = ValueParser.duration(ConfigText.lowerCase(text));
+        Optional<Duration> time = ValueParser.parseDuration(ConfigText.lowerCase(text));
         if (time.isEmpty()) {
-            error("%s=%s is not a time; write 500ms, 5s or 2m", key, ConfigText.visible(text));
-        } else if (time.get().compareTo(least) < 0 || time.get().compareTo(most) > 0) {
+            error("%s=%s is not a time; write 500ms, 5s or 2m", key, ConfigText.printable(text));
+        } else if (time.get().compareTo(min) < 0 || time.get().compareTo(max) > 0) {
             error(
                     "%s=%s is out of range (%s to %s)",
                     key,
-                    ConfigText.visible(text),
-                    ValueParser.written(least),
-                    ValueParser.written(most));
+                    ConfigText.printable(text),
+                    ValueParser.formatDuration(min),
+                    ValueParser.formatDuration(max));
         } else {
             return time.get();
         }
@@ -208,44 +214,42 @@ final class DirectiveOptions {
     }
 
     /** Empty if the line does not set the option. */
-    Optional<Duration> time(String key, Duration least, Duration most) {
-        return Optional.of(key).filter(values::containsKey).map(_ -> time(key, least, least, most));
+    Optional<Duration> duration(String key, Duration min, Duration max) {
+        return Optional.of(key).filter(values::containsKey).map(_ -> duration(key, min, min, max));
     }
 
     /** Warns if the timeout makes a hang take longer to detect than a failure. */
     void checkTimeout(Duration interval, Duration timeout, int fall) {
-        Duration fallback = Durations.times(interval, fall);
-        if (values.containsKey("timeout") && timeout.compareTo(fallback) > 0) {
+        Duration detectionTime = Durations.multiply(interval, fall);
+        if (values.containsKey("timeout") && timeout.compareTo(detectionTime) > 0) {
             warn(
                     "timeout %s is longer than interval x fall (%s): a hung check is detected"
                             + " later than a failed one",
-                    ValueParser.written(timeout), ValueParser.written(fallback));
+                    ValueParser.formatDuration(timeout), ValueParser.formatDuration(detectionTime));
         }
     }
 
-    int number(String key, int fallback, int least, int most) {
+    int number(String key, int fallback, int min, int max) {
         String text = values.get(key);
         if (text == null) {
             return fallback;
         }
         int number = text.matches("[+-]?[0-9]{1,6}") ? Integer.parseInt(text) : Integer.MIN_VALUE;
-        if (number < least || number > most) {
-            error(
-                    "%s=%s: write a number from %d to %d",
-                    key, ConfigText.visible(text), least, most);
+        if (number < min || number > max) {
+            error("%s=%s: write a number from %d to %d", key, ConfigText.printable(text), min, max);
             return fallback;
         }
         return number;
     }
 
     /** The penalty of a failed check; empty (weight 0, as in keepalived) means unhealthy. */
-    OptionalInt weight(int most) {
-        int weight = number("weight", 0, -most, most);
+    OptionalInt weight(int max) {
+        int weight = number("weight", 0, -max, max);
         if (weight > 0) {
             place.note(
                     "%s: weight=%d is treated as weight=%d: this node loses %s while the check"
                             + " fails",
-                    subject, weight, -weight, HealthExplanation.points(weight));
+                    subject, weight, -weight, HealthExplanation.formatPoints(weight));
         }
         return weight == 0 ? OptionalInt.empty() : OptionalInt.of(Math.abs(weight));
     }
@@ -255,12 +259,12 @@ final class DirectiveOptions {
     }
 
     List<String> groups() {
-        return ConfigText.values(values.getOrDefault(GROUPS, ""));
+        return ConfigText.splitValues(values.getOrDefault(GROUPS, ""));
     }
 
     /** Whether the argument has the form of one of this directive's options. */
-    boolean isOption(String word) {
-        Matcher key = KEY.matcher(word);
+    boolean isOption(String argument) {
+        Matcher key = KEY.matcher(argument);
         return key.lookingAt() && keys.contains(isList(key.group(1)) ? GROUPS : key.group(1));
     }
 

@@ -21,7 +21,7 @@ final class FailbackDirectiveParser {
     private static final Pattern TIMES =
             Pattern.compile("(?:on )?(?:(?:after (\\S+)|window (\\S+))(?: |$)){1,2}");
 
-    private static final Pattern UNIT_APART =
+    private static final Pattern SEPARATED_UNIT =
             Pattern.compile("(\\d) (" + ValueParser.UNITS + ")(?= |$)");
     private static final Pattern HOURS =
             Pattern.compile("([01]?\\d|2[0-3]):([0-5]\\d)-([01]?\\d|2[0-3]):([0-5]\\d)");
@@ -32,19 +32,19 @@ final class FailbackDirectiveParser {
         this.draft = draft;
     }
 
-    void preemptDelay(Place place, List<String> words) {
-        String text = String.join("", words);
+    void parsePreemptDelay(Place place, List<String> arguments) {
+        String text = String.join("", arguments);
         if (text.isEmpty()) {
             place.error("preempt_delay needs a time, as \"preempt_delay 60s\"");
             return;
         }
-        delay(place, "preempt_delay", text)
+        parseDelay(place, "preempt_delay", text)
                 .ifPresent(time -> draft.health.preemptDelay = Optional.of(time));
     }
 
-    private static Optional<Duration> delay(Place place, String name, String text) {
+    private static Optional<Duration> parseDelay(Place place, String name, String text) {
         Optional<Duration> time =
-                ValueParser.duration(text).filter(t -> t.compareTo(DELAY_MAX) <= 0);
+                ValueParser.parseDuration(text).filter(t -> t.compareTo(DELAY_MAX) <= 0);
         if (time.isEmpty()) {
             place.error(
                     "%s %s is not a time up to 24h; write 90s or 5m",
@@ -57,14 +57,14 @@ final class FailbackDirectiveParser {
      * Consumes {@code after TIME} and {@code window HOURS}, and returns the remaining values: on,
      * off or legacy.
      */
-    List<String> autoFailback(Place place, List<String> words) {
+    List<String> parseAutoFailback(Place place, List<String> arguments) {
         draft.health.failbackAfter = Optional.empty();
         draft.health.failbackWindow = Optional.empty();
-        String line = ConfigText.lowerCase(String.join(" ", words)).replaceAll(" ?- ?", "-");
+        String line = ConfigText.lowerCase(String.join(" ", arguments)).replaceAll(" ?- ?", "-");
         if (!line.matches(".*\\b(after|window)\\b.*")) {
-            return words;
+            return arguments;
         }
-        Matcher matcher = TIMES.matcher(UNIT_APART.matcher(line).replaceAll("$1$2"));
+        Matcher matcher = TIMES.matcher(SEPARATED_UNIT.matcher(line).replaceAll("$1$2"));
         if (!matcher.matches()) {
             place.error(
                     "auto_failback %s: write \"auto_failback after 60s\", \"auto_failback window"
@@ -72,29 +72,29 @@ final class FailbackDirectiveParser {
                     ConfigText.quoted(line));
             return List.of();
         }
-        boolean delayed = matcher.group(1) != null;
-        boolean timed = matcher.group(2) != null;
-        if (delayed) {
-            draft.health.failbackAfter = delay(place, "auto_failback after", matcher.group(1));
+        boolean hasDelay = matcher.group(1) != null;
+        boolean hasWindow = matcher.group(2) != null;
+        if (hasDelay) {
+            draft.health.failbackAfter = parseDelay(place, "auto_failback after", matcher.group(1));
         }
-        if (timed) {
-            draft.health.failbackWindow = window(place, matcher.group(2));
+        if (hasWindow) {
+            draft.health.failbackWindow = parseWindow(place, matcher.group(2));
         }
-        if (delayed == draft.health.failbackAfter.isPresent()
-                && timed == draft.health.failbackWindow.isPresent()) {
-            Heartbeat3Notes.add(place, "auto_failback " + (delayed ? "after" : "window"));
+        if (hasDelay == draft.health.failbackAfter.isPresent()
+                && hasWindow == draft.health.failbackWindow.isPresent()) {
+            Heartbeat3Notes.add(place, "auto_failback " + (hasDelay ? "after" : "window"));
         }
         return List.of("on");
     }
 
-    private static Optional<Window> window(Place place, String text) {
+    private static Optional<Window> parseWindow(Place place, String text) {
         // 24:00 is midnight at the end of the day.
         Matcher hours = HOURS.matcher(text.replace("24:00", "00:00"));
         if (hours.matches()) {
             Window window =
                     new Window(
-                            time(hours.group(1), hours.group(2)),
-                            time(hours.group(3), hours.group(4)));
+                            parseTime(hours.group(1), hours.group(2)),
+                            parseTime(hours.group(3), hours.group(4)));
             if (!window.from().equals(window.to())) {
                 return Optional.of(window);
             }
@@ -106,7 +106,7 @@ final class FailbackDirectiveParser {
         return Optional.empty();
     }
 
-    private static LocalTime time(String hour, String minute) {
+    private static LocalTime parseTime(String hour, String minute) {
         return LocalTime.of(Integer.parseInt(hour), Integer.parseInt(minute));
     }
 }

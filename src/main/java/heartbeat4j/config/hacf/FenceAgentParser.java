@@ -26,7 +26,7 @@ final class FenceAgentParser {
     private final ConfigDraft draft;
     private final Map<NodeName, Place> places = new LinkedHashMap<>();
     private final Map<NodeName, AgentCall> calls = new LinkedHashMap<>();
-    private Duration limit = Duration.ZERO;
+    private Duration longestTimeout = Duration.ZERO;
 
     FenceAgentParser(ConfigDraft draft) {
         this.draft = draft;
@@ -35,33 +35,34 @@ final class FenceAgentParser {
     /**
      * Parses one line.
      *
-     * @param words the arguments after the timeout
+     * @param arguments the arguments after the timeout
      */
-    void add(Place place, Duration timeout, List<String> words) {
-        if (words.size() < 2
-                || (words.get(0) + words.get(1)).contains("=")
-                || !NodeName.isValid(ConfigText.lowerCase(words.getFirst()))) {
+    void parseLine(Place place, Duration timeout, List<String> arguments) {
+        if (arguments.size() < 2
+                || (arguments.get(0) + arguments.get(1)).contains("=")
+                || !NodeName.isValid(ConfigText.lowerCase(arguments.getFirst()))) {
             place.error("fence_agent needs \"[timeout=60s] NODE AGENT [NAME=VALUE ...]\"");
             return;
         }
-        NodeName node = new NodeName(ConfigText.lowerCase(words.getFirst()));
+        NodeName node = new NodeName(ConfigText.lowerCase(arguments.getFirst()));
         if (places.putIfAbsent(node, place) != null) {
             place.error("fence_agent: duplicate line for %s; keep one", node);
             return;
         }
-        Optional<Map<String, String>> options = options(place, words.subList(2, words.size()));
-        Optional<String> agent = agent(place, words.get(1));
+        Optional<Map<String, String>> options =
+                parseOptions(place, arguments.subList(2, arguments.size()));
+        Optional<String> agent = resolveAgent(place, arguments.get(1));
         if (options.isPresent() && agent.isPresent()) {
-            keep(place, node, new AgentCall(agent.get(), options.get()));
-            limit = Durations.longer(limit, timeout);
-            draft.fence = Optional.of(new FenceMethod.Agents(calls, limit));
+            addCall(place, node, new AgentCall(agent.get(), options.get()));
+            longestTimeout = Durations.longer(longestTimeout, timeout);
+            draft.fence = Optional.of(new FenceMethod.Agents(calls, longestTimeout));
         }
     }
 
-    private static Optional<Map<String, String>> options(Place place, List<String> words) {
+    private static Optional<Map<String, String>> parseOptions(Place place, List<String> arguments) {
         Map<String, String> options = new LinkedHashMap<>();
-        for (int i = 0; i < words.size(); i++) {
-            String[] pair = words.get(i).split("=", 2);
+        for (int i = 0; i < arguments.size(); i++) {
+            String[] pair = arguments.get(i).split("=", 2);
             if (pair.length < 2 || !pair[0].matches("[a-z][a-z0-9_-]*")) {
                 place.error("fence_agent: option %d is not NAME=VALUE without spaces", i + 1);
                 return Optional.empty();
@@ -80,10 +81,10 @@ final class FenceAgentParser {
         return Optional.of(options);
     }
 
-    private Optional<String> agent(Place place, String name) {
+    private Optional<String> resolveAgent(Place place, String name) {
         String path = name.startsWith("/") ? name : "/usr/sbin/" + name;
-        if (draft.hostFacts.filesAreKnown()
-                && draft.hostFacts.file(path) == HostFacts.FileKind.MISSING) {
+        if (draft.hostFacts.areFilesKnown()
+                && draft.hostFacts.fileKind(path) == HostFacts.FileKind.MISSING) {
             place.error(
                     "fence_agent: there is no %s; install the package fence-agents, or correct the"
                             + " name",
@@ -91,13 +92,16 @@ final class FenceAgentParser {
             return Optional.empty();
         }
         return Optional.of(path)
-                .filter(it -> FenceDirectiveParser.isSafe(draft, place, Directive.FENCE_AGENT, it));
+                .filter(
+                        it ->
+                                FenceDirectiveParser.validateProgram(
+                                        draft, place, Directive.FENCE_AGENT, it));
     }
 
-    private void keep(Place place, NodeName node, AgentCall call) {
+    private void addCall(Place place, NodeName node, AgentCall call) {
         calls.forEach(
-                (other, same) -> {
-                    if (same.equals(call)) {
+                (other, otherCall) -> {
+                    if (otherCall.equals(call)) {
                         place.error(
                                 "fence_agent: %s has the same options as %s, so the wrong node"
                                         + " would be fenced; give each its own ip= or plug=",
@@ -112,7 +116,7 @@ final class FenceAgentParser {
         }
         draft.hostFacts
                 .agentInterface(call.agent(), List.of("-o", "metadata"))
-                .ifPresent(declared -> validate(place, new FenceAgentApi(node, call, declared)));
+                .ifPresent(metadata -> validate(place, new FenceAgentApi(node, call, metadata)));
         boolean readable =
                 draft.hostFacts
                         .entry(draft.hostFacts.directory() + "/" + draft.file)
@@ -130,10 +134,11 @@ final class FenceAgentParser {
             place.error("fence_agent: %s", refusal.get());
             return;
         }
-        compare(place, api.call(), api.declared());
-        String agent = ConfigText.visible(api.call().agent());
-        // The agent knows better than its metadata which options replace each other.
-        if (!api.declared().actions().contains(VALIDATE)) {
+        checkAgainstMetadata(place, api.call(), api.metadata());
+        String agent = ConfigText.printable(api.call().agent());
+        // Prefer the agent's validate-all action, because its metadata does not say which required
+        // options can replace each other.
+        if (!api.metadata().actions().contains(VALIDATE)) {
             for (String name : api.missingOptions()) {
                 place.warn(
                         "fence_agent: %s requires the option %s; add it",
@@ -144,7 +149,7 @@ final class FenceAgentParser {
         Optional<String> output =
                 draft.hostFacts.agentFailure(api.call().agent(), api.input(VALIDATE));
         if (output.isPresent()) {
-            String cause = ConfigText.visible(api.error(output.get()));
+            String cause = ConfigText.printable(api.extractError(output.get()));
             place.warn(
                     "fence_agent: %s rejects the options for %s%s; correct them",
                     agent, api.node(), cause.isEmpty() ? "" : " (" + cause + ")");
@@ -152,21 +157,24 @@ final class FenceAgentParser {
     }
 
     /**
-     * The agent ignores an unknown option, and rejects an unknown action only when it is needed.
+     * Warns about an action or option that the agent does not declare. The agent itself would
+     * ignore the option, and would reject the action only when a node must be fenced.
      */
-    private static void compare(Place place, AgentCall call, AgentInterface declared) {
+    private static void checkAgainstMetadata(Place place, AgentCall call, AgentInterface metadata) {
         String action = call.options().getOrDefault("action", "reboot");
-        if (!declared.actions().contains(action)) {
+        if (!metadata.actions().contains(action)) {
             place.warn(
                     "fence_agent: %s has no action %s, so fencing fails; it has: %s",
-                    ConfigText.visible(call.agent()), action, String.join(" ", declared.actions()));
+                    ConfigText.printable(call.agent()),
+                    action,
+                    String.join(" ", metadata.actions()));
         }
-        List<String> known = declared.names();
+        List<String> known = metadata.parameterNames();
         for (String name : call.options().keySet()) {
             if (!known.contains(name.replace('-', '_'))) {
                 place.warn(
                         "fence_agent: %s has no option %s%s",
-                        ConfigText.visible(call.agent()),
+                        ConfigText.printable(call.agent()),
                         ConfigText.quoted(name),
                         ConfigText.didYouMean(name, known));
             }
@@ -196,11 +204,12 @@ final class FenceAgentParser {
     private void checkDelay(Place place, AgentCall call) {
         String delay = call.options().getOrDefault("delay", "");
         // The standard agents sleep one second longer than requested.
-        if (delay.matches("0*[1-9]\\d{0,17}") && Long.parseLong(delay) + 1 >= limit.toSeconds()) {
+        if (delay.matches("0*[1-9]\\d{0,17}")
+                && Long.parseLong(delay) + 1 >= longestTimeout.toSeconds()) {
             place.warn(
                     "fence_agent: delay=%s uses up the timeout of %s, so every attempt is killed;"
                             + " use fence_delay instead, or raise timeout=",
-                    delay, ConfigText.duration(limit.toMillis()));
+                    delay, ConfigText.formatDuration(longestTimeout.toMillis()));
         }
     }
 }

@@ -28,16 +28,16 @@ final class FenceConfigValidator {
 
     static void run(ConfigDraft draft) {
         FenceConfigValidator checks = new FenceConfigValidator(draft);
-        checks.oneKind();
+        checks.checkSingleFenceMethod();
         draft.fenceAgents.finish();
-        checks.delay();
-        checks.stopFailure();
-        checks.moreThanTwo();
-        checks.selfFence();
+        checks.checkDelay();
+        checks.checkStopFailure();
+        checks.checkQuorumOff();
+        checks.checkSelfFence();
     }
 
-    private void oneKind() {
-        List<Directive> used = DEVICES.stream().filter(draft::occurred).toList();
+    private void checkSingleFenceMethod() {
+        List<Directive> used = DEVICES.stream().filter(draft::isSet).toList();
         if (!used.isEmpty() && !STONITH.contains(used.getLast())) {
             for (Directive other : used.subList(0, used.size() - 1)) {
                 draft.placeOf(used.getLast())
@@ -46,11 +46,11 @@ final class FenceConfigValidator {
         }
     }
 
-    private boolean anyDevice() {
-        return DEVICES.stream().anyMatch(draft::occurred);
+    private boolean hasFenceDevice() {
+        return DEVICES.stream().anyMatch(draft::isSet);
     }
 
-    private void delay() {
+    private void checkDelay() {
         Optional<Long> millis = draft.scalars.millis(Directive.FENCE_DELAY);
         if (millis.isEmpty()) {
             return;
@@ -59,9 +59,9 @@ final class FenceConfigValidator {
         if (millis.get() > FenceConfig.DELAY_MAX.toMillis()) {
             place.error(
                     "fence_delay %s is more than %s",
-                    ConfigText.duration(millis.get()),
-                    ConfigText.duration(FenceConfig.DELAY_MAX.toMillis()));
-        } else if (!anyDevice()) {
+                    ConfigText.formatDuration(millis.get()),
+                    ConfigText.formatDuration(FenceConfig.DELAY_MAX.toMillis()));
+        } else if (!hasFenceDevice()) {
             place.warn("fence_delay has no effect without stonith, fence_agent or fence_command");
         } else if (draft.nodes.size() > 2) {
             place.warn(
@@ -70,8 +70,8 @@ final class FenceConfigValidator {
         }
     }
 
-    private void stopFailure() {
-        if (draft.scalars.isSetTo(Directive.ON_STOP_FAILURE, "fence-me") && !anyDevice()) {
+    private void checkStopFailure() {
+        if (draft.scalars.isSetTo(Directive.ON_STOP_FAILURE, "fence-me") && !hasFenceDevice()) {
             draft.placeOf(Directive.ON_STOP_FAILURE)
                     .warn(
                             "on_stop_failure fence-me: no fence device is configured; add"
@@ -79,15 +79,15 @@ final class FenceConfigValidator {
         }
     }
 
-    private void moreThanTwo() {
-        boolean divided = draft.scalars.isSetTo(Directive.QUORUM, "off");
-        if (draft.nodes.size() > 2 && divided && anyDevice()) {
+    private void checkQuorumOff() {
+        boolean quorumOff = draft.scalars.isSetTo(Directive.QUORUM, "off");
+        if (draft.nodes.size() > 2 && quorumOff && hasFenceDevice()) {
             draft.placeOf(Directive.QUORUM)
                     .warn("quorum off: the partitions of a split cluster will fence each other");
         }
     }
 
-    private void selfFence() {
+    private void checkSelfFence() {
         if (!draft.scalars.isSetTo(Directive.SELF_FENCE, "watchdog")) {
             return;
         }
@@ -98,16 +98,16 @@ final class FenceConfigValidator {
             place.error("self_fence watchdog needs quorum; remove \"quorum off\"");
         }
         if (!draft.witnesses.contains(draft.self)) {
-            selfFenceDevice(place);
+            checkSelfFenceDevice(place);
         }
     }
 
-    private void selfFenceDevice(Place place) {
+    private void checkSelfFenceDevice(Place place) {
         Optional<String> device = draft.scalars.text(Directive.WATCHDOG);
         if (device.isEmpty()) {
             place.error("self_fence watchdog needs a device; add \"watchdog /dev/watchdog\"");
-        } else if (draft.hostFacts.filesAreKnown()
-                && draft.hostFacts.file(device.get()) == HostFacts.FileKind.MISSING) {
+        } else if (draft.hostFacts.areFilesKnown()
+                && draft.hostFacts.fileKind(device.get()) == HostFacts.FileKind.MISSING) {
             draft.placeOf(Directive.WATCHDOG)
                     .warn(
                             "watchdog %s does not exist, so this node cannot run any group; load"

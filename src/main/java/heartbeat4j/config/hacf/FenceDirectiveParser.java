@@ -56,59 +56,60 @@ final class FenceDirectiveParser {
 
     void apply(Place place, Directive directive, String rest) {
         switch (directive) {
-            case STONITH -> stonith(place, ConfigText.words(rest));
-            case STONITH_HOST -> stonithHost(place, rest);
-            case FENCE_COMMAND, FENCE_AGENT -> timed(place, directive, ConfigText.words(rest));
+            case STONITH -> parseStonith(place, ConfigText.splitWords(rest));
+            case STONITH_HOST -> parseStonithHost(place, rest);
+            case FENCE_COMMAND, FENCE_AGENT ->
+                    parseWithTimeout(place, directive, ConfigText.splitWords(rest));
             default -> throw new IllegalStateException("directive " + directive + " has no rule");
         }
     }
 
-    private void stonith(Place place, List<String> words) {
-        if (words.isEmpty()) {
+    private void parseStonith(Place place, List<String> arguments) {
+        if (arguments.isEmpty()) {
             place.error("stonith needs \"TYPE FILE\"");
-        } else if (words.size() < 2) {
-            place.error("stonith %s needs the file with its parameters", words.getFirst());
-        } else if (isStonithType(place, words.getFirst())) {
-            FileKind kind = draft.hostFacts.file(words.get(1));
+        } else if (arguments.size() < 2) {
+            place.error("stonith %s needs the file with its parameters", arguments.getFirst());
+        } else if (validateStonithType(place, arguments.getFirst())) {
+            FileKind kind = draft.hostFacts.fileKind(arguments.get(1));
             if (kind == FileKind.MISSING || kind == FileKind.DIRECTORY) {
-                place.error("stonith: there is no file %s", ConfigText.quoted(words.get(1)));
+                place.error("stonith: there is no file %s", ConfigText.quoted(arguments.get(1)));
                 return;
             }
-            keep(place, new Stonith(words.get(0), Optional.of(words.get(1)), ""));
+            setFenceMethod(place, new Stonith(arguments.get(0), Optional.of(arguments.get(1)), ""));
         }
     }
 
     /** Lines for other hosts are not validated, because all nodes share the file. */
-    private void stonithHost(Place place, String rest) {
-        List<String> words = ConfigText.words(rest);
-        if (words.isEmpty()) {
+    private void parseStonithHost(Place place, String rest) {
+        List<String> arguments = ConfigText.splitWords(rest);
+        if (arguments.isEmpty()) {
             place.error("stonith_host needs \"HOST TYPE PARAMETERS\"; HOST may be *");
             return;
         }
-        String host = words.getFirst();
+        String host = arguments.getFirst();
         draft.stonithHosts.add(ConfigText.lowerCase(host));
         if (host.length() > HOST_MAX) {
             place.error("stonith_host: the host name is longer than %d characters", HOST_MAX);
         } else if (!host.equals("*") && !ConfigText.lowerCase(host).equals(draft.self.text())) {
             return;
-        } else if (words.size() < 3) {
+        } else if (arguments.size() < 3) {
             place.error("stonith_host %s needs a type and its parameters", ConfigText.quoted(host));
-        } else if (isStonithType(place, words.get(1))) {
-            String type = words.get(1);
-            String afterHost = ConfigText.withoutLeadingWhite(rest.substring(host.length()));
+        } else if (validateStonithType(place, arguments.get(1))) {
+            String type = arguments.get(1);
+            String afterHost = ConfigText.withoutLeadingWhitespace(rest.substring(host.length()));
             String parameters = afterHost.substring(type.length()).strip();
-            keep(place, new Stonith(type, Optional.empty(), parameters));
+            setFenceMethod(place, new Stonith(type, Optional.empty(), parameters));
         }
     }
 
-    private boolean isStonithType(Place place, String type) {
+    private boolean validateStonithType(Place place, String type) {
         boolean known =
                 STONITH_TYPES.contains(type) || type.matches("(external|rhcs)/[A-Za-z0-9_.\\-]+");
         if (!known) {
             place.error(
                     "there is no stonith type %s%s",
                     ConfigText.quoted(type), ConfigText.didYouMean(type, STONITH_TYPES));
-        } else if (draft.hostFacts.file(STONITH) != FileKind.EXECUTABLE) {
+        } else if (draft.hostFacts.fileKind(STONITH) != FileKind.EXECUTABLE) {
             place.error("stonith: there is no %s on this host; install cluster-glue", STONITH);
             return false;
         } else if (type.startsWith(EXTERNAL) && !isPlugin(type)) {
@@ -120,47 +121,51 @@ final class FenceDirectiveParser {
 
     /** If the plugin directory is elsewhere, the device's status check finds a missing plugin. */
     private boolean isPlugin(String type) {
-        return draft.hostFacts.file(PLUGINS) != FileKind.DIRECTORY
-                || draft.hostFacts.file(PLUGINS + type) == FileKind.EXECUTABLE;
+        return draft.hostFacts.fileKind(PLUGINS) != FileKind.DIRECTORY
+                || draft.hostFacts.fileKind(PLUGINS + type) == FileKind.EXECUTABLE;
     }
 
-    private void keep(Place place, FenceMethod method) {
+    private void setFenceMethod(Place place, FenceMethod method) {
         if (draft.fence.isPresent()) {
             place.warn("only one fence device is used, and this line replaces an earlier one");
         }
         draft.fence = Optional.of(method);
     }
 
-    private void timed(Place place, Directive directive, List<String> words) {
-        boolean timed = !words.isEmpty() && words.getFirst().startsWith(TIMEOUT);
-        List<String> rest = timed ? words.subList(1, words.size()) : words;
-        Optional<Duration> limit =
-                timed
-                        ? limit(place, directive, words.getFirst())
+    private void parseWithTimeout(Place place, Directive directive, List<String> arguments) {
+        boolean hasTimeout = !arguments.isEmpty() && arguments.getFirst().startsWith(TIMEOUT);
+        List<String> rest = hasTimeout ? arguments.subList(1, arguments.size()) : arguments;
+        Optional<Duration> timeout =
+                hasTimeout
+                        ? parseTimeout(place, directive, arguments.getFirst())
                         : Optional.of(Command.LIMIT_DEFAULT);
         if (directive == Directive.FENCE_AGENT) {
-            draft.fenceAgents.add(place, limit.orElse(Command.LIMIT_DEFAULT), rest);
+            draft.fenceAgents.parseLine(place, timeout.orElse(Command.LIMIT_DEFAULT), rest);
         } else if (rest.size() != 1) {
             place.error("fence_command needs \"[timeout=60s] PATH\"; it is called with the node");
-        } else if (limit.isPresent() && isSafe(draft, place, directive, rest.getFirst())) {
-            keep(place, new Command(rest.getFirst(), limit.get()));
+        } else if (timeout.isPresent()
+                && validateProgram(draft, place, directive, rest.getFirst())) {
+            setFenceMethod(place, new Command(rest.getFirst(), timeout.get()));
         }
     }
 
-    private static Optional<Duration> limit(Place place, Directive directive, String word) {
-        Optional<Duration> limit =
-                ValueParser.duration(word.substring(TIMEOUT.length()))
+    private static Optional<Duration> parseTimeout(
+            Place place, Directive directive, String argument) {
+        Optional<Duration> timeout =
+                ValueParser.parseDuration(argument.substring(TIMEOUT.length()))
                         .filter(Duration::isPositive)
                         .filter(time -> time.compareTo(Command.LIMIT_MAX) <= 0);
-        if (limit.isEmpty()) {
+        if (timeout.isEmpty()) {
             place.error(
-                    "%s %s: write a time of at most an hour", directive, ConfigText.quoted(word));
+                    "%s %s: write a time of at most an hour",
+                    directive, ConfigText.quoted(argument));
         }
-        return limit;
+        return timeout;
     }
 
     /** Checks the program's permissions: anyone who can modify it can fence every node. */
-    static boolean isSafe(ConfigDraft draft, Place place, Directive directive, String path) {
+    static boolean validateProgram(
+            ConfigDraft draft, Place place, Directive directive, String path) {
         if (!path.startsWith("/")) {
             place.error("%s %s is not a full path", directive, ConfigText.quoted(path));
             return false;

@@ -33,28 +33,29 @@ public final class HaCfParser {
                     "nopreempt");
 
     private final ConfigDraft draft;
-    private final ValueDirectives values;
-    private final LineDirectives lines;
+    private final ValueDirectives valueDirectives;
+    private final LineDirectives lineDirectives;
 
     /** The heartbeat4j extensions for which the compatibility note was already reported. */
     private final Set<Directive> notedExtensions = EnumSet.noneOf(Directive.class);
 
     private HaCfParser(ConfigDraft draft) {
         this.draft = draft;
-        this.values = new ValueDirectives(draft);
-        this.lines = new LineDirectives(draft);
+        this.valueDirectives = new ValueDirectives(draft);
+        this.lineDirectives = new LineDirectives(draft);
     }
 
     public static void parse(ConfigDraft draft, String text) {
         HaCfParser parser = new HaCfParser(draft);
-        ConfigText.pieces(text).forEach(parser::line);
-        parser.fillInDefaults();
+        ConfigText.splitLines(text).forEach(parser::parseLine);
+        parser.applyDefaults();
     }
 
-    private void line(Piece piece) {
-        String line = ConfigText.withoutLeadingWhite(ConfigText.untilFirst("#\r\n", piece.text()));
+    private void parseLine(Piece piece) {
+        String line =
+                ConfigText.withoutLeadingWhitespace(ConfigText.untilFirst("#\r\n", piece.text()));
         if (line.isEmpty()) {
-            warnOfLostText(piece);
+            warnOfIgnoredText(piece);
             return;
         }
         Place place = draft.problems.at(draft.file, piece.line());
@@ -67,25 +68,25 @@ public final class HaCfParser {
                     "longer than %d bytes; the rest would count as a new line. Shorten the line",
                     ConfigText.PIECE_BYTES_MAX);
         } else if (directive.isEmpty()) {
-            explainUnknown(place, name);
+            reportUnknownDirective(place, name);
         } else {
             apply(place, directive.get(), rest);
         }
-        warnOfLostText(piece);
+        warnOfIgnoredText(piece);
     }
 
     /** Warns about classic Mac OS line ends: the text after a carriage return is ignored. */
-    private void warnOfLostText(Piece piece) {
+    private void warnOfIgnoredText(Piece piece) {
         String code = ConfigText.untilFirst("#", piece.text());
         int end = code.indexOf('\r');
-        if (end >= 0 && !ConfigText.withoutLeadingWhite(code.substring(end)).isEmpty()) {
+        if (end >= 0 && !ConfigText.withoutLeadingWhitespace(code.substring(end)).isEmpty()) {
             draft.problems
                     .at(draft.file, piece.line())
                     .warn("text after a carriage return is ignored; end lines with a newline");
         }
     }
 
-    private void explainUnknown(Place place, String name) {
+    private void reportUnknownDirective(Place place, String name) {
         if (MEDIA_NEVER_SHIPPED.contains(name)) {
             place.error("%s is not available; use ucast, bcast or mcast", ConfigText.quoted(name));
             return;
@@ -95,44 +96,44 @@ public final class HaCfParser {
                     "%s is a keepalived keyword; convert keepalived.conf with \"ha import\"", name);
             return;
         }
-        String word = ConfigText.untilFirst(",:=", name);
-        if (word.length() < name.length() && Directive.named(word).isPresent()) {
+        String prefix = ConfigText.untilFirst(",:=", name);
+        if (prefix.length() < name.length() && Directive.named(prefix).isPresent()) {
             place.error(
-                    "unknown directive %s; add a space after %s", ConfigText.quoted(name), word);
+                    "unknown directive %s; add a space after %s", ConfigText.quoted(name), prefix);
             return;
         }
         String hint =
                 Directive.named(ConfigText.lowerCase(name)).isPresent()
                         ? "; directives are written in lower case"
-                        : ConfigText.didYouMean(word, Directive.keywords());
+                        : ConfigText.didYouMean(prefix, Directive.keywords());
         // The rest of a wrapped fence_agent line may begin with a password.
-        String shown = name.replaceFirst("(?<=.)=.+", "=...");
-        place.error("unknown directive %s%s", ConfigText.quoted(shown), hint);
+        String maskedName = name.replaceFirst("(?<=.)=.+", "=...");
+        place.error("unknown directive %s%s", ConfigText.quoted(maskedName), hint);
     }
 
     private void apply(Place place, Directive directive, String rest) {
         Directive canonical = directive.canonical();
         if (directive.syntax() == Syntax.LINE) {
             draft.recordOccurrence(canonical, place);
-            lines.apply(place, canonical, rest);
+            lineDirectives.apply(place, canonical, rest);
             if (directive.effect() == Effect.OWN) {
                 addNotes(place, directive, List.of());
             }
             return;
         }
-        List<String> all = ConfigText.values(rest);
-        if (all.isEmpty()) {
+        List<String> arguments = ConfigText.splitValues(rest);
+        if (arguments.isEmpty()) {
             place.warn("%s without a value is ignored", directive);
             return;
         }
         if (directive == Directive.AUTO_FAILBACK) {
-            all = new FailbackDirectiveParser(draft).autoFailback(place, all);
+            arguments = new FailbackDirectiveParser(draft).parseAutoFailback(place, arguments);
         }
         if (directive == Directive.UDP) {
             place.note("udp is the old name of bcast");
         }
-        for (String value : all) {
-            values.apply(place, canonical, value);
+        for (String value : arguments) {
+            valueDirectives.apply(place, canonical, value);
             draft.recordOccurrence(canonical, place);
             if (directive.isScalar()) {
                 // Scripts and API clients parse a time by Heartbeat's rules.
@@ -141,11 +142,11 @@ public final class HaCfParser {
                         canonical, time ? ValueParser.inHeartbeatUnits(value) : value);
             }
         }
-        addNotes(place, directive, all);
+        addNotes(place, directive, arguments);
     }
 
-    private void addNotes(Place place, Directive directive, List<String> all) {
-        if (directive.isScalar() && all.size() > 1) {
+    private void addNotes(Place place, Directive directive, List<String> arguments) {
+        if (directive.isScalar() && arguments.size() > 1) {
             place.warn("%s has several values; the last one is used", directive);
         }
         if (directive.effect() == Effect.OWN) {
@@ -158,11 +159,11 @@ public final class HaCfParser {
     }
 
     /** Applies the defaults after the file is parsed, so that they do not affect media. */
-    private void fillInDefaults() {
+    private void applyDefaults() {
         for (Directive directive : Directive.all()) {
             Optional<String> value = directive.defaultValue();
-            if (value.isPresent() && !draft.occurred(directive)) {
-                values.apply(draft.wholeFile(), directive, value.get());
+            if (value.isPresent() && !draft.isSet(directive)) {
+                valueDirectives.apply(draft.wholeFile(), directive, value.get());
                 draft.scalars.setText(directive, value.get());
             }
         }

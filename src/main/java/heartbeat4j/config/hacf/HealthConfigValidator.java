@@ -34,28 +34,28 @@ final class HealthConfigValidator {
 
     static void run(ConfigDraft draft) {
         HealthConfigValidator checks = new HealthConfigValidator(draft);
-        draft.health.monitored.forEach(checks::monitored);
-        draft.health.tracked.forEach(checks::tracked);
-        checks.delay();
+        draft.health.monitored.forEach(checks::checkMonitor);
+        draft.health.tracked.forEach(checks::checkTracked);
+        checks.checkPreemptDelay();
     }
 
-    private void monitored(Monitored line) {
-        String subject = "monitor " + ConfigText.visible(line.target());
+    private void checkMonitor(Monitored line) {
+        String subject = "monitor " + ConfigText.printable(line.target());
         checkFall(line.place(), subject, line.interval(), line.fall());
     }
 
-    private void tracked(Tracked line) {
-        String name = ConfigText.visible(line.name().text());
+    private void checkTracked(Tracked line) {
+        String name = ConfigText.printable(line.name().text());
         switch (line.probe()) {
             case Probe.Script script ->
                     checkFall(line.place(), "track_script " + name, script.interval(), line.fall());
-            case Probe.Interface there -> {
-                if (draft.hostFacts.networkInterface(there.name()).isEmpty()) {
+            case Probe.Interface trackedInterface -> {
+                if (draft.hostFacts.networkInterface(trackedInterface.name()).isEmpty()) {
                     line.place()
                             .warn(
                                     "track_interface: there is no interface %s now; the check"
                                             + " fails until it appears",
-                                    ConfigText.quoted(there.name()));
+                                    ConfigText.quoted(trackedInterface.name()));
                 }
             }
             case Probe.Program _, Probe.File _ -> {}
@@ -70,17 +70,17 @@ final class HealthConfigValidator {
         }
     }
 
-    private void delay() {
-        boolean waits = draft.health.preemptDelay.filter(Duration::isPositive).isPresent();
-        if (waits && draft.failback == Failback.OFF) {
+    private void checkPreemptDelay() {
+        boolean hasDelay = draft.health.preemptDelay.filter(Duration::isPositive).isPresent();
+        if (hasDelay && draft.failback == Failback.OFF) {
             draft.placeOf(Directive.PREEMPT_DELAY)
                     .warn("preempt_delay has no effect with auto_failback off");
         }
     }
 
     /** Checks that each monitored resource supports the status operation. */
-    static void status(ConfigDraft draft, Monitored line, Group group, Monitor monitor) {
-        String subject = "monitor " + ConfigText.visible(line.target());
+    static void checkStatusAction(ConfigDraft draft, Monitored line, Group group, Monitor monitor) {
+        String subject = "monitor " + ConfigText.printable(line.target());
         for (Resource resource : monitor.resource().map(List::of).orElseGet(group::resources)) {
             if (!resource.text().matches("[!-~]+")) {
                 line.place()
@@ -101,11 +101,11 @@ final class HealthConfigValidator {
 
     private static boolean lacksStatus(HostFacts host, String script) {
         // Under systemd, Debian's init functions pass every action to systemctl.
-        boolean handedOver =
+        boolean delegatesToSystemd =
                 script.contains("/lsb/init-functions")
-                        && host.file("/run/systemd/system") == FileKind.DIRECTORY;
+                        && host.fileKind("/run/systemd/system") == FileKind.DIRECTORY;
         return HAS_START.matcher(script).find()
                 && !HAS_STATUS.matcher(script).find()
-                && !handedOver;
+                && !delegatesToSystemd;
     }
 }

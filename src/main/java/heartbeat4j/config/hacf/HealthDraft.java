@@ -19,7 +19,7 @@ final class HealthDraft {
     final List<NotifyLine> notifies = new ArrayList<>();
 
     /** Whether the interfaces of virtual IPs are tracked implicitly. */
-    boolean addressInterfaces = true;
+    boolean trackAddressInterfaces = true;
 
     /** The value of {@code preempt_delay}; {@code auto_failback after} overrides it. */
     Optional<Duration> preemptDelay = Optional.empty();

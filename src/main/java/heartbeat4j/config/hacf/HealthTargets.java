@@ -34,45 +34,46 @@ public final class HealthTargets {
 
     private static final Pattern SCRIPT = Pattern.compile("^IP(v6)?addr2?::");
 
-    private final ConfigDraft all;
-    private final HealthDraft draft;
+    private final ConfigDraft configDraft;
+    private final HealthDraft healthDraft;
     private final List<Group> groups;
 
     private final Map<String, Target> byName = new HashMap<>();
 
     /** Indexed by the full text of a resource, and by its script name. */
-    private final Map<String, List<Target>> byPart = new HashMap<>();
+    private final Map<String, List<Target>> byResource = new HashMap<>();
 
     /** Candidates for suggestions; filled at the first unknown name. */
     private final Map<String, String> byAddress = new LinkedHashMap<>();
 
-    public HealthTargets(ConfigDraft all, List<Group> groups) {
-        this.all = all;
-        this.draft = all.health;
+    public HealthTargets(ConfigDraft configDraft, List<Group> groups) {
+        this.configDraft = configDraft;
+        this.healthDraft = configDraft.health;
         this.groups = groups;
         for (Group group : groups) {
-            Target whole = new Target(group, Optional.empty());
-            byName.put(group.name().text(), whole);
+            Target groupTarget = new Target(group, Optional.empty());
+            byName.put(group.name().text(), groupTarget);
             for (Resource resource : group.resources()) {
-                Target part = new Target(group, Optional.of(resource));
+                Target resourceTarget = new Target(group, Optional.of(resource));
                 Stream.of(resource.text(), resource.script())
                         .distinct()
                         .forEach(
-                                word ->
-                                        byPart.computeIfAbsent(word, _ -> new ArrayList<>())
-                                                .add(part));
+                                reference ->
+                                        byResource
+                                                .computeIfAbsent(reference, _ -> new ArrayList<>())
+                                                .add(resourceTarget));
             }
         }
     }
 
     public HealthConfig healthConfig() {
         return new HealthConfig(
-                watches(),
-                draft.addressInterfaces,
-                monitors(),
-                draft.failbackAfter.or(() -> draft.preemptDelay).orElse(Duration.ZERO),
-                draft.failbackWindow,
-                notifies());
+                resolveTrackedChecks(),
+                healthDraft.trackAddressInterfaces,
+                resolveMonitors(),
+                healthDraft.failbackAfter.or(() -> healthDraft.preemptDelay).orElse(Duration.ZERO),
+                healthDraft.failbackWindow,
+                resolveNotifyCommands());
     }
 
     /** A group, or one resource of it. */
@@ -82,20 +83,20 @@ public final class HealthTargets {
         }
     }
 
-    private List<Watch> watches() {
+    private List<Watch> resolveTrackedChecks() {
         List<Watch> watches = new ArrayList<>();
         Map<CheckName, Integer> lines = new HashMap<>();
-        for (Tracked line : draft.tracked) {
-            Integer before = lines.putIfAbsent(line.name(), line.place().line());
-            if (before != null) {
+        for (Tracked line : healthDraft.tracked) {
+            Integer earlierLine = lines.putIfAbsent(line.name(), line.place().line());
+            if (earlierLine != null) {
                 line.place()
                         .error(
                                 "line %d already defines a check named %s; choose another name,"
                                         + " or list all groups in that line",
-                                before, ConfigText.quoted(line.name().text()));
+                                earlierLine, ConfigText.quoted(line.name().text()));
                 continue;
             }
-            List<GroupName> names = names(line.place(), line.groups());
+            List<GroupName> names = resolveGroups(line.place(), line.groups());
             watches.add(
                     new Watch(
                             line.probe(),
@@ -105,20 +106,20 @@ public final class HealthTargets {
         return watches;
     }
 
-    private List<Monitor> monitors() {
+    private List<Monitor> resolveMonitors() {
         List<Monitor> monitors = new ArrayList<>();
         Set<Target> seen = new LinkedHashSet<>();
-        for (Monitored line : draft.monitored) {
+        for (Monitored line : healthDraft.monitored) {
             Optional<Target> found = find(line.place(), line.target());
             if (found.isPresent() && !seen.add(found.get())) {
-                line.place().error("monitor %s: occurs twice", ConfigText.visible(line.target()));
+                line.place().error("monitor %s: occurs twice", ConfigText.printable(line.target()));
             }
-            found.ifPresent(target -> monitors.add(monitor(line, target)));
+            found.ifPresent(target -> monitors.add(createMonitor(line, target)));
         }
         return monitors;
     }
 
-    private Monitor monitor(Monitored line, Target target) {
+    private Monitor createMonitor(Monitored line, Target target) {
         Monitor monitor =
                 new Monitor(
                         target.name(),
@@ -129,15 +130,16 @@ public final class HealthTargets {
                         line.rise(),
                         line.restarts(),
                         line.grace());
-        HealthConfigValidator.status(all, line, target.group(), monitor);
+        HealthConfigValidator.checkStatusAction(configDraft, line, target.group(), monitor);
         return monitor;
     }
 
-    private List<Notify> notifies() {
+    private List<Notify> resolveNotifyCommands() {
         List<Notify> notifies = new ArrayList<>();
-        for (NotifyLine line : draft.notifies) {
+        for (NotifyLine line : healthDraft.notifies) {
             List<Optional<GroupName>> names = new ArrayList<>();
-            names(line.place(), line.groups()).forEach(name -> names.add(Optional.of(name)));
+            resolveGroups(line.place(), line.groups())
+                    .forEach(name -> names.add(Optional.of(name)));
             if (line.groups().isEmpty()) {
                 names.add(Optional.empty());
             }
@@ -155,82 +157,84 @@ public final class HealthTargets {
     }
 
     /** Resolves names to groups, without duplicates and in the order given. */
-    private List<GroupName> names(Place place, List<String> words) {
+    private List<GroupName> resolveGroups(Place place, List<String> references) {
         Set<GroupName> names = new LinkedHashSet<>();
-        words.forEach(word -> find(place, word).map(Target::name).ifPresent(names::add));
+        references.forEach(
+                reference -> find(place, reference).map(Target::name).ifPresent(names::add));
         return List.copyOf(names);
     }
 
     /** Resolves a group name (its first resource), a resource, or a resource's script name. */
-    Optional<Target> find(Place place, String word) {
-        if (byName.containsKey(word)) {
-            return Optional.of(byName.get(word));
+    Optional<Target> find(Place place, String reference) {
+        if (byName.containsKey(reference)) {
+            return Optional.of(byName.get(reference));
         }
-        List<Target> found = byPart.getOrDefault(word, List.of());
+        List<Target> found = byResource.getOrDefault(reference, List.of());
         if (found.size() == 1) {
             return Optional.of(found.getFirst());
         }
-        explain(place, word, found);
+        reportUnresolved(place, reference, found);
         return Optional.empty();
     }
 
-    private void explain(Place place, String word, List<Target> found) {
-        String shown = ConfigText.quoted(word);
+    private void reportUnresolved(Place place, String reference, List<Target> found) {
+        String quotedName = ConfigText.quoted(reference);
         if (!found.isEmpty()) {
             List<String> texts =
                     found.stream().map(t -> t.resource().orElseThrow().text()).distinct().toList();
             place.error(
                     "%s occurs %d times in haresources; %s",
-                    shown,
+                    quotedName,
                     found.size(),
                     texts.size() == 1
                             ? "name one of its groups by the first resource of that line"
-                            : "write one of " + listed(texts));
+                            : "write one of " + formatList(texts));
             return;
         }
-        if (this.all.problems.full()) {
-            place.error("%s is not a group or resource in haresources", shown);
+        if (this.configDraft.problems.isFull()) {
+            place.error("%s is not a group or resource in haresources", quotedName);
             return;
         }
-        String meant = byAddress().get(addressOf(word));
+        String suggestion = byAddress().get(addressOf(reference));
         String hint =
-                meant == null
-                        ? ConfigText.didYouMean(word, byAddress().values())
-                        : ", did you mean %s?".formatted(ConfigText.quoted(meant));
+                suggestion == null
+                        ? ConfigText.didYouMean(reference, byAddress().values())
+                        : ", did you mean %s?".formatted(ConfigText.quoted(suggestion));
         place.error(
                 "%s is not a group or resource in haresources%s",
-                shown,
+                quotedName,
                 hint.isEmpty()
-                        ? "; groups are named by their first resource: " + listed(names())
+                        ? "; groups are named by their first resource: "
+                                + formatList(groupNamesToList())
                         : hint);
     }
 
     /** The group names to list, plus one so that truncation can be detected. */
-    private List<String> names() {
+    private List<String> groupNamesToList() {
         return groups.stream().limit(LISTED_MAX + 1L).map(group -> group.name().text()).toList();
     }
 
     /** All known names by their bare address, for suggestions; built on first use. */
     private Map<String, String> byAddress() {
         if (byAddress.isEmpty()) {
-            groups.forEach(group -> remember(group.name().text()));
+            groups.forEach(group -> indexByAddress(group.name().text()));
             for (Group group : groups) {
                 for (Resource resource : group.resources()) {
-                    remember(resource.text());
-                    remember(resource.script());
+                    indexByAddress(resource.text());
+                    indexByAddress(resource.script());
                 }
             }
         }
         return byAddress;
     }
 
-    private void remember(String known) {
+    private void indexByAddress(String known) {
         byAddress.putIfAbsent(addressOf(known), known);
     }
 
-    private static String listed(List<String> names) {
-        String some = String.join(", ", names.subList(0, Math.min(LISTED_MAX, names.size())));
-        return ConfigText.visible(some) + (names.size() > LISTED_MAX ? ", ..." : "");
+    private static String formatList(List<String> names) {
+        String listed = String.join(", ", names.subList(0, Math.min(LISTED_MAX, names.size())));
+        return ConfigText.printable(listed) + (names.size() > LISTED_MAX ? ", ..." : "");
     }
 
     /** The address in {@code IPaddr::192.0.2.9/24/eth0}; operators often omit the rest. */

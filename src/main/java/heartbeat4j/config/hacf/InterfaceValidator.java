@@ -22,29 +22,29 @@ final class InterfaceValidator {
         if (!validateName(place, medium, name)) {
             return false;
         }
-        String shown = ConfigText.quoted(name);
-        Optional<NetworkInterface> there = draft.hostFacts.networkInterface(name);
-        if (there.isEmpty()) {
+        String quotedName = ConfigText.quoted(name);
+        Optional<NetworkInterface> networkInterface = draft.hostFacts.networkInterface(name);
+        if (networkInterface.isEmpty()) {
             place.warn(
                     "%s: there is no interface %s now; the link works as soon as it appears",
-                    medium, shown);
+                    medium, quotedName);
             return true;
         }
-        warnOfMissingAddress(place, medium, there.get());
+        warnOfMissingAddress(place, medium, networkInterface.get());
         return true;
     }
 
     /** Reports an error and returns false if the name is not a valid interface name. */
     static boolean validateName(Place place, Directive directive, String name) {
-        String shown = ConfigText.quoted(name);
+        String quotedName = ConfigText.quoted(name);
         if (name.endsWith(",")) {
-            place.error("%s: write the interface %s without the comma", directive, shown);
+            place.error("%s: write the interface %s without the comma", directive, quotedName);
         } else if (name.contains(":")) {
             place.error(
                     "%s: %s is an address label, not an interface; write %s",
-                    directive, shown, ConfigText.quoted(ConfigText.untilFirst(":", name)));
+                    directive, quotedName, ConfigText.quoted(ConfigText.untilFirst(":", name)));
         } else if (name.isEmpty() || name.length() > LENGTH_MAX || name.contains("/")) {
-            place.error("%s: %s is not a valid interface name", directive, shown);
+            place.error("%s: %s is not a valid interface name", directive, quotedName);
         } else {
             return true;
         }
@@ -53,12 +53,12 @@ final class InterfaceValidator {
 
     /** Only a warning: the link works as soon as the interface has an address. */
     private static void warnOfMissingAddress(
-            Place place, Directive medium, NetworkInterface there) {
+            Place place, Directive medium, NetworkInterface networkInterface) {
         boolean v6 = medium == Directive.UCAST6 || medium == Directive.MCAST6;
-        if (v6 ? there.v6().isEmpty() : there.v4().isEmpty()) {
+        if (v6 ? networkInterface.v6().isEmpty() : networkInterface.v4().isEmpty()) {
             place.warn(
                     "%s: interface %s has no %s address now; the link works as soon as it has one",
-                    medium, there.name(), v6 ? "IPv6" : "IPv4");
+                    medium, networkInterface.name(), v6 ? "IPv6" : "IPv4");
         }
     }
 }

@@ -36,29 +36,30 @@ final class LineDirectives {
 
     void apply(Place place, Directive directive, String rest) {
         switch (directive) {
-            case RESPAWN, FAILFAST -> client(place, directive, rest);
-            case APIAUTH -> apiauth(place, ConfigText.words(rest));
-            case FLAP_DAMPING -> damping.flapDamping(place, ConfigText.words(rest));
-            case TIEBREAKER -> damping.tiebreaker(place, ConfigText.words(rest));
+            case RESPAWN, FAILFAST -> parseClient(place, directive, rest);
+            case APIAUTH -> parseApiauth(place, ConfigText.splitWords(rest));
+            case FLAP_DAMPING -> damping.parseFlapDamping(place, ConfigText.splitWords(rest));
+            case TIEBREAKER -> damping.parseTiebreaker(place, ConfigText.splitWords(rest));
             case STONITH, STONITH_HOST, FENCE_COMMAND, FENCE_AGENT ->
                     fence.apply(place, directive, rest);
             case UCAST, MCAST, UCAST6, MCAST6, PING_GROUP ->
-                    media.apply(place, directive, ConfigText.words(rest));
+                    media.apply(place, directive, ConfigText.splitWords(rest));
             case MONITOR, TRACK_SCRIPT, TRACK_INTERFACE, TRACK_PROCESS, TRACK_FILE ->
                     health.apply(place, directive, rest);
             case NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
                     health.apply(place, directive, rest);
-            case RESOURCE_TIMEOUT -> draft.timeouts.add(place, rest);
+            case RESOURCE_TIMEOUT -> draft.timeouts.parseLine(place, rest);
             case PREEMPT_DELAY ->
-                    new FailbackDirectiveParser(draft).preemptDelay(place, ConfigText.words(rest));
+                    new FailbackDirectiveParser(draft)
+                            .parsePreemptDelay(place, ConfigText.splitWords(rest));
             default -> throw new IllegalStateException("directive " + directive + " has no rule");
         }
     }
 
-    private void client(Place place, Directive directive, String rest) {
+    private void parseClient(Place place, Directive directive, String rest) {
         String user = ConfigText.firstWord(rest);
         String command =
-                ConfigText.withoutLeadingWhite(rest.substring(user.length())).stripTrailing();
+                ConfigText.withoutLeadingWhitespace(rest.substring(user.length())).stripTrailing();
         String path = ConfigText.firstWord(command);
         if (user.isEmpty() || path.isEmpty()) {
             place.error(
@@ -71,9 +72,9 @@ final class LineDirectives {
         } else {
             Client client = new Client(user, command, directive == Directive.FAILFAST);
             // ipfail is built in, so its path need not exist.
-            if (client.ipfail() || isProgram(place, directive, path)) {
-                if (user.equals("root") && !client.ipfail()) {
-                    SafeFiles.warn(draft.hostFacts, place, path, true);
+            if (client.isIpfail() || validateProgram(place, directive, path)) {
+                if (user.equals("root") && !client.isIpfail()) {
+                    SafeFiles.warnIfUnsafe(draft.hostFacts, place, path, true);
                 }
                 draft.clients.add(client);
             }
@@ -87,26 +88,28 @@ final class LineDirectives {
                 && draft.hostFacts.userExists(user);
     }
 
-    private boolean isProgram(Place place, Directive directive, String path) {
-        FileKind kind = draft.hostFacts.file(path);
+    private boolean validateProgram(Place place, Directive directive, String path) {
+        FileKind kind = draft.hostFacts.fileKind(path);
         if (kind == FileKind.EXECUTABLE || kind == FileKind.DIRECTORY) {
             return true;
         }
-        String what = kind == FileKind.MISSING ? "does not exist" : "is not executable";
-        place.error("%s: command %s %s", directive, ConfigText.quoted(path), what);
+        String defect = kind == FileKind.MISSING ? "does not exist" : "is not executable";
+        place.error("%s: command %s %s", directive, ConfigText.quoted(path), defect);
         return false;
     }
 
-    private void apiauth(Place place, List<String> words) {
-        String client = words.isEmpty() ? "" : words.getFirst();
+    private void parseApiauth(Place place, List<String> arguments) {
+        String client = arguments.isEmpty() ? "" : arguments.getFirst();
         Map<String, List<String>> lists = new HashMap<>();
-        if (client.isEmpty() || words.size() == 1) {
+        if (client.isEmpty() || arguments.size() == 1) {
             place.error("apiauth needs \"CLIENT uid=NAME,NAME\" or \"CLIENT gid=NAME,NAME\"");
         } else if (client.length() > CLIENT_NAME_MAX) {
             place.error("apiauth: the client name is longer than %d characters", CLIENT_NAME_MAX);
         } else if (draft.apiauth.containsKey(client)) {
             place.error("apiauth: duplicate line for client %s", ConfigText.quoted(client));
-        } else if (words.stream().skip(1).allMatch(word -> idList(place, word, lists))) {
+        } else if (arguments.stream()
+                .skip(1)
+                .allMatch(argument -> parseIdList(place, argument, lists))) {
             draft.apiauth.put(
                     client,
                     new ApiPermission(
@@ -115,16 +118,17 @@ final class LineDirectives {
         }
     }
 
-    private boolean idList(Place place, String word, Map<String, List<String>> lists) {
-        String kind = word.startsWith("uid=") ? "uid" : word.startsWith("gid=") ? "gid" : "";
+    private boolean parseIdList(Place place, String argument, Map<String, List<String>> lists) {
+        String kind =
+                argument.startsWith("uid=") ? "uid" : argument.startsWith("gid=") ? "gid" : "";
         if (kind.isEmpty()) {
             place.error(
                     "apiauth: %s is not uid=NAME,NAME or gid=NAME,NAME; lists must not contain"
                             + " spaces",
-                    ConfigText.quoted(word));
+                    ConfigText.quoted(argument));
             return false;
         }
-        String list = word.substring(kind.length() + 1);
+        String list = argument.substring(kind.length() + 1);
         List<String> names = Arrays.stream(list.split(",")).filter(n -> !n.isEmpty()).toList();
         if (lists.put(kind, names) != null) {
             place.error("apiauth: %s occurs twice on the line", kind);

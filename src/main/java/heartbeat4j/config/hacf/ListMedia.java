@@ -23,15 +23,15 @@ final class ListMedia {
 
     void apply(Place place, Directive directive, String value) {
         switch (directive) {
-            case BCAST -> bcast(place, value);
-            case SERIAL -> serial(place, value);
-            case PING -> ping(place, value);
-            case PING6 -> ping6(place, value);
+            case BCAST -> parseBcast(place, value);
+            case SERIAL -> parseSerial(place, value);
+            case PING -> parsePing(place, value);
+            case PING6 -> parsePing6(place, value);
             default -> throw new IllegalStateException("medium " + directive + " has no rule");
         }
     }
 
-    private void bcast(Place place, String name) {
+    private void parseBcast(Place place, String name) {
         int port = draft.portOfType.computeIfAbsent(Directive.BCAST, _ -> draft.udpport());
         if (InterfaceValidator.validate(draft, place, Directive.BCAST, name)) {
             draft.hostFacts.networkInterface(name).ifPresent(i -> checkBroadcast(place, i));
@@ -39,26 +39,29 @@ final class ListMedia {
         }
     }
 
-    private static void checkBroadcast(Place place, NetworkInterface there) {
-        if (!there.loopback() && there.v4().stream().allMatch(v4 -> v4.broadcast().isEmpty())) {
+    private static void checkBroadcast(Place place, NetworkInterface networkInterface) {
+        if (!networkInterface.loopback()
+                && networkInterface.v4().stream().allMatch(v4 -> v4.broadcast().isEmpty())) {
             place.warn(
                     "interface %s has no broadcast address; add one (ip addr add ... brd +) or use"
                             + " ucast",
-                    there.name());
+                    networkInterface.name());
         }
     }
 
-    private void serial(Place place, String device) {
-        String shown = ConfigText.quoted(device);
+    private void parseSerial(Place place, String device) {
+        String quotedDevice = ConfigText.quoted(device);
         if (!device.startsWith("/")) {
-            place.error("serial %s is not a full path; write /dev/...", shown);
+            place.error("serial %s is not a full path; write /dev/...", quotedDevice);
             return;
         }
-        FileKind kind = draft.hostFacts.file(device);
+        FileKind kind = draft.hostFacts.fileKind(device);
         if (kind == FileKind.MISSING) {
-            place.warn("serial %s does not exist now; the link works as soon as it appears", shown);
+            place.warn(
+                    "serial %s does not exist now; the link works as soon as it appears",
+                    quotedDevice);
         } else if (kind != FileKind.TERMINAL) {
-            place.error("serial %s is not a serial port", shown);
+            place.error("serial %s is not a serial port", quotedDevice);
             return;
         }
         // As in Heartbeat, the first serial line fixes the speed of all.
@@ -68,14 +71,14 @@ final class ListMedia {
         draft.addMedium(place, new MediumConfig.Serial(device, baud));
     }
 
-    private void ping(Place place, String host) {
-        Optional<Inet4Address> address = IpParser.v4(host, draft.hostFacts);
+    private void parsePing(Place place, String host) {
+        Optional<Inet4Address> address = IpParser.resolveV4(host, draft.hostFacts);
         if (address.isEmpty() && !acceptUnresolved(place, Directive.PING, host)) {
             place.error(
                     "ping %s: unknown host%s",
                     ConfigText.quoted(host),
                     host.contains(":") ? "; use ping6 for IPv6 addresses" : "");
-        } else if (countPingNode(draft, place, host)) {
+        } else if (tryAddPingNode(draft, place, host)) {
             draft.addMedium(place, new MediumConfig.Ping(host, address));
         }
     }
@@ -92,23 +95,24 @@ final class ListMedia {
         return true;
     }
 
-    private void ping6(Place place, String text) {
-        Optional<Inet6Address> address = text.contains("%") ? Optional.empty() : IpParser.v6(text);
+    private void parsePing6(Place place, String text) {
+        Optional<Inet6Address> address =
+                text.contains("%") ? Optional.empty() : IpParser.parseV6(text);
         if (address.isEmpty()) {
             place.error(
                     "ping6 %s is not an IPv6 address; host names and zones are not supported",
                     ConfigText.quoted(text));
-        } else if (countPingNode(draft, place, text)) {
+        } else if (tryAddPingNode(draft, place, text)) {
             draft.addMedium(place, new MediumConfig.Ping6(text, address.get()));
         }
     }
 
-    static boolean countPingNode(ConfigDraft draft, Place place, String name) {
+    static boolean tryAddPingNode(ConfigDraft draft, Place place, String name) {
         if (!NodeName.isValid(name)) {
             place.error("%s is not a valid ping node name", ConfigText.quoted(name));
             return false;
         }
         draft.pingNodes.putIfAbsent(ConfigText.lowerCase(name), draft.nodes.size());
-        return draft.countNode(place);
+        return draft.tryCountNode(place);
     }
 }

@@ -23,29 +23,29 @@ public final class MetricsDirectiveParser {
     private MetricsDirectiveParser() {}
 
     static void parse(ConfigDraft draft, Place place, String value) {
-        draft.metrics = value.equals("off") ? Optional.empty() : address(place, value);
+        draft.metrics = value.equals("off") ? Optional.empty() : parseAddress(place, value);
     }
 
-    private static Optional<ListenAddress> address(Place place, String value) {
-        Matcher form = FORM.matcher(value);
+    private static Optional<ListenAddress> parseAddress(Place place, String value) {
+        Matcher matcher = FORM.matcher(value);
         String quoted = ConfigText.quoted(value);
-        if (!form.matches()) {
+        if (!matcher.matches()) {
             place.error(
                     "metrics %s is not ADDRESS:PORT; write 127.0.0.1:9694, [::1]:9694 or off",
                     quoted);
             return Optional.empty();
         }
         Optional<? extends InetAddress> address =
-                form.group(1) == null
-                        ? IpParser.decimal(form.group(2))
-                        : IpParser.v6(form.group(1));
-        int port = form.group(3).matches("\\d{1,5}") ? Integer.parseInt(form.group(3)) : 0;
+                matcher.group(1) == null
+                        ? IpParser.parseDecimal(matcher.group(2))
+                        : IpParser.parseV6(matcher.group(1));
+        int port = matcher.group(3).matches("\\d{1,5}") ? Integer.parseInt(matcher.group(3)) : 0;
         if (address.isEmpty() || address.get().isMulticastAddress()) {
             place.error(
                     "metrics %s needs an IP address of this host, without a name or zone; write"
                             + " 127.0.0.1 or [::1], or 0.0.0.0 or [::] for all addresses",
                     quoted);
-        } else if (address.get().isLinkLocalAddress() && form.group(1) != null) {
+        } else if (address.get().isLinkLocalAddress() && matcher.group(1) != null) {
             place.error("metrics %s: a link-local address is not supported; use [::]", quoted);
         } else if (port < 1 || port > ListenAddress.PORT_MAX) {
             place.error("metrics %s has no valid port; write a number from 1 to 65535", quoted);
@@ -64,7 +64,8 @@ public final class MetricsDirectiveParser {
         }
     }
 
-    private static void checkAddress(Place place, ListenAddress listen, List<HostAddress> present) {
+    private static void checkAddress(
+            Place place, ListenAddress listen, List<HostAddress> hostAddresses) {
         InetAddress address = listen.address();
         if (address.isLoopbackAddress()) {
             return;
@@ -73,8 +74,8 @@ public final class MetricsDirectiveParser {
                 "metrics %s is not a loopback address and has no authentication or TLS; restrict"
                         + " TCP port %d with a firewall",
                 listen, listen.port());
-        boolean absent = present.stream().noneMatch(it -> it.address().equals(address));
-        if (absent && !present.isEmpty() && !address.isAnyLocalAddress()) {
+        boolean absent = hostAddresses.stream().noneMatch(it -> it.address().equals(address));
+        if (absent && !hostAddresses.isEmpty() && !address.isAnyLocalAddress()) {
             place.warn(
                     "metrics %s: this host does not have that address, so it cannot listen; write"
                             + " an address of this node, or 0.0.0.0 or [::] for all addresses",

@@ -28,21 +28,21 @@ public final class ResourceTimeoutParser {
 
     private final List<Line> lines = new ArrayList<>();
 
-    void add(Place place, String rest) {
-        DirectiveOptions settings =
-                DirectiveOptions.among(place, DIRECTIVE, rest, List.of("start", "stop"));
+    void parseLine(Place place, String rest) {
+        DirectiveOptions options =
+                DirectiveOptions.parse(place, DIRECTIVE, rest, List.of("start", "stop"));
         Map<Verb, Duration> limits = new EnumMap<>(Verb.class);
         for (Verb verb : VERBS) {
-            settings.time(verb.word(), TIMEOUT_MIN, TIMEOUT_MAX)
+            options.duration(verb.word(), TIMEOUT_MIN, TIMEOUT_MAX)
                     .ifPresent(limit -> limits.put(verb, limit));
         }
-        if (!settings.valid()) {
+        if (!options.isValid()) {
             return;
         }
-        if (settings.words().size() == 1 && !limits.isEmpty()) {
-            lines.add(new Line(place, settings.words().getFirst(), limits));
+        if (options.operands().size() == 1 && !limits.isEmpty()) {
+            lines.add(new Line(place, options.operands().getFirst(), limits));
         } else {
-            settings.error(
+            options.error(
                     "expected one group or resource with start=, stop= or both; write for example"
                             + " \"resource_timeout mysql start=10m stop=2m\"");
         }
@@ -50,7 +50,7 @@ public final class ResourceTimeoutParser {
 
     /** A line for one resource overrides that of its group, for start and stop separately. */
     public List<ResourceTimeout> resolve(HealthTargets targets) {
-        Map<Target, Line> found = find(targets);
+        Map<Target, Line> found = resolveTargets(targets);
         List<ResourceTimeout> timeouts = new ArrayList<>();
         for (Verb verb : VERBS) {
             Map<ResourceKey, ResourceTimeout> all = timeouts(found, verb, true);
@@ -60,7 +60,7 @@ public final class ResourceTimeoutParser {
         return timeouts;
     }
 
-    private Map<Target, Line> find(HealthTargets targets) {
+    private Map<Target, Line> resolveTargets(HealthTargets targets) {
         Map<Target, Line> found = new LinkedHashMap<>();
         for (Line line : lines) {
             Optional<Line> earlier =
@@ -72,7 +72,7 @@ public final class ResourceTimeoutParser {
                                 "%s %s: line %d sets its timeouts too;"
                                         + " write start= and stop= in one line",
                                 DIRECTIVE,
-                                ConfigText.visible(line.name()),
+                                ConfigText.printable(line.name()),
                                 earlier.get().place().line());
             }
         }
@@ -83,9 +83,9 @@ public final class ResourceTimeoutParser {
     private static Map<ResourceKey, ResourceTimeout> timeouts(
             Map<Target, Line> found, Verb verb, boolean ofGroups) {
         Map<ResourceKey, ResourceTimeout> timeouts = new LinkedHashMap<>();
-        for (Map.Entry<Target, Line> each : found.entrySet()) {
-            Target target = each.getKey();
-            Duration limit = each.getValue().limits().get(verb);
+        for (Map.Entry<Target, Line> entry : found.entrySet()) {
+            Target target = entry.getKey();
+            Duration limit = entry.getValue().limits().get(verb);
             if (limit == null || target.resource().isEmpty() != ofGroups) {
                 continue;
             }

@@ -36,9 +36,9 @@ final class UnicastChecks {
     }
 
     static void run(ConfigDraft draft) {
-        boolean unicast = draft.occurred(Directive.UCAST) || draft.occurred(Directive.UCAST6);
+        boolean unicast = draft.isSet(Directive.UCAST) || draft.isSet(Directive.UCAST6);
         // A line with an error is missing from the media, and is already reported.
-        if (unicast && draft.nodes.size() > 1 && !draft.problems.failed(draft.file)) {
+        if (unicast && draft.nodes.size() > 1 && !draft.problems.hasErrors(draft.file)) {
             new UnicastChecks(draft).check();
         }
     }
@@ -47,9 +47,10 @@ final class UnicastChecks {
         boolean onlyUnicast = true;
         for (MediumConfig medium : draft.media) {
             if (medium instanceof MediumConfig.Ucast it) {
-                add(it, "ucast " + it.networkInterface(), it.host(), it.address());
+                addDestination(it, "ucast " + it.networkInterface(), it.host(), it.address());
             } else if (medium instanceof MediumConfig.Ucast6 it) {
-                add(it, "ucast6 " + it.networkInterface(), "", Optional.of(it.address()));
+                addDestination(
+                        it, "ucast6 " + it.networkInterface(), "", Optional.of(it.address()));
             } else if (medium.link().isPresent()) {
                 onlyUnicast = false;
             }
@@ -61,20 +62,21 @@ final class UnicastChecks {
         }
     }
 
-    private void add(
+    private void addDestination(
             MediumConfig medium,
             String link,
             String host,
             Optional<? extends InetAddress> address) {
         Place place = draft.mediumPlaces.get(medium);
-        Destinations all =
+        Destinations destinations =
                 links.computeIfAbsent(
                         link, _ -> new Destinations(place, new HashSet<>(), new HashSet<>()));
         boolean own =
                 host.equalsIgnoreCase(draft.self.text())
                         || address.filter(it -> it.isLoopbackAddress() || ownAddresses.contains(it))
                                 .isPresent();
-        (own ? all.own() : all.others()).add(address.map(InetAddress::getHostAddress).orElse(host));
+        (own ? destinations.own() : destinations.others())
+                .add(address.map(InetAddress::getHostAddress).orElse(host));
     }
 
     private static void warnIfOnlyOwn(String link, Destinations destinations) {
@@ -84,13 +86,14 @@ final class UnicastChecks {
                     .warn(
                             "%s sends heartbeats only to this node itself; add a line with the"
                                     + " address of each other node",
-                            ConfigText.visible(link));
+                            ConfigText.printable(link));
         }
     }
 
     /**
-     * Links that all name this node too are parallel networks, each of which lists its members.
-     * Otherwise, each link may be a cable to a different member.
+     * The largest number of peers that the links can reach. If every link also names this node, the
+     * links are parallel networks that each list their members. Otherwise, each link may be a cable
+     * to a different member.
      */
     private int reachedMax() {
         boolean parallel = links.values().stream().noneMatch(link -> link.own().isEmpty());
@@ -104,14 +107,14 @@ final class UnicastChecks {
                         .filter(node -> !node.equals(draft.self))
                         .map(NodeName::text)
                         .toList();
-        Directive directive = draft.occurred(Directive.UCAST) ? Directive.UCAST : Directive.UCAST6;
+        Directive directive = draft.isSet(Directive.UCAST) ? Directive.UCAST : Directive.UCAST6;
         draft.placeOf(directive)
                 .warn(
                         "heartbeats reach only %d of the %d other members (%s); add a %s line with"
                                 + " the address of each node and witness",
                         reached,
                         others.size(),
-                        ConfigText.visible(String.join(", ", others)),
+                        ConfigText.printable(String.join(", ", others)),
                         directive);
     }
 }

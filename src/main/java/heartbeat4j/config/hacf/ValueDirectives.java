@@ -56,98 +56,99 @@ final class ValueDirectives {
 
     void apply(Place place, Directive directive, String value) {
         switch (directive) {
-            case DEADTIME, DEADPING, INITDEAD, FENCE_DELAY -> time(place, directive, value, 0);
+            case DEADTIME, DEADPING, INITDEAD, FENCE_DELAY -> parseTime(place, directive, value, 0);
             case KEEPALIVE, WARNTIME, CONN_LOGD_TIME, SCRIPT_TIMEOUT ->
-                    time(place, directive, value, 1);
+                    parseTime(place, directive, value, 1);
             case ADDRESS_PROBE ->
-                    timeOrOff(place, directive, value, 1, AddressRules.PROBE_MAX.toMillis());
+                    parseTimeOrOff(place, directive, value, 1, AddressRules.PROBE_MAX.toMillis());
             case ANNOUNCE_REFRESH ->
-                    timeOrOff(
+                    parseTimeOrOff(
                             place,
                             directive,
                             value,
                             AddressRules.REFRESH_MIN.toMillis(),
                             Long.MAX_VALUE);
             case ON_STOP_FAILURE ->
-                    oneOf(place, directive, value, List.of("reboot", "fence-me", "block"));
-            case SELF_FENCE -> oneOf(place, directive, value, List.of("watchdog", "off"));
-            case DUAL_STACK -> oneOf(place, directive, value, List.of("all", "any"));
-            case GROUPS_MOVE -> oneOf(place, directive, value, List.of("together", "alone"));
-            case ADDRESS_CONFLICT -> oneOf(place, directive, value, List.of("refuse", "take"));
-            case HOPFUDGE, DEBUG -> number(place, directive, value, 0, 255);
-            case RTPRIO -> number(place, directive, value, 1, 99);
+                    checkOneOf(place, directive, value, List.of("reboot", "fence-me", "block"));
+            case SELF_FENCE -> checkOneOf(place, directive, value, List.of("watchdog", "off"));
+            case DUAL_STACK -> checkOneOf(place, directive, value, List.of("all", "any"));
+            case GROUPS_MOVE -> checkOneOf(place, directive, value, List.of("together", "alone"));
+            case ADDRESS_CONFLICT -> checkOneOf(place, directive, value, List.of("refuse", "take"));
+            case HOPFUDGE, DEBUG -> parseNumber(place, directive, value, 0, 255);
+            case RTPRIO -> parseNumber(place, directive, value, 1, 99);
             case COMPRESSION_THRESHOLD, MAX_REXMIT_DELAY, MEMRESERVE ->
-                    number(place, directive, value, 1, Integer.MAX_VALUE);
+                    parseNumber(place, directive, value, 1, Integer.MAX_VALUE);
             case REALTIME, USE_LOGD, LOG_BADPACK, SYSLOGMSGFMT, COREDUMPS ->
-                    bool(place, directive, value);
-            case USE_APPHBD, TRADITIONAL_COMPRESSION -> bool(place, directive, value);
+                    parseBoolean(place, directive, value);
+            case USE_APPHBD, TRADITIONAL_COMPRESSION -> parseBoolean(place, directive, value);
             case RECORD_CONFIG_CHANGES, RECORD_PENGINE_INPUTS, ENABLE_CONFIG_WRITES ->
-                    bool(place, directive, value);
-            case CRMD_SPAWNS_PENGINE -> spawnsPengine(place, directive, value);
-            case LOGFACILITY -> oneOf(place, directive, value, FACILITIES);
-            case HBGENMETHOD -> oneOf(place, directive, value, List.of("file", "time"));
-            case UUIDFROM -> oneOf(place, directive, value, List.of("file", "nodename"));
-            case MSGFMT -> oneOf(place, directive, value, List.of("classic", "netstring"));
-            case COMPRESSION -> oneOf(place, directive, value, List.of("zlib", "bz2"));
+                    parseBoolean(place, directive, value);
+            case CRMD_SPAWNS_PENGINE -> parseSpawnsPengine(place, directive, value);
+            case LOGFACILITY -> checkOneOf(place, directive, value, FACILITIES);
+            case HBGENMETHOD -> checkOneOf(place, directive, value, List.of("file", "time"));
+            case UUIDFROM -> checkOneOf(place, directive, value, List.of("file", "nodename"));
+            case MSGFMT -> checkOneOf(place, directive, value, List.of("classic", "netstring"));
+            case COMPRESSION -> checkOneOf(place, directive, value, List.of("zlib", "bz2"));
             case CLUSTER, QUORUM_SERVER, CRM_DAEMON_DIR -> {}
-            case LOGFILE, DEBUGFILE -> logFile(place, directive, value);
-            case COREROOT -> absolute(place, directive, value);
-            case AUTOJOIN -> autojoin(place, value);
-            case UDPPORT -> udpport(place, value);
-            case ADDRESS_LEASE -> addressLease(place, value);
+            case LOGFILE, DEBUGFILE -> checkLogFile(place, directive, value);
+            case COREROOT -> checkAbsolutePath(place, directive, value);
+            case AUTOJOIN -> checkAutojoin(place, value);
+            case UDPPORT -> parseUdpport(place, value);
+            case ADDRESS_LEASE -> parseAddressLease(place, value);
             case METRICS -> MetricsDirectiveParser.parse(draft, place, value);
-            case BAUD -> baud(place, value);
-            case WATCHDOG -> watchdog(place);
-            case AUTO_FAILBACK -> autoFailback(place, value);
-            case NICE_FAILBACK -> niceFailback(place, value);
-            case PACEMAKER -> resourceManager(place, value);
-            case QUORUM -> oneOf(place, directive, value, List.of("on", "off"));
-            case WITNESS -> witness(place, value);
-            case NODE -> node(place, value);
-            case ENV -> env(place, value);
+            case BAUD -> parseBaud(place, value);
+            case WATCHDOG -> checkSingleWatchdog(place);
+            case AUTO_FAILBACK -> parseAutoFailback(place, value);
+            case NICE_FAILBACK -> parseNiceFailback(place, value);
+            case PACEMAKER -> checkResourceManager(place, value);
+            case QUORUM -> checkOneOf(place, directive, value, List.of("on", "off"));
+            case WITNESS -> parseWitness(place, value);
+            case NODE -> parseNode(place, value);
+            case ENV -> parseEnv(place, value);
             case BCAST, SERIAL, PING, PING6 -> media.apply(place, directive, value);
             default -> throw new IllegalStateException("directive " + directive + " has no rule");
         }
     }
 
-    private void time(Place place, Directive directive, String value, long least) {
-        OptionalLong millis = ValueParser.millis(ValueParser.inHeartbeatUnits(value));
+    private void parseTime(Place place, Directive directive, String value, long min) {
+        OptionalLong millis = ValueParser.parseMillis(ValueParser.inHeartbeatUnits(value));
         if (millis.isEmpty()) {
             place.error(
                     "%s %s is not a time; write 500ms, 2, 10s or 5m, without spaces",
                     directive, ConfigText.quoted(value));
-        } else if (millis.getAsLong() < least) {
+        } else if (millis.getAsLong() < min) {
             place.error("%s %s is less than a millisecond", directive, ConfigText.quoted(value));
         } else {
             draft.scalars.setMillis(directive, millis.getAsLong());
-            if (ValueParser.millis(value).isEmpty()) {
+            if (ValueParser.parseMillis(value).isEmpty()) {
                 Heartbeat3Notes.add(place, "the unit of " + value);
             }
         }
     }
 
-    private void timeOrOff(Place place, Directive directive, String value, long least, long most) {
+    private void parseTimeOrOff(
+            Place place, Directive directive, String value, long min, long max) {
         if (value.equals("off")) {
             draft.scalars.clearDuration(directive);
             return;
         }
-        time(place, directive, value, 1);
+        parseTime(place, directive, value, 1);
         Optional<Long> millis = draft.scalars.millis(directive);
-        if (millis.isPresent() && (millis.get() < least || millis.get() > most)) {
-            String bound = millis.get() < least ? "less than " + least : "more than " + most;
+        if (millis.isPresent() && (millis.get() < min || millis.get() > max)) {
+            String bound = millis.get() < min ? "less than " + min : "more than " + max;
             place.error("%s %s is %s ms; write another time, or off", directive, value, bound);
             draft.scalars.clearDuration(directive);
         }
     }
 
-    private void number(Place place, Directive directive, String value, int least, int most) {
-        Int number = ValueParser.integer(value);
-        if (number.value() < least || number.value() > most) {
-            String range = most == Integer.MAX_VALUE ? "at least " + least : least + " to " + most;
+    private void parseNumber(Place place, Directive directive, String value, int min, int max) {
+        Int number = ValueParser.parseInt(value);
+        if (number.value() < min || number.value() > max) {
+            String range = max == Integer.MAX_VALUE ? "at least " + min : min + " to " + max;
             place.error("%s %s is not a number (%s)", directive, ConfigText.quoted(value), range);
             return;
         }
-        if (!number.clean()) {
+        if (!number.isPlainNumber()) {
             place.warn(
                     "%s %s is read as %d; write a plain number",
                     directive, ConfigText.quoted(value), number.value());
@@ -155,7 +156,7 @@ final class ValueDirectives {
         draft.scalars.setNumber(directive, number.value());
     }
 
-    private void addressLease(Place place, String value) {
+    private void parseAddressLease(Place place, String value) {
         int seconds = value.matches("\\d{1,4}") ? Integer.parseInt(value) : 0;
         if (value.equals("auto")) {
             draft.lease = new AddressLease.Auto();
@@ -170,8 +171,8 @@ final class ValueDirectives {
         }
     }
 
-    private void bool(Place place, Directive directive, String value) {
-        Optional<Boolean> bool = ValueParser.bool(value);
+    private void parseBoolean(Place place, Directive directive, String value) {
+        Optional<Boolean> bool = ValueParser.parseBoolean(value);
         if (bool.isEmpty()) {
             place.error("%s %s: write on or off", directive, ConfigText.quoted(value));
         } else {
@@ -184,31 +185,31 @@ final class ValueDirectives {
         }
     }
 
-    private void oneOf(Place place, Directive directive, String value, List<String> known) {
+    private void checkOneOf(Place place, Directive directive, String value, List<String> known) {
         if (!known.contains(value)) {
             place.error(
                     "%s %s is not known%s",
                     directive,
                     ConfigText.quoted(value),
                     ConfigText.nearest(value, known)
-                            .map(near -> ", did you mean \"" + near + "\"?")
+                            .map(suggestion -> ", did you mean \"" + suggestion + "\"?")
                             .orElse("; write one of " + String.join(", ", known)));
         }
     }
 
-    private static void logFile(Place place, Directive directive, String value) {
+    private static void checkLogFile(Place place, Directive directive, String value) {
         if (!value.startsWith("/")) {
             place.warn("%s %s is not a full path", directive, ConfigText.quoted(value));
         }
     }
 
-    private static void absolute(Place place, Directive directive, String value) {
+    private static void checkAbsolutePath(Place place, Directive directive, String value) {
         if (!value.startsWith("/")) {
             place.error("%s %s is not a full path", directive, ConfigText.quoted(value));
         }
     }
 
-    private static void autojoin(Place place, String value) {
+    private static void checkAutojoin(Place place, String value) {
         switch (ConfigText.lowerCase(value)) {
             case "none" -> {}
             case "other", "any" ->
@@ -217,13 +218,13 @@ final class ValueDirectives {
         }
     }
 
-    private void udpport(Place place, String value) {
-        Int port = ValueParser.integer(value);
+    private void parseUdpport(Place place, String value) {
+        Int port = ValueParser.parseInt(value);
         if (port.value() <= 0 || port.value() > 65535) {
             place.error("udpport %s is not a port (1 to 65535)", ConfigText.quoted(value));
             return;
         }
-        if (!port.clean()) {
+        if (!port.isPlainNumber()) {
             place.warn("udpport %s is read as %d", ConfigText.quoted(value), port.value());
         }
         draft.hostFacts
@@ -234,19 +235,19 @@ final class ValueDirectives {
                                 place.warn(
                                         "udpport %d is assigned to the service %s",
                                         port.value(), s));
-        List<String> before =
+        List<String> earlierMedia =
                 draft.portOfType.keySet().stream().map(Directive::keyword).sorted().toList();
-        if (!before.isEmpty() && port.value() != draft.udpport()) {
+        if (!earlierMedia.isEmpty() && port.value() != draft.udpport()) {
             place.warn(
                     "udpport must precede the media; %s keep the port of their first line",
-                    String.join(", ", before));
+                    String.join(", ", earlierMedia));
         }
         draft.scalars.setNumber(Directive.UDPPORT, port.value());
     }
 
-    private void baud(Place place, String value) {
-        Int number = ValueParser.integer(value);
-        if (draft.occurred(Directive.BAUD)) {
+    private void parseBaud(Place place, String value) {
+        Int number = ValueParser.parseInt(value);
+        if (draft.isSet(Directive.BAUD)) {
             place.error("baud occurs twice; keep one of the lines");
         }
         if (!BAUDS.contains("" + number.value())) {
@@ -256,14 +257,14 @@ final class ValueDirectives {
         draft.scalars.setNumber(Directive.BAUD, number.value());
     }
 
-    private void watchdog(Place place) {
-        if (draft.occurred(Directive.WATCHDOG)) {
+    private void checkSingleWatchdog(Place place) {
+        if (draft.isSet(Directive.WATCHDOG)) {
             place.error("watchdog occurs twice; keep one of the lines");
         }
     }
 
-    private void autoFailback(Place place, String value) {
-        Optional<Boolean> bool = ValueParser.bool(value);
+    private void parseAutoFailback(Place place, String value) {
+        Optional<Boolean> bool = ValueParser.parseBoolean(value);
         if (ConfigText.lowerCase(value).equals("legacy")) {
             draft.failback = Failback.LEGACY;
             draft.failbackChosen = false;
@@ -278,8 +279,8 @@ final class ValueDirectives {
     }
 
     /** As in Heartbeat 3, the value is ignored and the effect depends on auto_failback. */
-    private void niceFailback(Place place, String value) {
-        if (ValueParser.bool(value).isEmpty()) {
+    private void parseNiceFailback(Place place, String value) {
+        if (ValueParser.parseBoolean(value).isEmpty()) {
             place.error(
                     "nice_failback %s: remove the line, use auto_failback",
                     ConfigText.quoted(value));
@@ -292,12 +293,12 @@ final class ValueDirectives {
                 draft.failback == Failback.OFF ? "off" : "legacy");
     }
 
-    private void resourceManager(Place place, String value) {
-        if (draft.occurred(Directive.PACEMAKER)) {
+    private void checkResourceManager(Place place, String value) {
+        if (draft.isSet(Directive.PACEMAKER)) {
             place.error("crm or pacemaker occurs twice; keep \"crm off\" once");
             return;
         }
-        Optional<Boolean> bool = ValueParser.bool(value);
+        Optional<Boolean> bool = ValueParser.parseBoolean(value);
         boolean on = bool.orElse(MANAGER_ON.contains(ConfigText.lowerCase(value)));
         if (on) {
             place.error(
@@ -309,15 +310,15 @@ final class ValueDirectives {
         }
     }
 
-    private void spawnsPengine(Place place, Directive directive, String value) {
-        bool(place, directive, value);
-        if (draft.occurred(Directive.PACEMAKER)) {
+    private void parseSpawnsPengine(Place place, Directive directive, String value) {
+        parseBoolean(place, directive, value);
+        if (draft.isSet(Directive.PACEMAKER)) {
             place.error(
                     "%s must precede crm or pacemaker; it has no effect, so remove it", directive);
         }
     }
 
-    private void node(Place place, String value) {
+    private void parseNode(Place place, String value) {
         String name = ConfigText.lowerCase(value);
         if (name.equals("=")) {
             place.warn("\"=\" is not a node name and is ignored; write \"node NAME\"");
@@ -325,7 +326,7 @@ final class ValueDirectives {
             place.error(
                     "node %s: a name has at most %d characters and no equals sign",
                     ConfigText.quoted(value), NodeName.LENGTH_MAX);
-        } else if (draft.countNode(place)) {
+        } else if (draft.tryCountNode(place)) {
             addNode(place, new NodeName(name));
         }
     }
@@ -341,18 +342,18 @@ final class ValueDirectives {
         }
     }
 
-    private void witness(Place place, String value) {
+    private void parseWitness(Place place, String value) {
         String name = ConfigText.lowerCase(value);
         boolean valid = NodeName.isValid(name);
-        if (!valid || !draft.knows(new NodeName(name))) {
-            node(place, value);
+        if (!valid || !draft.hasNode(new NodeName(name))) {
+            parseNode(place, value);
         }
         if (valid) {
             draft.witnesses.add(new NodeName(name));
         }
     }
 
-    private void env(Place place, String value) {
+    private void parseEnv(Place place, String value) {
         int equals = value.indexOf('=');
         if (equals < 0) {
             place.warn(

@@ -21,11 +21,14 @@ import java.util.stream.Collectors;
 public final class AddressReload {
     private AddressReload() {}
 
-    /** The reason to refuse the files. A fault that the daemon already runs with is none. */
+    /**
+     * The reason to refuse the reload, if any. A fault that the running configuration already has
+     * is not a reason.
+     */
     public static Optional<Problem> refusal(
             Policy running, Policy next, List<AddressFault> faults, HostFacts host) {
 
-        Set<ResourceKey> known = keys(running);
+        Set<ResourceKey> known = resourceKeys(running);
         List<AddressFault> added =
                 faults.stream().filter(fault -> !known.contains(fault.resource().key())).toList();
         Optional<AddressFault> malformed =
@@ -39,17 +42,20 @@ public final class AddressReload {
                 .flatMap(
                         fault ->
                                 removedAddress(running, next, host)
-                                        .map(old -> replacing(old, fault.warning())));
+                                        .map(old -> replacementError(old, fault.warning())));
     }
 
-    private static Set<ResourceKey> keys(Policy policy) {
+    private static Set<ResourceKey> resourceKeys(Policy policy) {
         return policy.groups().stream()
                 .flatMap(group -> group.resources().stream())
                 .map(Resource::key)
                 .collect(Collectors.toSet());
     }
 
-    /** A new script to the left of the address may create its interface or route. */
+    /**
+     * Whether the address would fail to start on this node. False if a new script precedes it in
+     * its group, because that script may create its interface or route.
+     */
     private static boolean wouldFailHere(Resource address, Policy next, Set<ResourceKey> known) {
         for (Group group : ownableGroups(next)) {
             int position = group.resources().indexOf(address);
@@ -72,7 +78,7 @@ public final class AddressReload {
 
     /** The first virtual IP that the reload removes although this host can start it. */
     private static Optional<Resource> removedAddress(Policy running, Policy next, HostFacts host) {
-        Set<ResourceKey> kept = keys(next);
+        Set<ResourceKey> kept = resourceKeys(next);
         return ownableGroups(running).stream()
                 .flatMap(group -> group.resources().stream())
                 .filter(resource -> !kept.contains(resource.key()))
@@ -86,12 +92,12 @@ public final class AddressReload {
             return false;
         }
         AddressWarnings warnings = new AddressWarnings(host);
-        warnings.on(new Problems().at(0), resource, argument.get());
+        warnings.check(new Problems().at(0), resource, argument.get());
         warnings.checkRoutes();
         return warnings.faults().isEmpty();
     }
 
-    private static Problem replacing(Resource old, Problem cause) {
+    private static Problem replacementError(Resource old, Problem cause) {
         String text =
                 "the working address %s would be replaced by one that cannot start: %s"
                         .formatted(ConfigText.quoted(old.text()), cause.text());

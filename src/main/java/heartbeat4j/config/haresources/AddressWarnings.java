@@ -35,11 +35,11 @@ final class AddressWarnings {
 
     private final HostFacts host;
     private final List<AddressFault> faults = new ArrayList<>();
-    private final List<FloatingAddress> all = new ArrayList<>();
-    private final Map<InetAddress, FloatingAddress> first = new HashMap<>();
+    private final List<FloatingAddress> virtualIps = new ArrayList<>();
+    private final Map<InetAddress, FloatingAddress> firstOccurrences = new HashMap<>();
 
     /** Cached, because an interface lookup is slow on a host with many interfaces. */
-    private final Map<String, Optional<String>> mainNames = new HashMap<>();
+    private final Map<String, Optional<String>> primaryNames = new HashMap<>();
 
     /** The first address of each interface; a short list. */
     private final List<HostAddress> networks;
@@ -50,45 +50,46 @@ final class AddressWarnings {
     }
 
     /** The syntactically valid virtual IPs, in file order. */
-    List<FloatingAddress> all() {
-        return all;
+    List<FloatingAddress> virtualIps() {
+        return virtualIps;
     }
 
     List<AddressFault> faults() {
         return faults;
     }
 
-    void on(Place place, Resource resource, AddressArgument argument) {
+    void check(Place place, Resource resource, AddressArgument argument) {
         String text = resource.text();
         if (text.contains(",")) {
-            malformed(place, text, "resources are separated by spaces, not by commas");
+            reportMalformed(place, text, "resources are separated by spaces, not by commas");
             return;
         }
-        Optional<FloatingAddress> read = FloatingAddress.of(place, text, withPrimaryName(argument));
-        if (read.isEmpty()) {
+        Optional<FloatingAddress> parsed =
+                FloatingAddress.of(place, text, withPrimaryName(argument));
+        if (parsed.isEmpty()) {
             String cause =
                     "%s is not an %s address"
                             .formatted(
                                     ConfigText.quoted(argument.address()),
                                     argument.v6() ? "IPv6" : "IPv4");
             // An operator's own address script may resolve a host name.
-            fault(place, text, cause, !IpParser.isHostName(argument.address()));
+            reportFault(place, text, cause, !IpParser.isHostName(argument.address()));
             return;
         }
-        all.add(read.get());
-        mask(read.get());
-        kind(read.get(), ConfigText.quoted(text));
-        device(place, argument, text);
-        repeated(read.get());
+        virtualIps.add(parsed.get());
+        checkNetmask(parsed.get());
+        checkAddressKind(parsed.get(), ConfigText.quoted(text));
+        checkInterface(place, argument, text);
+        checkDuplicate(parsed.get());
     }
 
     /** Reports a missing script, which may be a mistyped address or address script. */
-    void onMissingScript(Place place, Resource resource, String finding) {
+    void reportMissingScript(Place place, Resource resource, String finding) {
         String address = ConfigText.untilFirst("/", resource.text());
         if (LIKE_ADDRESS.matcher(resource.script()).matches()) {
-            malformed(
+            reportMalformed(
                     place, resource.text(), ConfigText.quoted(address) + " is not an IPv4 address");
-        } else if (IpParser.v6(address).isPresent()
+        } else if (IpParser.parseV6(address).isPresent()
                 || LIKE_ADDRESS_SCRIPT.matcher(resource.script()).matches()) {
             report(place, resource, finding, false);
         } else {
@@ -99,16 +100,19 @@ final class AddressWarnings {
     /** Without a named interface, a route selects one. Another virtual IP may add that route. */
     void checkRoutes() {
         List<FloatingAddress> remote =
-                all.stream()
+                virtualIps.stream()
                         .filter(it -> it.argument().interfaceName().isEmpty())
-                        .filter(it -> networks.stream().noneMatch(own -> isNear(own, it.address())))
+                        .filter(
+                                it ->
+                                        networks.stream()
+                                                .noneMatch(own -> isInSubnet(own, it.address())))
                         .toList();
         List<InetAddress> unrouted =
-                host.withoutRoute(remote.stream().map(FloatingAddress::address).toList());
+                host.unroutable(remote.stream().map(FloatingAddress::address).toList());
         for (FloatingAddress address : remote) {
             if (unrouted.contains(address.address())
-                    && all.stream().noneMatch(other -> addsRoute(other, address))) {
-                unusable(
+                    && virtualIps.stream().noneMatch(other -> addsRoute(other, address))) {
+                reportUnusable(
                         address.place(),
                         address.text(),
                         "no interface has a route to it now; correct it, or name the interface");
@@ -119,18 +123,18 @@ final class AddressWarnings {
     private static boolean addsRoute(FloatingAddress other, FloatingAddress to) {
         return !other.argument().interfaceName().isEmpty()
                 && other.prefix().isPresent()
-                && Netmasks.sameNetwork(other.address(), to.address(), other.prefix().getAsInt());
+                && Netmasks.isSameNetwork(other.address(), to.address(), other.prefix().getAsInt());
     }
 
-    private void malformed(Place place, String resource, String cause) {
-        fault(place, resource, cause, true);
+    private void reportMalformed(Place place, String resource, String cause) {
+        reportFault(place, resource, cause, true);
     }
 
-    private void unusable(Place place, String resource, String cause) {
-        fault(place, resource, cause, false);
+    private void reportUnusable(Place place, String resource, String cause) {
+        reportFault(place, resource, cause, false);
     }
 
-    private void fault(Place place, String resource, String cause, boolean malformed) {
+    private void reportFault(Place place, String resource, String cause, boolean malformed) {
         report(
                 place,
                 Resource.parse(resource),
@@ -146,23 +150,26 @@ final class AddressWarnings {
 
     /** Replaces an alternative interface name by the primary one, which the kernel reports. */
     private AddressArgument withPrimaryName(AddressArgument argument) {
-        return mainName(argument.interfaceName()).map(argument::at).orElse(argument);
+        return primaryName(argument.interfaceName()).map(argument::withInterface).orElse(argument);
     }
 
-    private Optional<String> mainName(String name) {
+    private Optional<String> primaryName(String name) {
         return name.isEmpty()
                 ? Optional.empty()
-                : mainNames.computeIfAbsent(
-                        name, n -> host.networkInterface(n).map(there -> there.name()));
+                : primaryNames.computeIfAbsent(
+                        name,
+                        n ->
+                                host.networkInterface(n)
+                                        .map(networkInterface -> networkInterface.name()));
     }
 
-    private void mask(FloatingAddress address) {
+    private void checkNetmask(FloatingAddress address) {
         AddressArgument argument = address.argument();
         if (argument.mask().isEmpty() || address.prefix().isPresent()) {
             return;
         }
-        boolean bits = Netmasks.prefix(argument.mask()).isPresent();
-        boolean dotted = IpParser.decimal(argument.mask()).isPresent();
+        boolean bits = Netmasks.parsePrefix(argument.mask()).isPresent();
+        boolean dotted = IpParser.parseDecimal(argument.mask()).isPresent();
         String range = "1 to %d bits".formatted(argument.v6() ? 128 : 32);
         String cause =
                 bits
@@ -171,33 +178,34 @@ final class AddressWarnings {
                                 ? "the netmask is not contiguous; write " + range + " instead"
                                 : "invalid netmask; write " + range;
         // The kernel accepts a netmask of zero bits.
-        fault(address.place(), address.text(), cause, !argument.mask().matches("[0.]+"));
+        reportFault(address.place(), address.text(), cause, !argument.mask().matches("[0.]+"));
     }
 
     /** Warns about addresses at which no host can be reached. */
-    private void kind(FloatingAddress floating, String shown) {
+    private void checkAddressKind(FloatingAddress floating, String quotedResource) {
         InetAddress address = floating.address();
         Place place = floating.place();
-        boolean zeros = floating.v4() && floating.argument().address().matches("(.*\\.)?0\\d.*");
+        boolean leadingZeros =
+                floating.isIpv4() && floating.argument().address().matches("(.*\\.)?0\\d.*");
         if (address.isLoopbackAddress()) {
-            place.warn("%s: a loopback address is unreachable from other hosts", shown);
+            place.warn("%s: a loopback address is unreachable from other hosts", quotedResource);
         } else if (address.isMulticastAddress() || address.isAnyLocalAddress()) {
-            unusable(place, floating.text(), "no host can have the address " + floating);
-        } else if (zeros) {
-            place.warn("%s: write %s, without leading zeros", shown, floating);
-        } else if (floating.v4()) {
-            edge(floating, shown);
+            reportUnusable(place, floating.text(), "no host can have the address " + floating);
+        } else if (leadingZeros) {
+            place.warn("%s: write %s, without leading zeros", quotedResource, floating);
+        } else if (floating.isIpv4()) {
+            checkNetworkOrBroadcast(floating, quotedResource);
         }
     }
 
-    private void edge(FloatingAddress floating, String shown) {
+    private void checkNetworkOrBroadcast(FloatingAddress floating, String quotedResource) {
         OptionalInt prefix = floating.prefix();
         if (prefix.isEmpty()) {
             prefix =
                     networks.stream()
                             .filter(own -> own.address() instanceof Inet4Address)
-                            .filter(own -> !floating.isElsewhere(own.networkInterface()))
-                            .filter(own -> isNear(own, floating.address()))
+                            .filter(own -> !floating.isOnOtherInterface(own.networkInterface()))
+                            .filter(own -> isInSubnet(own, floating.address()))
                             .mapToInt(HostAddress::prefix)
                             .max();
         }
@@ -205,11 +213,11 @@ final class AddressWarnings {
             return;
         }
         for (boolean ones : new boolean[] {false, true}) {
-            if (Netmasks.isEdge(floating.address(), prefix.getAsInt(), ones)) {
+            if (Netmasks.areHostBitsAll(floating.address(), prefix.getAsInt(), ones)) {
                 floating.place()
                         .warn(
                                 "%s: with a netmask of %d bits %s is the %s; no host can use it",
-                                shown,
+                                quotedResource,
                                 prefix.getAsInt(),
                                 floating,
                                 ones ? "broadcast address" : "network address");
@@ -217,49 +225,50 @@ final class AddressWarnings {
         }
     }
 
-    private static boolean isNear(HostAddress own, InetAddress address) {
-        return Netmasks.sameNetwork(own.address(), address, own.prefix());
+    private static boolean isInSubnet(HostAddress own, InetAddress address) {
+        return Netmasks.isSameNetwork(own.address(), address, own.prefix());
     }
 
-    private void device(Place place, AddressArgument argument, String text) {
+    private void checkInterface(Place place, AddressArgument argument, String text) {
         String name = argument.interfaceName();
         String label = name + ":" + argument.label();
         if (!argument.label().isEmpty() && label.length() > LABEL_BYTES_MAX) {
-            unusable(
+            reportUnusable(
                     place,
                     text,
                     "the label %s has %d characters, but the kernel allows %d; shorten it"
                             .formatted(ConfigText.quoted(label), label.length(), LABEL_BYTES_MAX));
         }
         String broadcast = argument.broadcast();
-        if (!broadcast.matches("[+-]?") && IpParser.classic(broadcast).isEmpty()) {
-            unusable(place, text, ConfigText.quoted(broadcast) + " is not a broadcast address");
+        if (!broadcast.matches("[+-]?") && IpParser.parseInetAton(broadcast).isEmpty()) {
+            reportUnusable(
+                    place, text, ConfigText.quoted(broadcast) + " is not a broadcast address");
         }
-        if (name.isEmpty() || mainName(name).isPresent()) {
+        if (name.isEmpty() || primaryName(name).isPresent()) {
             return;
         }
         List<String> known =
                 networks.stream().map(HostAddress::networkInterface).distinct().toList();
-        unusable(
+        reportUnusable(
                 place,
                 text,
                 "there is no interface %s now%s"
                         .formatted(ConfigText.quoted(name), ConfigText.didYouMean(name, known)));
     }
 
-    private void repeated(FloatingAddress address) {
-        FloatingAddress before = first.putIfAbsent(address.address(), address);
-        if (before == null) {
+    private void checkDuplicate(FloatingAddress address) {
+        FloatingAddress earlier = firstOccurrences.putIfAbsent(address.address(), address);
+        if (earlier == null) {
             return;
         }
-        boolean same = before.place().line() == address.place().line();
+        boolean sameLine = earlier.place().line() == address.place().line();
         address.place()
                 .warn(
                         "%s also appears in %s, as %s%s",
                         address,
-                        same ? "this line" : "line " + before.place().line(),
-                        ConfigText.quoted(before.text()),
-                        same
+                        sameLine ? "this line" : "line " + earlier.place().line(),
+                        ConfigText.quoted(earlier.text()),
+                        sameLine
                                 ? ""
                                 : ": both groups must run on the same node; list all services of a"
                                         + " virtual IP in one line");

@@ -29,7 +29,7 @@ final class ExclusionChecks {
         this.draft = draft;
     }
 
-    void on(Place place, Group group) {
+    void checkGroup(Place place, Group group) {
         if (draft.nodes.size() > 1) {
             group.resources().forEach(resource -> check(new Line(place, group), resource));
         }
@@ -37,33 +37,34 @@ final class ExclusionChecks {
 
     private void check(Line line, Resource resource) {
         ResourceIdentity identity = ResourceIdentity.of(resource);
-        String shown = ConfigText.quoted(resource.text());
+        String quotedResource = ConfigText.quoted(resource.text());
         Map<NodeName, Line> earlier = uses.computeIfAbsent(identity, _ -> new LinkedHashMap<>());
         Line sameNode = earlier.get(line.group().preferred());
         if (sameNode != null) {
             if (identity.kind() != Kind.ADDRESS
                     && identity.kind() != Kind.STATELESS
                     && !sameNode.group().equals(line.group())) {
-                shared(line, sameNode, shown);
+                checkSharedResource(line, sameNode, quotedResource);
             }
         } else if (identity.kind() == Kind.STORAGE) {
             if (earlier.isEmpty()) {
-                unprotected(line.place(), shown);
+                warnIfUnprotected(line.place(), quotedResource);
             } else {
-                onTwoNodes(line.place(), earlier.values().iterator().next(), shown);
+                warnOfStorageOnTwoNodes(
+                        line.place(), earlier.values().iterator().next(), quotedResource);
             }
         }
         earlier.putIfAbsent(line.group().preferred(), line);
     }
 
-    private void shared(Line line, Line first, String shown) {
-        if (!owners(line.group()).equals(owners(first.group()))) {
+    private void checkSharedResource(Line line, Line first, String quotedResource) {
+        if (!possibleOwners(line.group()).equals(possibleOwners(first.group()))) {
             line.place()
                     .warn(
                             "%s is shared with line %d, which lists other nodes: both have one"
                                     + " owner, and a group does not run on a node it does not"
                                     + " list; list the same nodes in both lines",
-                            shown, first.place().line());
+                            quotedResource, first.place().line());
         }
         if (draft.scalars.isSetTo(Directive.GROUPS_MOVE, "alone")) {
             line.place()
@@ -71,11 +72,11 @@ final class ExclusionChecks {
                             "%s is shared with line %d, so both groups move together despite"
                                     + " \"groups_move alone\"; join the lines, or give each its own"
                                     + " resource",
-                            shown, first.place().line());
+                            quotedResource, first.place().line());
         }
     }
 
-    private Set<NodeName> owners(Group group) {
+    private Set<NodeName> possibleOwners(Group group) {
         return Set.copyOf(
                 group.order().size() > 1
                         ? group.order()
@@ -84,23 +85,23 @@ final class ExclusionChecks {
                                 .toList());
     }
 
-    private void unprotected(Place place, String shown) {
+    private void warnIfUnprotected(Place place, String quotedResource) {
         if (draft.guarantee().protectsStorage()) {
             return;
         }
-        List<String> nodes = draft.withoutFenceDevice().stream().map(NodeName::text).toList();
+        List<String> nodes = draft.nodesWithoutFenceDevice().stream().map(NodeName::text).toList();
         place.warn(
                 "storage resource %s may become active on two nodes, which corrupts its data; %s",
-                shown,
+                quotedResource,
                 draft.stonithHosts.isEmpty()
                         ? "configure a fencing device, or quorum with \"self_fence watchdog\""
                         : "add a fencing device (stonith_host) for " + String.join(", ", nodes));
     }
 
-    private static void onTwoNodes(Place place, Line other, String shown) {
+    private static void warnOfStorageOnTwoNodes(Place place, Line other, String quotedResource) {
         place.warn(
                 "storage resource %s is also in line %d, which belongs to %s: it will be active on"
                         + " both nodes, even with fencing; give both lines to one node",
-                shown, other.place().line(), other.group().preferred());
+                quotedResource, other.place().line(), other.group().preferred());
     }
 }

@@ -30,26 +30,26 @@ record FloatingAddress(
     static Optional<FloatingAddress> of(Place place, String text, AddressArgument argument) {
         Optional<? extends InetAddress> address =
                 argument.v6()
-                        ? IpParser.v6(whole(argument.address()))
-                        : IpParser.decimal(argument.address());
+                        ? IpParser.parseV6(restoreTrailingColons(argument.address()))
+                        : IpParser.parseDecimal(argument.address());
         int bits = argument.v6() ? 128 : 32;
-        OptionalInt prefix = Netmasks.prefix(argument.mask());
-        OptionalInt sound = prefix.stream().filter(p -> 1 <= p && p <= bits).findFirst();
-        return address.map(a -> new FloatingAddress(place, text, argument, a, sound));
+        OptionalInt prefix = Netmasks.parsePrefix(argument.mask());
+        OptionalInt validPrefix = prefix.stream().filter(p -> 1 <= p && p <= bits).findFirst();
+        return address.map(a -> new FloatingAddress(place, text, argument, a, validPrefix));
     }
 
     /** Restores the trailing "::" of "2001:db8::", which was parsed as an argument separator. */
-    private static String whole(String text) {
+    private static String restoreTrailingColons(String text) {
         long colons = text.chars().filter(c -> c == ':').count();
         return text.contains("::") || colons >= COLONS_OF_FULL_V6 ? text : text + "::";
     }
 
-    boolean v4() {
+    boolean isIpv4() {
         return address instanceof Inet4Address;
     }
 
     /** Whether the resource names a different interface. */
-    boolean isElsewhere(String networkInterface) {
+    boolean isOnOtherInterface(String networkInterface) {
         return !argument.interfaceName().isEmpty()
                 && !argument.interfaceName().equals(networkInterface);
     }
@@ -57,6 +57,6 @@ record FloatingAddress(
     /** Shows an IPv6 address as written, because the JDK does not compress zeros. */
     @Override
     public String toString() {
-        return v4() ? address.getHostAddress() : argument.address();
+        return isIpv4() ? address.getHostAddress() : argument.address();
     }
 }

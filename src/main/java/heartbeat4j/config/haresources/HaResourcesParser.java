@@ -34,18 +34,18 @@ public final class HaResourcesParser {
         this.warnings = new ResourceWarnings(draft);
     }
 
-    public static List<Group> parse(String file, String saved, ConfigDraft draft) {
+    public static List<Group> parse(String file, String rawText, ConfigDraft draft) {
         HaResourcesParser parser = new HaResourcesParser(file, draft);
-        String text = parser.withoutReturns(saved);
-        parser.checkNodeNames(ConfigText.pieces(text));
+        String text = parser.stripCarriageReturns(rawText);
+        parser.checkNodeNames(ConfigText.splitLines(text));
         parser.readGroups(text);
         parser.warnings.finish(parser.groups);
         return List.copyOf(parser.groups);
     }
 
     /** Strips DOS line ends, so that a continuation backslash is the last character. */
-    private String withoutReturns(String saved) {
-        String[] lines = saved.split("\n", -1);
+    private String stripCarriageReturns(String rawText) {
+        String[] lines = rawText.split("\n", -1);
         for (int i = 0; i < lines.length; i++) {
             if (!lines[i].endsWith("\r")) {
                 continue;
@@ -65,43 +65,43 @@ public final class HaResourcesParser {
     private void checkNodeNames(List<Piece> pieces) {
         for (int i = 0; i < pieces.size(); i++) {
             Piece piece = pieces.get(i);
-            String line = ConfigText.withoutLeadingWhite(piece.text());
+            String line = ConfigText.withoutLeadingWhitespace(piece.text());
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }
             Typography.warn(
                     draft.problems.at(file, piece.line()), ConfigText.untilFirst("#", line));
             checkNodeNames(piece, ConfigText.firstWord(line));
-            while (i + 1 < pieces.size() && continues(pieces.get(i))) {
+            while (i + 1 < pieces.size() && isContinued(pieces.get(i))) {
                 i++;
             }
         }
     }
 
     /** Heartbeat tests the second-to-last character, whatever the last one is. */
-    private static boolean continues(Piece piece) {
+    private static boolean isContinued(Piece piece) {
         int length = piece.text().length();
         return length > 1 && piece.text().charAt(length - 2) == '\\';
     }
 
-    private void checkNodeNames(Piece piece, String word) {
-        for (String name : word.split(",", -1)) {
+    private void checkNodeNames(Piece piece, String token) {
+        for (String name : token.split(",", -1)) {
             checkNodeName(piece, name);
         }
-        if (word.contains(",") && draft.nodes.size() <= 2) {
+        if (token.contains(",") && draft.nodes.size() <= 2) {
             draft.problems
                     .at(file, piece.line())
                     .error(
                             "%s: a node list requires more than two nodes; name only the"
                                     + " preferred node",
-                            ConfigText.quoted(word));
+                            ConfigText.quoted(token));
         }
     }
 
-    private void checkNodeName(Piece piece, String word) {
+    private void checkNodeName(Piece piece, String token) {
         Place place = draft.problems.at(file, piece.line());
-        String name = ConfigText.lowerCase(word);
-        boolean node = NodeName.isValid(name) && draft.knows(new NodeName(name));
+        String name = ConfigText.lowerCase(token);
+        boolean node = NodeName.isValid(name) && draft.hasNode(new NodeName(name));
         if (node || draft.nodes.isEmpty()) {
             return; // If ha.cf has no nodes, only that error is reported.
         }
@@ -110,45 +110,49 @@ public final class HaResourcesParser {
                     "longer than %d bytes; continue the line with a backslash at its end",
                     ConfigText.PIECE_BYTES_MAX);
         } else if (draft.pingNodes.containsKey(name)) {
-            place.error("%s is a ping node and cannot own resources", ConfigText.quoted(word));
+            place.error("%s is a ping node and cannot own resources", ConfigText.quoted(token));
         } else {
-            explainUnknownNode(place, word);
+            reportUnknownNode(place, token);
         }
     }
 
-    private void explainUnknownNode(Place place, String word) {
+    private void reportUnknownNode(Place place, String token) {
         List<String> known = draft.nodes.stream().map(NodeName::text).toList();
-        String hint = ConfigText.didYouMean(word, known);
+        String hint = ConfigText.didYouMean(token, known);
         if (hint.isEmpty()) {
             hint =
                     "; a line is \"NODE RESOURCE ...\" with a node of ha.cf: "
                             + String.join(", ", known);
         }
-        place.error("unknown node %s%s", ConfigText.quoted(word), hint);
+        place.error("unknown node %s%s", ConfigText.quoted(token), hint);
     }
 
-    /** The script's pass: physical lines; only the first of continued lines may have a comment. */
+    /**
+     * The second pass, which splits the text as Heartbeat's resource script does: it joins
+     * continued lines, of which only the first may have a comment.
+     */
     private void readGroups(String text) {
         String[] lines = text.split("\n", -1);
         for (int i = 0; i < lines.length; i++) {
             Place place = draft.problems.at(file, i + 1);
-            StringBuilder line = new StringBuilder(firstOf(place, lines[i], i + 1 < lines.length));
+            StringBuilder line =
+                    new StringBuilder(stripFirstLineComment(place, lines[i], i + 1 < lines.length));
             while (i + 1 < lines.length
                     && line.length() > 0
                     && line.charAt(line.length() - 1) == '\\') {
                 i++;
                 line.setLength(line.length() - 1);
-                line.append(continuation(draft.problems.at(file, i + 1), lines[i]));
+                line.append(stripContinuationComment(draft.problems.at(file, i + 1), lines[i]));
             }
-            group(place, line.toString());
+            parseGroup(place, line.toString());
         }
     }
 
-    private String firstOf(Place place, String physical, boolean more) {
+    private String stripFirstLineComment(Place place, String physical, boolean hasNextLine) {
         String line = ConfigText.untilFirst("#\0", physical);
         boolean comment = line.length() < physical.length();
-        boolean nothingElse = ConfigText.withoutLeadingWhite(line).isEmpty();
-        if (comment && !nothingElse && more && physical.endsWith("\\")) {
+        boolean onlyComment = ConfigText.withoutLeadingWhitespace(line).isEmpty();
+        if (comment && !onlyComment && hasNextLine && physical.endsWith("\\")) {
             place.error(
                     "the backslash is part of the comment, so the next line would be lost; move"
                             + " the comment to a line of its own");
@@ -156,7 +160,7 @@ public final class HaResourcesParser {
         return line;
     }
 
-    private static String continuation(Place place, String physical) {
+    private static String stripContinuationComment(Place place, String physical) {
         int hash = physical.indexOf('#');
         if (hash >= 0) {
             place.warn(
@@ -168,35 +172,35 @@ public final class HaResourcesParser {
         return physical;
     }
 
-    private void group(Place place, String line) {
-        List<String> words = ConfigText.words(line);
-        if (words.isEmpty()) {
+    private void parseGroup(Place place, String line) {
+        List<String> tokens = ConfigText.splitWords(line);
+        if (tokens.isEmpty()) {
             return;
         }
         List<NodeName> order = new ArrayList<>();
-        for (String node : ConfigText.lowerCase(words.getFirst()).split(",", -1)) {
-            if (!NodeName.isValid(node) || !draft.knows(new NodeName(node))) {
+        for (String node : ConfigText.lowerCase(tokens.getFirst()).split(",", -1)) {
+            if (!NodeName.isValid(node) || !draft.hasNode(new NodeName(node))) {
                 return; // Reported by the check of the node names.
             }
             order.add(new NodeName(node));
         }
-        if (!mayOwn(place, order)) {
+        if (!validateOwners(place, order)) {
             return;
         }
-        if (words.size() == 1) {
+        if (tokens.size() == 1) {
             place.warn(
                     "node %s has no resources; the line is ignored",
-                    ConfigText.quoted(words.getFirst()));
+                    ConfigText.quoted(tokens.getFirst()));
             return;
         }
-        if (words.size() - 1 > RESOURCES_MAX) {
+        if (tokens.size() - 1 > RESOURCES_MAX) {
             place.error("more than %d resources in one group", RESOURCES_MAX);
             return;
         }
-        add(place, order, words.subList(1, words.size()));
+        addGroup(place, order, tokens.subList(1, tokens.size()));
     }
 
-    private boolean mayOwn(Place place, List<NodeName> order) {
+    private boolean validateOwners(Place place, List<NodeName> order) {
         for (NodeName node : order) {
             if (draft.witnesses.contains(node)) {
                 place.error(
@@ -211,14 +215,14 @@ public final class HaResourcesParser {
         return true;
     }
 
-    private void add(Place place, List<NodeName> order, List<String> words) {
-        for (String word : words) {
-            if (word.replace(":", "").isEmpty()) {
-                place.error("resource %s names no script", ConfigText.quoted(word));
+    private void addGroup(Place place, List<NodeName> order, List<String> tokens) {
+        for (String token : tokens) {
+            if (token.replace(":", "").isEmpty()) {
+                place.error("resource %s names no script", ConfigText.quoted(token));
                 return;
             }
         }
-        GroupName name = new GroupName(words.getFirst());
+        GroupName name = new GroupName(tokens.getFirst());
         if (!names.add(name)) {
             place.error(
                     "resource %s starts two groups; Heartbeat could start neither. The first"
@@ -226,9 +230,9 @@ public final class HaResourcesParser {
                     ConfigText.quoted(name.text()));
             return;
         }
-        List<Resource> resources = words.stream().map(Resource::parse).toList();
+        List<Resource> resources = tokens.stream().map(Resource::parse).toList();
         Group group = new Group(name, order, resources);
-        warnings.on(place, group);
+        warnings.check(place, group);
         groups.add(group);
     }
 }

@@ -33,9 +33,9 @@ final class OwnAddresses {
     private final ConfigDraft draft;
     private final Set<InetAddress> floating = new HashSet<>();
     private final Set<InetAddress> onLoopback = new HashSet<>();
-    private final List<HostAddress> here;
-    private final Map<InetAddress, HostAddress> places = new HashMap<>();
-    private final Map<String, String> mainNames = new HashMap<>();
+    private final List<HostAddress> localAddresses;
+    private final Map<InetAddress, HostAddress> localByAddress = new HashMap<>();
+    private final Map<String, String> primaryNames = new HashMap<>();
     private final NetworkSettings settings;
 
     /** The destinations of the unicast lines, by interface. */
@@ -44,20 +44,24 @@ final class OwnAddresses {
     /** The addresses of ping nodes and tie-breakers. */
     private final Set<InetAddress> pinged = new HashSet<>();
 
-    private OwnAddresses(ConfigDraft draft, List<FloatingAddress> all) {
+    private OwnAddresses(ConfigDraft draft, List<FloatingAddress> virtualIps) {
         this.draft = draft;
         draft.tiebreakers.forEach(host -> pinged.add(InetAddress.ofLiteral(host.text())));
-        all.forEach(address -> floating.add(address.address()));
-        List<HostAddress> every = draft.hostFacts.addresses();
-        this.here = every.stream().filter(a -> !a.loopback()).toList();
-        here.forEach(a -> places.putIfAbsent(a.address(), a));
-        every.stream().filter(HostAddress::loopback).forEach(a -> onLoopback.add(a.address()));
+        virtualIps.forEach(address -> floating.add(address.address()));
+        List<HostAddress> hostAddresses = draft.hostFacts.addresses();
+        this.localAddresses = hostAddresses.stream().filter(a -> !a.loopback()).toList();
+        localAddresses.forEach(a -> localByAddress.putIfAbsent(a.address(), a));
+        hostAddresses.stream()
+                .filter(HostAddress::loopback)
+                .forEach(a -> onLoopback.add(a.address()));
         this.settings = NetworkSettings.read(draft.hostFacts);
         for (MediumConfig medium : draft.media) {
             switch (medium) {
                 case MediumConfig.Ucast m ->
-                        m.address().ifPresent(it -> add(m.networkInterface(), it));
-                case MediumConfig.Ucast6 m -> add(m.networkInterface(), m.address());
+                        m.address()
+                                .ifPresent(it -> addUnicastDestination(m.networkInterface(), it));
+                case MediumConfig.Ucast6 m ->
+                        addUnicastDestination(m.networkInterface(), m.address());
                 case MediumConfig.Ping m -> m.address().ifPresent(pinged::add);
                 case MediumConfig.Ping6 m -> pinged.add(m.address());
                 default -> {}
@@ -65,13 +69,13 @@ final class OwnAddresses {
         }
     }
 
-    private void add(String networkInterface, InetAddress address) {
-        unicast.computeIfAbsent(mainName(networkInterface), _ -> new HashSet<>()).add(address);
+    private void addUnicastDestination(String networkInterface, InetAddress address) {
+        unicast.computeIfAbsent(primaryName(networkInterface), _ -> new HashSet<>()).add(address);
     }
 
     /** Resolves an alternative interface name to the primary one. */
-    private String mainName(String networkInterface) {
-        return mainNames.computeIfAbsent(
+    private String primaryName(String networkInterface) {
+        return primaryNames.computeIfAbsent(
                 networkInterface,
                 name ->
                         draft.hostFacts
@@ -80,10 +84,10 @@ final class OwnAddresses {
                                 .orElse(name));
     }
 
-    static void check(ConfigDraft draft, List<FloatingAddress> all) {
-        if (!all.isEmpty()) {
-            OwnAddresses own = new OwnAddresses(draft, all);
-            all.forEach(own::check);
+    static void check(ConfigDraft draft, List<FloatingAddress> virtualIps) {
+        if (!virtualIps.isEmpty()) {
+            OwnAddresses checker = new OwnAddresses(draft, virtualIps);
+            virtualIps.forEach(checker::check);
         }
     }
 
@@ -98,14 +102,15 @@ final class OwnAddresses {
         if (onLoopback.contains(address.address())) {
             return; // A real server has the virtual IP on loopback without owning it.
         }
-        Optional<HostAddress> place = Optional.ofNullable(places.get(address.address()));
+        Optional<HostAddress> hostAddress =
+                Optional.ofNullable(localByAddress.get(address.address()));
         Optional<String> link = linkTo(address.address());
         if (link.isPresent()) {
-            named(address, place, link.get());
-        } else if (place.isPresent()) {
-            present(address, place.get());
+            checkUnicastDestination(address, hostAddress, link.get());
+        } else if (hostAddress.isPresent()) {
+            checkPresentAddress(address, hostAddress.get());
         } else {
-            absent(address);
+            checkStaticConfiguration(address);
         }
     }
 
@@ -117,14 +122,15 @@ final class OwnAddresses {
     }
 
     /** Checks a virtual IP that is also the destination of a unicast line. */
-    private void named(FloatingAddress address, Optional<HostAddress> place, String link) {
+    private void checkUnicastDestination(
+            FloatingAddress address, Optional<HostAddress> hostAddress, String link) {
         String line = "the unicast line for %s in ha.cf".formatted(link);
-        if (place.filter(p -> p.first() || isAlone(p)).isPresent()) {
+        if (hostAddress.filter(p -> p.first() || isOnlyPermanentCandidate(p)).isPresent()) {
             address.place()
                     .error(
                             "%s is this host's own address, according to %s%s",
                             address, line, OFF_THE_NETWORK);
-        } else if (place.isEmpty() && !reachesAllWithout(link)) {
+        } else if (hostAddress.isEmpty() && !reachesAllWithout(link)) {
             address.place()
                     .error(
                             "%s is another node's own address, according to %s%s",
@@ -139,10 +145,10 @@ final class OwnAddresses {
     }
 
     /** Whether the interface has no other address that could be the host's permanent one. */
-    private boolean isAlone(HostAddress place) {
-        return here.stream()
-                .filter(a -> a.networkInterface().equals(place.networkInterface()))
-                .filter(a -> a.address().getClass() == place.address().getClass())
+    private boolean isOnlyPermanentCandidate(HostAddress hostAddress) {
+        return localAddresses.stream()
+                .filter(a -> a.networkInterface().equals(hostAddress.networkInterface()))
+                .filter(a -> a.address().getClass() == hostAddress.address().getClass())
                 .allMatch(a -> floating.contains(a.address()) || a.address().isLinkLocalAddress());
     }
 
@@ -151,41 +157,44 @@ final class OwnAddresses {
         long others =
                 unicast.get(link).stream()
                         .filter(a -> !floating.contains(a))
-                        .filter(a -> !places.containsKey(a))
+                        .filter(a -> !localByAddress.containsKey(a))
                         .count();
         return others >= draft.nodes.size() - 1;
     }
 
-    private void present(FloatingAddress address, HostAddress place) {
+    private void checkPresentAddress(FloatingAddress address, HostAddress hostAddress) {
         Optional<String> file = settings.fileOf(address.address());
-        String written = address.argument().interfaceName();
+        String configuredInterface = address.argument().interfaceName();
         boolean sameInterface =
-                written.isEmpty() || mainName(written).equals(place.networkInterface());
-        if (file.isPresent() && place.first() && sameInterface) {
+                configuredInterface.isEmpty()
+                        || primaryName(configuredInterface).equals(hostAddress.networkInterface());
+        if (file.isPresent() && hostAddress.first() && sameInterface) {
             address.place()
                     .error(
                             "%s is this host's own address: %s assigns it to %s%s",
-                            address, file.get(), place.networkInterface(), OFF_THE_NETWORK);
+                            address, file.get(), hostAddress.networkInterface(), OFF_THE_NETWORK);
         } else if (file.isPresent()) {
-            alsoAtBoot(address, file.get());
-        } else if (sameInterface && carriesLink(place) && isAlone(place)) {
+            warnAssignedAtBoot(address, file.get());
+        } else if (sameInterface
+                && carriesLink(hostAddress)
+                && isOnlyPermanentCandidate(hostAddress)) {
             address.place()
                     .warn(
                             "%s is the only address of %s, which carries heartbeats. If it is"
                                     + " the host's own address, choose another virtual IP",
-                            address, place.networkInterface());
+                            address, hostAddress.networkInterface());
         } else {
-            absent(address);
+            checkStaticConfiguration(address);
         }
     }
 
-    private boolean carriesLink(HostAddress place) {
+    private boolean carriesLink(HostAddress hostAddress) {
         return draft.media.stream()
                 .flatMap(medium -> medium.link().stream())
-                .anyMatch(link -> mainName(link.text()).equals(place.networkInterface()));
+                .anyMatch(link -> primaryName(link.text()).equals(hostAddress.networkInterface()));
     }
 
-    private static void alsoAtBoot(FloatingAddress address, String file) {
+    private static void warnAssignedAtBoot(FloatingAddress address, String file) {
         address.place()
                 .warn(
                         "%s is also assigned to this host at boot by %s, which causes an address"
@@ -193,14 +202,14 @@ final class OwnAddresses {
                         address, file);
     }
 
-    private void absent(FloatingAddress address) {
+    private void checkStaticConfiguration(FloatingAddress address) {
         Optional<String> file = settings.fileOf(address.address());
         Optional<NodeName> node =
                 draft.nodes.stream()
-                        .filter(n -> settings.isNamed(address.address(), n.text()))
+                        .filter(n -> settings.hasHostName(address.address(), n.text()))
                         .findFirst();
         if (file.isPresent()) {
-            alsoAtBoot(address, file.get());
+            warnAssignedAtBoot(address, file.get());
         } else if (node.isPresent()) {
             address.place()
                     .warn(

@@ -17,7 +17,7 @@ final class ReservedIps {
         this.host = host;
     }
 
-    void on(Place place, Resource resource) {
+    void check(Place place, Resource resource) {
         if (!resource.script().equals("floatip")) {
             return;
         }
@@ -25,10 +25,14 @@ final class ReservedIps {
                 resource.arguments().isEmpty()
                         ? host.directory() + "/floatip.conf"
                         : resource.arguments().getFirst();
-        String text = host.file(file) == HostFacts.FileKind.PLAIN ? host.text(file).orElse("") : "";
-        String address = setting(text, "ip_address");
+        String text =
+                host.fileKind(file) == HostFacts.FileKind.PLAIN
+                        ? host.readText(file).orElse("")
+                        : "";
+        String address = readSetting(text, "ip_address");
         boolean reserved =
-                setting(text, "provider").matches("(digitalocean)?") && address.matches("[\\d.]+");
+                readSetting(text, "provider").matches("(digitalocean)?")
+                        && address.matches("[\\d.]+");
         if (reserved && addresses.add(address) && addresses.size() > 1) {
             place.warn(
                     "a DigitalOcean droplet can have only one reserved IP, so %s cannot fail over"
@@ -38,7 +42,7 @@ final class ReservedIps {
     }
 
     /** As in the script, the last line counts. */
-    private static String setting(String text, String name) {
+    private static String readSetting(String text, String name) {
         return Pattern.compile("(?m)^\\h*" + name + "\\h*=\\h*[\"']?([^\\s\"']+)")
                 .matcher(text)
                 .results()

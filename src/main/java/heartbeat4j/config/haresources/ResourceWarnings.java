@@ -31,11 +31,11 @@ final class ResourceWarnings {
     private final ConfigDraft draft;
 
     /** The prefix of the variables that a lease-aware script uses; IPaddr delegates to IPaddr2. */
-    private static final String LEASE = "HA_ADDRESS_";
+    private static final String LEASE_VARIABLE_PREFIX = "HA_ADDRESS_";
 
     private final HostFacts host;
     private final AddressWarnings addresses;
-    private final BootServices boot;
+    private final BootServices bootServices;
     private final SystemdUnits units;
     private final AgentChecks agents;
     private final ExclusionChecks exclusion;
@@ -52,13 +52,13 @@ final class ResourceWarnings {
         this.addresses = new AddressWarnings(host);
         this.exclusion = new ExclusionChecks(draft);
         this.reservedIps = new ReservedIps(host);
-        this.boot = new BootServices(host);
+        this.bootServices = new BootServices(host);
         this.units = new SystemdUnits(host);
         this.agents = new AgentChecks(host);
         this.prerequisites = new Prerequisites(host);
     }
 
-    void on(Place place, Group group) {
+    void check(Place place, Group group) {
         String key = group.name().text();
         places.put(key, place);
         if (key.chars().anyMatch(c -> PATTERN_CHARACTERS.indexOf(c) >= 0)) {
@@ -67,49 +67,55 @@ final class ResourceWarnings {
                             + " group; heartbeat4j takes it literally",
                     ConfigText.quoted(key));
         }
-        group.resources().forEach(resource -> on(place, resource));
-        capabilities(place, group);
-        exclusion.on(place, group);
+        group.resources().forEach(resource -> check(place, resource));
+        checkCapabilities(place, group);
+        exclusion.checkGroup(place, group);
     }
 
-    private void on(Place place, Resource resource) {
-        String shown = ConfigText.quoted(resource.text());
+    private void check(Place place, Resource resource) {
+        String quotedResource = ConfigText.quoted(resource.text());
         String script = resource.script();
         if (script.endsWith("\\")) {
-            place.warn("%s: a backslash continues a line only as its very last character", shown);
+            place.warn(
+                    "%s: a backslash continues a line only as its very last character",
+                    quotedResource);
             return;
         }
-        if (prerequisites.builtIn(resource)) {
+        if (prerequisites.isBuiltIn(resource)) {
             return;
         }
         List<String> missing = prerequisites.missingFiles(resource);
-        missing.forEach(finding -> addresses.onMissingScript(place, resource, finding));
-        Optional<String> path = prerequisites.script(resource);
+        missing.forEach(finding -> addresses.reportMissingScript(place, resource, finding));
+        Optional<String> path = prerequisites.scriptPath(resource);
         if (path.isEmpty()) {
             if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
-                units.unitOf(resource).ifPresent(unit -> unit(place, unit));
+                units.unitOf(resource).ifPresent(unit -> checkUnit(place, unit));
             }
         } else if (checked.add(script)) {
-            SafeFiles.warn(host, place, path.get(), true);
-            boot.finding(script).ifPresent(finding -> place.warn("%s", finding));
-            AddressArgument.of(resource).ifPresent(_ -> lease(place, script, path.get()));
+            SafeFiles.warnIfUnsafe(host, place, path.get(), true);
+            bootServices.bootStartWarning(script).ifPresent(finding -> place.warn("%s", finding));
+            AddressArgument.of(resource)
+                    .ifPresent(_ -> checkLeaseSupport(place, script, path.get()));
         }
         if (script.equals("Filesystem") && resource.arguments().size() > 1) {
-            unit(place, SystemdUnits.mountUnit(resource.arguments().get(1)));
+            checkUnit(place, SystemdUnits.mountUnit(resource.arguments().get(1)));
         }
-        if (script.equals("OCF") && missing.isEmpty() && path.isPresent() && host.filesAreKnown()) {
-            agents.parameters(place, resource);
+        if (script.equals("OCF") && missing.isEmpty() && path.isPresent() && host.areFilesKnown()) {
+            agents.checkParameters(place, resource);
         }
-        agents.portblock(place, resource);
-        reservedIps.on(place, resource);
+        agents.checkPortblock(place, resource);
+        reservedIps.check(place, resource);
         if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
-            place.warn("%s: \"::\" separates arguments; write the IPv6 address in full", shown);
+            place.warn(
+                    "%s: \"::\" separates arguments; write the IPv6 address in full",
+                    quotedResource);
         }
-        AddressArgument.of(resource).ifPresent(argument -> addresses.on(place, resource, argument));
+        AddressArgument.of(resource)
+                .ifPresent(argument -> addresses.check(place, resource, argument));
     }
 
     /** Each capability is reported once, at the first group that needs it on this node. */
-    private void capabilities(Place place, Group group) {
+    private void checkCapabilities(Place place, Group group) {
         boolean listed = group.order().size() == 1 || group.order().contains(draft.self);
         if (!listed || draft.witnesses.contains(draft.self)) {
             return;
@@ -117,45 +123,48 @@ final class ResourceWarnings {
         for (Resource resource : group.resources()) {
             for (Capability capability : Capability.neededBy(resource)) {
                 if (needed.add(capability) && host.lacks(capability)) {
-                    place.warn("%s", capability.whenMissing());
+                    place.warn("%s", capability.missingMessage());
                 }
             }
         }
     }
 
-    private void unit(Place place, String unit) {
+    private void checkUnit(Place place, String unit) {
         if (checked.add(unit)) {
-            boot.finding(unit).ifPresent(finding -> place.warn("%s", finding));
+            bootServices.bootStartWarning(unit).ifPresent(finding -> place.warn("%s", finding));
         }
     }
 
     /** Warns about an address script without lease support; all bundled scripts have it. */
-    private void lease(Place place, String script, String path) {
-        boolean wanted = !(draft.lease instanceof AddressLease.Off);
-        if (wanted && host.resourceScript(script).filter(t -> !t.contains(LEASE)).isPresent()) {
+    private void checkLeaseSupport(Place place, String script, String path) {
+        boolean leaseEnabled = !(draft.lease instanceof AddressLease.Off);
+        if (leaseEnabled
+                && host.resourceScript(script)
+                        .filter(t -> !t.contains(LEASE_VARIABLE_PREFIX))
+                        .isPresent()) {
             place.warn(
                     "%s does not support address leases: if this daemon hangs or is killed, its"
                             + " virtual IPs stay here while the peer takes them over",
-                    ConfigText.visible(path));
+                    ConfigText.printable(path));
         }
     }
 
     /** Runs the checks that need the whole file. */
     void finish(List<Group> groups) {
-        crossings(groups);
-        OwnAddresses.check(draft, addresses.all());
+        checkOverlappingGroups(groups);
+        OwnAddresses.check(draft, addresses.virtualIps());
         addresses.checkRoutes();
         draft.addressFaults.addAll(addresses.faults());
     }
 
     /** Heartbeat merges two lines if the first resource of one also occurs in the other. */
-    private void crossings(List<Group> groups) {
+    private void checkOverlappingGroups(List<Group> groups) {
         for (Group group : groups) {
             for (Resource resource : group.resources()) {
-                Place key = places.get(resource.text());
+                Place otherGroupPlace = places.get(resource.text());
                 boolean own = resource.text().equals(group.name().text());
-                if (key != null && !own) {
-                    key.warn(
+                if (otherGroupPlace != null && !own) {
+                    otherGroupPlace.warn(
                             "%s also occurs in the group %s; Heartbeat would mix the two groups"
                                     + " up and fail to start them",
                             ConfigText.quoted(resource.text()),

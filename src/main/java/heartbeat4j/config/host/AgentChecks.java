@@ -45,7 +45,7 @@ public final class AgentChecks {
     }
 
     /** What is missing for a Heartbeat script name that maps to an OCF agent. */
-    List<String> missing(Resource resource, AgentAdapter adapter) {
+    List<String> findMissing(Resource resource, AgentAdapter adapter) {
         List<String> findings = new ArrayList<>();
         if (adapter.translate(resource.arguments()).isEmpty()) {
             findings.add(
@@ -53,7 +53,7 @@ public final class AgentChecks {
                             .formatted(ConfigText.quoted(resource.text()), adapter.usage()));
         }
         String agent = DEFAULT_PROVIDER + "/" + adapter.type();
-        if (host.file(agent) != FileKind.EXECUTABLE) {
+        if (host.fileKind(agent) != FileKind.EXECUTABLE) {
             findings.add(
                     "%s needs the OCF agent %s; install %s"
                             .formatted(adapter.type(), agent, PACKAGE));
@@ -62,22 +62,22 @@ public final class AgentChecks {
     }
 
     /** What is missing for {@code OCF::[provider::]type::instance}. */
-    Optional<String> missing(Resource resource) {
-        String shown = ConfigText.quoted(resource.text());
+    Optional<String> findMissing(Resource resource) {
+        String quotedResource = ConfigText.quoted(resource.text());
         Optional<String> file = parameterFile(resource);
         if (file.isEmpty()) {
-            return Optional.of(shown + ": write OCF::[PROVIDER::]TYPE::INSTANCE");
+            return Optional.of(quotedResource + ": write OCF::[PROVIDER::]TYPE::INSTANCE");
         }
-        if (find(resource.arguments()).isEmpty()) {
+        if (findAgent(resource.arguments()).isEmpty()) {
             return Optional.of(
                     "%s: there is no such agent below %s; install %s, or correct the name"
-                            .formatted(shown, PROVIDERS, PACKAGE));
+                            .formatted(quotedResource, PROVIDERS, PACKAGE));
         }
-        return file.filter(path -> host.file(path) == FileKind.MISSING)
+        return file.filter(path -> host.fileKind(path) == FileKind.MISSING)
                 .map(
                         path ->
                                 "%s: create %s with lines NAME=value"
-                                        .formatted(shown, ConfigText.visible(path)));
+                                        .formatted(quotedResource, ConfigText.printable(path)));
     }
 
     /** Empty for any other form than {@code OCF::[provider::]type::instance}. */
@@ -92,29 +92,32 @@ public final class AgentChecks {
     }
 
     /** Checks the parameter file of an OCF resource whose agent and file both exist. */
-    public void parameters(Place place, Resource resource) {
+    public void checkParameters(Place place, Resource resource) {
         String file = parameterFile(resource).orElseThrow();
-        find(resource.arguments())
+        findAgent(resource.arguments())
                 .ifPresent(
                         agent ->
-                                host.text(file)
-                                        .ifPresent(text -> parameters(place, agent, file, text)));
+                                host.readText(file)
+                                        .ifPresent(
+                                                text -> checkParameters(place, agent, file, text)));
     }
 
     /** Warns if the resource is a portblock that does not work with the installed iptables. */
-    public void portblock(Place place, Resource resource) {
+    public void checkPortblock(Place place, Resource resource) {
         if (resource.text().matches("(OCF::(heartbeat::)?)?portblock::.*")
-                && host.text(DEFAULT_PROVIDER + "/portblock")
+                && host.readText(DEFAULT_PROVIDER + "/portblock")
                         .orElse("")
                         .contains(RULE_BY_PROTOCOL_NAME)
-                && IPTABLES_1_8_9.matcher(host.text("/var/lib/dpkg/status").orElse("")).find()) {
+                && IPTABLES_1_8_9
+                        .matcher(host.readText("/var/lib/dpkg/status").orElse(""))
+                        .find()) {
             place.warn(
                     "this portblock cannot find its own rule with iptables 1.8.9, so the port"
                             + " stays blocked; update resource-agents or iptables");
         }
     }
 
-    private Optional<String> find(List<String> arguments) {
+    private Optional<String> findAgent(List<String> arguments) {
         String type = arguments.get(arguments.size() - 2);
         Stream<String> providers =
                 arguments.size() == 3
@@ -123,33 +126,33 @@ public final class AgentChecks {
                                 Stream.of(DEFAULT_PROVIDER), host.filesIn(PROVIDERS).stream());
         return providers
                 .map(provider -> provider + "/" + type)
-                .filter(agent -> host.file(agent) == FileKind.EXECUTABLE)
+                .filter(agent -> host.fileKind(agent) == FileKind.EXECUTABLE)
                 .findFirst();
     }
 
-    private void parameters(Place place, String agent, String file, String text) {
-        Optional<AgentInterface> declared = host.agentInterface(agent, List.of("meta-data"));
-        if (declared.isEmpty()) {
+    private void checkParameters(Place place, String agent, String file, String text) {
+        Optional<AgentInterface> metadata = host.agentInterface(agent, List.of("meta-data"));
+        if (metadata.isEmpty()) {
             return;
         }
-        List<String> known = declared.get().names();
-        List<String> given = ASSIGNMENT.matcher(text).results().map(it -> it.group(1)).toList();
-        for (String name : given) {
+        List<String> known = metadata.get().parameterNames();
+        List<String> assigned = ASSIGNMENT.matcher(text).results().map(it -> it.group(1)).toList();
+        for (String name : assigned) {
             if (!known.contains(name) && !UNDECLARED.matcher(name).matches()) {
                 place.warn(
                         "%s: the agent has no parameter %s%s",
-                        ConfigText.visible(file),
+                        ConfigText.printable(file),
                         ConfigText.quoted(name),
                         ConfigText.didYouMean(name, known));
             }
         }
-        for (AgentInterface.Parameter parameter : declared.get().parameters()) {
-            if (parameter.required() && !given.contains(parameter.name())) {
+        for (AgentInterface.Parameter parameter : metadata.get().parameters()) {
+            if (parameter.required() && !assigned.contains(parameter.name())) {
                 place.warn(
                         "%s: the agent requires the parameter %s; add a line %s=value",
-                        ConfigText.visible(file),
+                        ConfigText.printable(file),
                         ConfigText.quoted(parameter.name()),
-                        ConfigText.visible(parameter.name()));
+                        ConfigText.printable(parameter.name()));
             }
         }
     }

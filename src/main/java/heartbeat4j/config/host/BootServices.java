@@ -27,9 +27,9 @@ public final class BootServices {
     private final SystemdUnits units;
 
     /** For each enabled unit, the directory that enables it. */
-    private final Map<String, String> wanted = new HashMap<>();
+    private final Map<String, String> enabledUnits = new HashMap<>();
 
-    private final Map<String, String> linked = new HashMap<>();
+    private final Map<String, String> runlevelLinks = new HashMap<>();
 
     /** For each unit, the units that have a link to it; used if systemd cannot be queried. */
     private final Map<String, List<String>> linkedBy = new HashMap<>();
@@ -37,19 +37,20 @@ public final class BootServices {
     public BootServices(HostFacts host) {
         this.host = host;
         this.units = new SystemdUnits(host);
-        for (String folder : host.filesIn(SystemdUnits.LOCAL)) {
-            if (folder.endsWith(".wants") || folder.endsWith(".requires")) {
-                names(folder).forEach(name -> wanted.put(name, folder));
+        for (String linkDirectory : host.filesIn(SystemdUnits.LOCAL_DIRECTORY)) {
+            if (linkDirectory.endsWith(".wants") || linkDirectory.endsWith(".requires")) {
+                fileNames(linkDirectory).forEach(name -> enabledUnits.put(name, linkDirectory));
             }
         }
-        readLinks(SystemdUnits.LOCAL);
+        readLinks(SystemdUnits.LOCAL_DIRECTORY);
         readLinks("/run/systemd/generator");
         for (int level = 2; level <= 5; level++) {
-            for (String folder : List.of("/etc/rc" + level + ".d", "/etc/rc.d/rc" + level + ".d")) {
-                names(folder).stream()
+            for (String linkDirectory :
+                    List.of("/etc/rc" + level + ".d", "/etc/rc.d/rc" + level + ".d")) {
+                fileNames(linkDirectory).stream()
                         .map(START_LINK::matcher)
                         .filter(link -> link.matches())
-                        .forEach(link -> linked.put(link.group(1), folder));
+                        .forEach(link -> runlevelLinks.put(link.group(1), linkDirectory));
             }
         }
     }
@@ -58,7 +59,7 @@ public final class BootServices {
         for (String path : host.filesIn(directory)) {
             Matcher dependencies = DEPENDENCIES.matcher(path);
             if (dependencies.matches()) {
-                for (String name : names(path)) {
+                for (String name : fileNames(path)) {
                     linkedBy.computeIfAbsent(name, _ -> new ArrayList<>())
                             .add(dependencies.group(1));
                 }
@@ -66,41 +67,41 @@ public final class BootServices {
         }
     }
 
-    private List<String> names(String folder) {
-        return host.filesIn(folder).stream()
+    private List<String> fileNames(String linkDirectory) {
+        return host.filesIn(linkDirectory).stream()
                 .map(path -> path.substring(path.lastIndexOf('/') + 1))
                 .toList();
     }
 
     /** The warning for a service or unit that starts at boot; empty if it does not. */
-    public Optional<String> finding(String service) {
+    public Optional<String> bootStartWarning(String service) {
         String unit = SystemdUnits.withType(service);
-        if (units.masked(unit)) {
+        if (units.isMasked(unit)) {
             return Optional.empty();
         }
         Optional<String> directory = enablingDirectory(service, unit);
         if (directory.isPresent()) {
-            return Optional.of(finding(service, directory.get(), disable(service)));
+            return Optional.of(formatWarning(service, directory.get(), disableHint(service)));
         }
-        if (!units.installed(unit)) {
+        if (!units.isInstalled(unit)) {
             return Optional.empty();
         }
-        return chainTo(units.resolve(unit), new HashSet<>())
+        return chainTo(units.resolveAlias(unit), new HashSet<>())
                 .filter(chain -> chain.size() > 1)
-                .map(chain -> finding(service, String.join(" > ", chain), remedy(chain)));
+                .map(chain -> formatWarning(service, String.join(" > ", chain), remedy(chain)));
     }
 
-    private static String finding(String service, String cause, String remedy) {
+    private static String formatWarning(String service, String cause, String remedy) {
         return "%s is also started at boot (%s); on every node, %s"
                 .formatted(ConfigText.quoted(service), cause, remedy);
     }
 
     private Optional<String> enablingDirectory(String service, String unit) {
         // systemd uses runlevel links only if it has no unit of that name.
-        boolean links = !units.systemdRuns() || !units.installed(unit);
-        return Optional.ofNullable(wanted.get(unit))
-                .or(() -> Optional.ofNullable(wanted.get(units.resolve(unit))))
-                .or(() -> Optional.ofNullable(links ? linked.get(service) : null));
+        boolean links = !units.isSystemdRunning() || !units.isInstalled(unit);
+        return Optional.ofNullable(enabledUnits.get(unit))
+                .or(() -> Optional.ofNullable(enabledUnits.get(units.resolveAlias(unit))))
+                .or(() -> Optional.ofNullable(links ? runlevelLinks.get(service) : null));
     }
 
     /** The units from a boot target to this one, each of which starts the next. */
@@ -108,7 +109,7 @@ public final class BootServices {
         if (BOOT_TARGET.matcher(unit).matches()) {
             return Optional.of(List.of(unit));
         }
-        if (!visited.add(unit) || units.masked(unit)) {
+        if (!visited.add(unit) || units.isMasked(unit)) {
             return Optional.empty();
         }
         for (String starter : host.unitStarters(unit).orElseGet(() -> startersOnDisk(unit))) {
@@ -122,7 +123,10 @@ public final class BootServices {
         return Optional.empty();
     }
 
-    /** By default, a trigger activates the unit of its own name. */
+    /**
+     * The units that may start this one, according to the files: those that link to it, and the
+     * socket, timer, path or automount unit of the same name.
+     */
     private List<String> startersOnDisk(String unit) {
         List<String> starters = new ArrayList<>(linkedBy.getOrDefault(unit, List.of()));
         String stem = unit.substring(0, unit.lastIndexOf('.') + 1);
@@ -136,15 +140,15 @@ public final class BootServices {
 
     private String remedy(List<String> chain) {
         String first = chain.get(1);
-        if (wanted.containsKey(first)) {
-            return disable(first);
+        if (enabledUnits.containsKey(first)) {
+            return disableHint(first);
         }
         return first.matches(".*\\.(mount|automount|swap)")
                 ? "set noauto, without x-systemd.automount, for %s in /etc/fstab".formatted(first)
                 : "remove one of these dependencies";
     }
 
-    private static String disable(String service) {
-        return "run \"systemctl disable %s\"".formatted(ConfigText.visible(service));
+    private static String disableHint(String service) {
+        return "run \"systemctl disable %s\"".formatted(ConfigText.printable(service));
     }
 }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 public final class NetworkSettings {
     private static final List<String> FILES =
             List.of("/etc/network/interfaces", "/etc/dhcpcd.conf");
-    private static final List<String> FOLDERS =
+    private static final List<String> DIRECTORIES =
             List.of(
                     "/etc/network/interfaces.d",
                     "/etc/netplan",
@@ -50,45 +50,48 @@ public final class NetworkSettings {
     public static NetworkSettings read(HostFacts host) {
         NetworkSettings settings = new NetworkSettings();
         List<String> files = new ArrayList<>(FILES);
-        FOLDERS.forEach(folder -> files.addAll(host.filesIn(folder)));
+        DIRECTORIES.forEach(directory -> files.addAll(host.filesIn(directory)));
         for (String file : files) {
-            host.text(file)
-                    .ifPresent(text -> text.lines().forEach(line -> settings.line(file, line)));
+            host.readText(file)
+                    .ifPresent(
+                            text -> text.lines().forEach(line -> settings.parseLine(file, line)));
         }
-        host.text(HOSTS).ifPresent(text -> text.lines().forEach(settings::host));
+        host.readText(HOSTS).ifPresent(text -> text.lines().forEach(settings::parseHostsLine));
         return settings;
     }
 
-    private void line(String file, String line) {
-        Matcher one = ADDRESS.matcher(line);
-        if (one.matches()) {
-            keep(file, one.group(1));
+    private void parseLine(String file, String line) {
+        Matcher single = ADDRESS.matcher(line);
+        if (single.matches()) {
+            addAddress(file, single.group(1));
         } else if (LISTED.matcher(line).matches()) {
-            Matcher each = WITH_PREFIX.matcher(line);
-            while (each.find()) {
-                keep(file, each.group(1));
+            Matcher listEntry = WITH_PREFIX.matcher(line);
+            while (listEntry.find()) {
+                addAddress(file, listEntry.group(1));
             }
         }
     }
 
-    private void keep(String file, String text) {
-        parsed(text).ifPresent(address -> addresses.putIfAbsent(address, file));
+    private void addAddress(String file, String text) {
+        parseAddress(text).ifPresent(address -> addresses.putIfAbsent(address, file));
     }
 
-    private static Optional<InetAddress> parsed(String text) {
-        return IpParser.decimal(text).<InetAddress>map(v4 -> v4).or(() -> IpParser.v6(text));
+    private static Optional<InetAddress> parseAddress(String text) {
+        return IpParser.parseDecimal(text)
+                .<InetAddress>map(v4 -> v4)
+                .or(() -> IpParser.parseV6(text));
     }
 
-    private void host(String line) {
-        List<String> words = ConfigText.words(ConfigText.untilFirst("#", line));
-        if (words.size() > 1) {
-            List<String> known =
-                    words.subList(1, words.size()).stream().map(ConfigText::lowerCase).toList();
-            parsed(words.getFirst())
+    private void parseHostsLine(String line) {
+        List<String> tokens = ConfigText.splitWords(ConfigText.untilFirst("#", line));
+        if (tokens.size() > 1) {
+            List<String> hostNames =
+                    tokens.subList(1, tokens.size()).stream().map(ConfigText::lowerCase).toList();
+            parseAddress(tokens.getFirst())
                     .ifPresent(
                             address ->
                                     names.computeIfAbsent(address, _ -> new ArrayList<>())
-                                            .addAll(known));
+                                            .addAll(hostNames));
         }
     }
 
@@ -98,7 +101,7 @@ public final class NetworkSettings {
     }
 
     /** Whether /etc/hosts has this address for a host of that name. */
-    public boolean isNamed(InetAddress address, String name) {
+    public boolean hasHostName(InetAddress address, String name) {
         return names.getOrDefault(address, List.of()).contains(name);
     }
 }

@@ -38,13 +38,13 @@ public final class Prerequisites {
     }
 
     /** Each finding with the groups that it affects, of those that this node may own. */
-    public static Map<String, Set<GroupName>> missing(
-            Policy policy, HostFacts host, Predicate<Capability> lacking) {
+    public static Map<String, Set<GroupName>> findMissing(
+            Policy policy, HostFacts host, Predicate<Capability> isMissing) {
         Prerequisites prerequisites = new Prerequisites(host);
         Map<String, Set<GroupName>> missing = new LinkedHashMap<>();
         for (Group group : policy.groups()) {
             if (policy.candidates(group).contains(policy.self())) {
-                for (String finding : prerequisites.missing(group, lacking)) {
+                for (String finding : prerequisites.findMissing(group, isMissing)) {
                     missing.computeIfAbsent(finding, _ -> new LinkedHashSet<>()).add(group.name());
                 }
             }
@@ -52,7 +52,7 @@ public final class Prerequisites {
         return missing;
     }
 
-    private List<String> missing(Group group, Predicate<Capability> lacking) {
+    private List<String> findMissing(Group group, Predicate<Capability> isMissing) {
         List<String> findings = new ArrayList<>();
         boolean afterStorage = false;
         for (Resource resource : group.resources()) {
@@ -60,14 +60,17 @@ public final class Prerequisites {
                 findings.addAll(missingFiles(resource));
             }
             Capability.neededBy(resource).stream()
-                    .filter(lacking)
-                    .forEach(capability -> findings.add(capability.whenMissing()));
+                    .filter(isMissing)
+                    .forEach(capability -> findings.add(capability.missingMessage()));
             afterStorage |= ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.STORAGE;
         }
         return findings;
     }
 
-    /** The target may be on the group's own disk, which only the owner has mounted. */
+    /**
+     * Whether the script or parameter file is a dangling symbolic link. Its target may be on the
+     * group's own disk, which only the owner has mounted.
+     */
     private boolean linksToMissingFile(Resource resource) {
         List<String> paths = new ArrayList<>();
         paths.add(host.directory() + "/resource.d/" + resource.script());
@@ -77,34 +80,34 @@ public final class Prerequisites {
                 .anyMatch(
                         path ->
                                 host.entry(path).filter(HostFacts.Entry::isLink).isPresent()
-                                        && host.file(path) == HostFacts.FileKind.MISSING);
+                                        && host.fileKind(path) == HostFacts.FileKind.MISSING);
     }
 
-    public Optional<String> script(Resource resource) {
+    public Optional<String> scriptPath(Resource resource) {
         return scripts.computeIfAbsent(resource.script(), host::resourceScriptPath);
     }
 
     /** Whether the resource is the daemon's built-in load balancer. */
-    public boolean builtIn(Resource resource) {
+    public boolean isBuiltIn(Resource resource) {
         return resource.script().equals("director")
-                || (resource.script().equals("ldirectord") && script(resource).isEmpty());
+                || (resource.script().equals("ldirectord") && scriptPath(resource).isEmpty());
     }
 
     public List<String> missingFiles(Resource resource) {
-        if (builtIn(resource)) {
+        if (isBuiltIn(resource)) {
             return List.of();
         }
-        if (script(resource).isPresent()) {
-            boolean agent = resource.script().equals("OCF") && host.filesAreKnown();
-            return agent ? agents.missing(resource).stream().toList() : List.of();
+        if (scriptPath(resource).isPresent()) {
+            boolean agent = resource.script().equals("OCF") && host.areFilesKnown();
+            return agent ? agents.findMissing(resource).stream().toList() : List.of();
         }
         Optional<AgentAdapter> adapter = AgentAdapter.named(resource.script());
         if (adapter.isPresent()) {
-            return agents.missing(resource, adapter.get());
+            return agents.findMissing(resource, adapter.get());
         }
         Optional<String> unit = units.unitOf(resource);
         if (unit.isPresent()) {
-            return unusable(unit.get()).stream().toList();
+            return unitProblem(unit.get()).stream().toList();
         }
         return List.of(
                 ("there is no executable script %s in resource.d or /etc/init.d;"
@@ -112,26 +115,29 @@ public final class Prerequisites {
                         .formatted(ConfigText.quoted(resource.script()), hint(resource)));
     }
 
-    private Optional<String> unusable(String unit) {
-        String shown = ConfigText.quoted(unit);
-        if (!units.installed(unit)) {
+    private Optional<String> unitProblem(String unit) {
+        String quotedUnit = ConfigText.quoted(unit);
+        if (!units.isInstalled(unit)) {
             return Optional.of(
                     "there is no systemd unit %s; install it, or correct the name"
-                            .formatted(shown));
+                            .formatted(quotedUnit));
         }
-        if (units.masked(unit)) {
+        if (units.isMasked(unit)) {
             return Optional.of(
                     "%s is masked and cannot start; run \"systemctl unmask %s\""
-                            .formatted(shown, ConfigText.visible(unit)));
+                            .formatted(quotedUnit, ConfigText.printable(unit)));
         }
-        return units.systemdRuns()
+        return units.isSystemdRunning()
                 ? Optional.empty()
-                : Optional.of(shown + " is a systemd unit, but this host does not run systemd");
+                : Optional.of(
+                        quotedUnit + " is a systemd unit, but this host does not run systemd");
     }
 
     /** The colons of a bare IPv6 address are taken for argument separators. */
     private static String hint(Resource resource) {
         String address = ConfigText.untilFirst("/", resource.text());
-        return IpParser.v6(address).isPresent() ? "; write IPv6addr:: before an IPv6 address" : "";
+        return IpParser.parseV6(address).isPresent()
+                ? "; write IPv6addr:: before an IPv6 address"
+                : "";
     }
 }

@@ -29,11 +29,11 @@ public final class SafeProgram {
     private final String userName;
     private final User user;
     private final String path;
-    private final Deque<String> ahead = new ArrayDeque<>();
+    private final Deque<String> remainingComponents = new ArrayDeque<>();
     private final List<String> errors = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
-    private String at = "";
-    private int links;
+    private String currentPath = "";
+    private int linksFollowed;
 
     private SafeProgram(HostFacts host, String userName, User user, String path) {
         this.host = host;
@@ -53,7 +53,7 @@ public final class SafeProgram {
      */
     public static Verdict check(HostFacts host, String user, String path, boolean executed) {
         SafeProgram walk = new SafeProgram(host, user, host.user(user).orElseThrow(), path);
-        if (host.filesAreKnown()) {
+        if (host.areFilesKnown()) {
             walk.walk(executed);
         }
         return new Verdict(List.copyOf(walk.errors), List.copyOf(walk.warnings));
@@ -61,41 +61,41 @@ public final class SafeProgram {
 
     private void walk(boolean executed) {
         Optional<Entry> entry = host.entry("/");
-        ahead.addAll(parts(path));
-        entry.ifPresent(root -> changeable("/", root));
-        Entry folder = entry.orElse(Entry.ROOT_DIRECTORY);
-        while (!ahead.isEmpty()) {
-            if (!folder.isDirectory()) {
-                errors.add("%s is not a directory".formatted(shown(at)));
+        remainingComponents.addAll(parts(path));
+        entry.ifPresent(root -> checkWriteAccess("/", root));
+        Entry directory = entry.orElse(Entry.ROOT_DIRECTORY);
+        while (!remainingComponents.isEmpty()) {
+            if (!directory.isDirectory()) {
+                errors.add("%s is not a directory".formatted(printable(currentPath)));
                 return;
             }
-            if (!user.mayExecute(folder)) {
+            if (!user.mayExecute(directory)) {
                 errors.add(
                         ("user %s cannot access %s; move the command to a directory such as"
                                         + " /usr/local/bin")
-                                .formatted(userName, shown(orRoot(at))));
+                                .formatted(userName, printable(orRoot(currentPath))));
                 return;
             }
-            String name = ahead.removeFirst();
+            String name = remainingComponents.removeFirst();
             if (name.equals("..")) {
-                at = at.substring(0, Math.max(0, at.lastIndexOf('/')));
-                folder = host.entry(orRoot(at)).orElse(Entry.ROOT_DIRECTORY);
+                currentPath = currentPath.substring(0, Math.max(0, currentPath.lastIndexOf('/')));
+                directory = host.entry(orRoot(currentPath)).orElse(Entry.ROOT_DIRECTORY);
                 continue;
             }
-            Optional<Entry> next = host.entry(at + "/" + name);
+            Optional<Entry> next = host.entry(currentPath + "/" + name);
             if (next.isEmpty()) {
-                if (!host.isHidden(at + "/" + name)) {
-                    errors.add(missing(at + "/" + name));
+                if (!host.isHidden(currentPath + "/" + name)) {
+                    errors.add(missingMessage(currentPath + "/" + name));
                 }
                 return;
             }
-            folder = step(folder, name, next.get());
-            if (links > LINKS_MAX) {
-                errors.add("%s has too many levels of symbolic links".formatted(shown(path)));
+            directory = followComponent(directory, name, next.get());
+            if (linksFollowed > LINKS_MAX) {
+                errors.add("%s has too many levels of symbolic links".formatted(printable(path)));
                 return;
             }
         }
-        program(folder, executed);
+        checkProgram(directory, executed);
     }
 
     private static List<String> parts(String path) {
@@ -104,60 +104,64 @@ public final class SafeProgram {
                 .toList();
     }
 
-    private static String orRoot(String folder) {
-        return folder.isEmpty() ? "/" : folder;
+    private static String orRoot(String directory) {
+        return directory.isEmpty() ? "/" : directory;
     }
 
-    private String missing(String where) {
-        return where.equals(path)
-                ? "%s does not exist".formatted(shown(path))
-                : "%s does not exist: there is no %s".formatted(shown(path), shown(where));
+    private String missingMessage(String entryPath) {
+        return entryPath.equals(path)
+                ? "%s does not exist".formatted(printable(path))
+                : "%s does not exist: there is no %s"
+                        .formatted(printable(path), printable(entryPath));
     }
 
     /** Follows one path component and returns the new position; a link does not advance it. */
-    private Entry step(Entry folder, String name, Entry next) {
-        String here = at + "/" + name;
+    private Entry followComponent(Entry directory, String name, Entry next) {
+        String nextPath = currentPath + "/" + name;
         // A directory that others can write and that is not sticky is already an error.
         boolean shared =
-                (folder.mode() & STICKY) != 0
-                        && (folder.mode() & (GROUP_WRITES | OTHERS_WRITE)) != 0;
+                (directory.mode() & STICKY) != 0
+                        && (directory.mode() & (GROUP_WRITES | OTHERS_WRITE)) != 0;
         if (next.isLink()) {
-            links++;
+            linksFollowed++;
             // A link has no permissions, but in a sticky directory its owner can replace it.
-            if (shared && !trusted(next)) {
-                errors.add(owned(here, next));
+            if (shared && !hasTrustedOwner(next)) {
+                errors.add(ownerMessage(nextPath, next));
             }
             List<String> target = parts(next.target());
             for (int i = target.size() - 1; i >= 0; i--) {
-                ahead.addFirst(target.get(i));
+                remainingComponents.addFirst(target.get(i));
             }
             if (next.target().startsWith("/")) {
-                at = "";
+                currentPath = "";
                 return host.entry("/").orElse(Entry.ROOT_DIRECTORY);
             }
-            return folder;
+            return directory;
         }
-        at = here;
-        changeable(here, next);
+        currentPath = nextPath;
+        checkWriteAccess(nextPath, next);
         if (shared) {
             warnings.add(
                     "other users can create files in %s: if %s is ever deleted, they can"
                                     .formatted(
-                                            shown(orRoot(here.substring(0, here.lastIndexOf('/')))),
-                                            shown(here))
+                                            printable(
+                                                    orRoot(
+                                                            nextPath.substring(
+                                                                    0, nextPath.lastIndexOf('/')))),
+                                            printable(nextPath))
                             + " replace it; move the command to /usr/local/sbin");
         }
         return next;
     }
 
-    private boolean trusted(Entry entry) {
+    private boolean hasTrustedOwner(Entry entry) {
         return entry.userId() == 0 || entry.userId() == user.id();
     }
 
     /** Reports who else can modify an entry; a sticky directory protects its contents. */
-    private void changeable(String where, Entry entry) {
-        if (!trusted(entry)) {
-            errors.add(owned(where, entry));
+    private void checkWriteAccess(String entryPath, Entry entry) {
+        if (!hasTrustedOwner(entry)) {
+            errors.add(ownerMessage(entryPath, entry));
         }
         boolean sticky = entry.isDirectory() && (entry.mode() & STICKY) != 0;
         // A group named after the user is assumed to be a private group, as on most systems.
@@ -170,44 +174,44 @@ public final class SafeProgram {
                             .formatted(
                                     others
                                             ? "every user"
-                                            : "group " + ConfigText.visible(entry.group()),
-                                    shown(where),
+                                            : "group " + ConfigText.printable(entry.group()),
+                                    printable(entryPath),
                                     userName,
                                     group && others ? "go" : group ? "g" : "o",
-                                    quoted(where)));
+                                    shellQuoted(entryPath)));
         }
     }
 
-    private String owned(String where, Entry entry) {
+    private String ownerMessage(String entryPath, Entry entry) {
         return ("%s is owned by user %s, who could use it to run commands as %s; run \"chown"
                         + " %sroot %s\", or move the command to /usr/local/sbin")
                 .formatted(
-                        shown(where),
-                        ConfigText.visible(entry.owner()),
+                        printable(entryPath),
+                        ConfigText.printable(entry.owner()),
                         userName,
                         entry.isLink() ? "-h " : "",
-                        quoted(where));
+                        shellQuoted(entryPath));
     }
 
-    private static String quoted(String path) {
-        return ConfigText.visible(CommandText.quotedForShell(path));
+    private static String shellQuoted(String path) {
+        return ConfigText.printable(CommandText.quotedForShell(path));
     }
 
-    private void program(Entry file, boolean executed) {
+    private void checkProgram(Entry file, boolean executed) {
         if (!file.isFile()) {
-            errors.add("%s is not a file".formatted(shown(path)));
+            errors.add("%s is not a file".formatted(printable(path)));
         } else if (executed && !user.mayExecute(file)) {
-            boolean nobody = (file.mode() & 0111) == 0;
+            boolean noExecuteBit = (file.mode() & 0111) == 0;
             errors.add(
-                    nobody
+                    noExecuteBit
                             ? "%s is not executable; run \"chmod a+x %s\""
-                                    .formatted(shown(path), quoted(path))
+                                    .formatted(printable(path), shellQuoted(path))
                             : "user %s cannot execute %s; run \"chmod a+rx %s\""
-                                    .formatted(userName, shown(path), quoted(path)));
+                                    .formatted(userName, printable(path), shellQuoted(path)));
         }
     }
 
-    private static String shown(String path) {
-        return ConfigText.visible(path);
+    private static String printable(String path) {
+        return ConfigText.printable(path);
     }
 }

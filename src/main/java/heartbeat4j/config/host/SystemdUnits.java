@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 
 /** Finds the systemd unit of a resource that has no script. */
 public final class SystemdUnits {
-    static final String LOCAL = "/etc/systemd/system";
+    static final String LOCAL_DIRECTORY = "/etc/systemd/system";
     private static final String SERVICE = ".service";
 
     /** In systemd's order of precedence. */
     private static final List<String> DIRECTORIES =
             List.of(
-                    LOCAL,
+                    LOCAL_DIRECTORY,
                     "/run/systemd/system",
                     "/run/systemd/generator",
                     "/usr/local/lib/systemd/system",
@@ -40,7 +40,7 @@ public final class SystemdUnits {
         if (!resource.arguments().isEmpty() || !NAME.matcher(name).matches()) {
             return Optional.empty();
         }
-        return Optional.of(withType(name)).filter(unit -> unit.equals(name) || installed(unit));
+        return Optional.of(withType(name)).filter(unit -> unit.equals(name) || isInstalled(unit));
     }
 
     /** The mount unit of a directory, as {@code systemd-escape --path} names it. */
@@ -56,28 +56,28 @@ public final class SystemdUnits {
         return TYPED.matcher(name).matches() ? name : name + SERVICE;
     }
 
-    boolean systemdRuns() {
+    boolean isSystemdRunning() {
         return host.entry("/run/systemd/system").isPresent();
     }
 
-    boolean installed(String unit) {
-        return file(unit).isPresent();
+    boolean isInstalled(String unit) {
+        return unitFile(unit).isPresent();
     }
 
-    boolean masked(String unit) {
-        return file(unit).filter(it -> it.target().equals("/dev/null")).isPresent();
+    boolean isMasked(String unit) {
+        return unitFile(unit).filter(it -> it.target().equals("/dev/null")).isPresent();
     }
 
     /** The name that an alias links to; otherwise the name itself. */
-    String resolve(String unit) {
-        return file(unit)
+    String resolveAlias(String unit) {
+        return unitFile(unit)
                 .map(it -> it.target().substring(it.target().lastIndexOf('/') + 1))
                 .filter(target -> TYPED.matcher(target).matches() && !target.contains("@."))
                 .orElse(unit);
     }
 
     /** The unit's own file, or else that of its template. */
-    private Optional<HostFacts.Entry> file(String unit) {
+    private Optional<HostFacts.Entry> unitFile(String unit) {
         return Stream.of(unit, unit.replaceFirst("@.*\\.", "@."))
                 .distinct()
                 .flatMap(name -> DIRECTORIES.stream().map(directory -> directory + "/" + name))

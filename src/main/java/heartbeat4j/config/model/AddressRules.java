@@ -30,41 +30,45 @@ public record AddressRules(
     public static final Duration REFRESH_MIN = Duration.ofSeconds(1);
 
     public AddressRules {
-        probe.ifPresent(time -> check(time.isPositive() && !longer(time), "probe %s", time));
+        probe.ifPresent(
+                time -> check(time.isPositive() && !exceedsProbeMax(time), "probe %s", time));
         announceRefresh.ifPresent(
                 time -> check(time.compareTo(REFRESH_MIN) >= 0, "refresh %s", time));
     }
 
     /** The default probe duration, which fits into the second half of deadtime. */
     public static Duration defaultProbe(Duration deadtime) {
-        Duration part = Durations.part(Durations.times(deadtime, 2), 5);
+        Duration part = Durations.divide(Durations.multiply(deadtime, 2), 5);
         return part.compareTo(PROBE_DEFAULT) < 0 ? part : PROBE_DEFAULT;
     }
 
     /** The description for {@code ha check}. */
     @Override
     public String toString() {
-        String asked =
+        String probeText =
                 probe.map(
                                 time ->
                                         ("probed for conflicts for %s; one that a non-cluster"
                                                         + " host uses is %s")
                                                 .formatted(
-                                                        ConfigText.duration(time.toMillis()),
+                                                        ConfigText.formatDuration(time.toMillis()),
                                                         conflict == Conflict.TAKE
                                                                 ? "taken anyway"
                                                                 : "not taken"))
                         .orElse("added without a conflict probe");
-        String told =
+        String announceText =
                 announceRefresh
-                        .map(time -> "announced every " + ConfigText.duration(time.toMillis()))
+                        .map(
+                                time ->
+                                        "announced every "
+                                                + ConfigText.formatDuration(time.toMillis()))
                         .orElse("announced only when added");
-        String missing =
+        String familiesText =
                 families == Families.ANY ? "; a group also runs with only one address family" : "";
-        return asked + "; " + told + missing;
+        return probeText + "; " + announceText + familiesText;
     }
 
-    private static boolean longer(Duration time) {
+    private static boolean exceedsProbeMax(Duration time) {
         return time.compareTo(PROBE_MAX) > 0;
     }
 

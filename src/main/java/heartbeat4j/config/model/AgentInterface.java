@@ -31,7 +31,7 @@ public record AgentInterface(
         this(parameters, actions, Map.of(), false);
     }
 
-    public List<String> names() {
+    public List<String> parameterNames() {
         return parameters.stream().map(Parameter::name).toList();
     }
 }

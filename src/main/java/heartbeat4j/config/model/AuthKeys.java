@@ -11,15 +11,18 @@ import java.util.Optional;
  * The keys of authkeys. All are accepted on incoming packets, and one signs outgoing packets.
  * {@code toString} never shows a secret.
  *
- * @param signing number of the key that signs
+ * @param signingKeyNumber number of the key that signs
  * @param keys by ascending number
  */
-public record AuthKeys(int signing, List<Key> keys) {
+public record AuthKeys(int signingKeyNumber, List<Key> keys) {
     public static final int NUMBER_MAX = 15;
 
     public AuthKeys {
         keys = List.copyOf(keys);
-        check(keys.stream().anyMatch(key -> key.number() == signing), "no key %d", signing);
+        check(
+                keys.stream().anyMatch(key -> key.number() == signingKeyNumber),
+                "no key %d",
+                signingKeyNumber);
     }
 
     /** How packets are signed. */
@@ -69,6 +72,9 @@ public record AuthKeys(int signing, List<Key> keys) {
     }
 
     public Key signingKey() {
-        return keys.stream().filter(key -> key.number() == signing).findFirst().orElseThrow();
+        return keys.stream()
+                .filter(key -> key.number() == signingKeyNumber)
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -20,7 +20,7 @@ public enum Capability {
     }
 
     /** Whether a capability set, as in /proc/PID/status, has it. */
-    public boolean in(long set) {
+    public boolean isIn(long set) {
         return (set >>> bit & 1) != 0;
     }
 
@@ -40,7 +40,7 @@ public enum Capability {
     }
 
     /** The message for a missing capability, with cause and fix. */
-    public String whenMissing() {
+    public String missingMessage() {
         return ("without the capability CAP_%s this node cannot %s;"
                         + " grant it to the container or service")
                 .formatted(name(), purpose);

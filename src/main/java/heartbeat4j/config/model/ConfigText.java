@@ -15,8 +15,8 @@ public final class ConfigText {
     /** Heartbeat reads lines with a buffer of this size; the rest counts as a new line. */
     public static final int PIECE_BYTES_MAX = 5119;
 
-    private static final String WHITE = " \t\n\r\f";
-    private static final int SHOWN_MAX = 60;
+    private static final String WHITESPACE = " \t\n\r\f";
+    private static final int QUOTED_CHARS_MAX = 60;
 
     private ConfigText() {}
 
@@ -29,7 +29,7 @@ public final class ConfigText {
      */
     public record Piece(int line, String text, boolean overflow) {}
 
-    public static List<Piece> pieces(String text) {
+    public static List<Piece> splitLines(String text) {
         List<Piece> pieces = new ArrayList<>();
         int line = 1;
         boolean overflow = false;
@@ -70,22 +70,22 @@ public final class ConfigText {
         return text.substring(0, end);
     }
 
-    public static String withoutLeadingWhite(String text) {
-        return withoutLeading(WHITE, text);
+    public static String withoutLeadingWhitespace(String text) {
+        return withoutLeading(WHITESPACE, text);
     }
 
     /** The first word of a text that does not start with white space. */
     public static String firstWord(String text) {
-        return untilFirst(WHITE, text);
+        return untilFirst(WHITESPACE, text);
     }
 
-    public static List<String> words(String text) {
-        return split(WHITE, text);
+    public static List<String> splitWords(String text) {
+        return split(WHITESPACE, text);
     }
 
     /** Words that may also be separated by commas. */
-    public static List<String> values(String text) {
-        return split(WHITE + ",", text);
+    public static List<String> splitValues(String text) {
+        return split(WHITESPACE + ",", text);
     }
 
     private static List<String> split(String separators, String text) {
@@ -114,23 +114,26 @@ public final class ConfigText {
 
     /** Quotes a token for a message: truncated, decoded, and with control characters escaped. */
     public static String quoted(String word) {
-        String cut = word.length() > SHOWN_MAX ? word.substring(0, SHOWN_MAX) + "..." : word;
-        return '"' + visible(cut) + '"';
+        String truncated =
+                word.length() > QUOTED_CHARS_MAX
+                        ? word.substring(0, QUOTED_CHARS_MAX) + "..."
+                        : word;
+        return '"' + printable(truncated) + '"';
     }
 
-    public static String visible(String text) {
-        StringBuilder shown = new StringBuilder();
-        decoded(text).codePoints().forEach(c -> show(c, shown));
-        return shown.toString();
+    public static String printable(String text) {
+        StringBuilder escaped = new StringBuilder();
+        decodeUtf8(text).codePoints().forEach(c -> appendEscaped(c, escaped));
+        return escaped.toString();
     }
 
-    private static String decoded(String bytes) {
+    private static String decodeUtf8(String bytes) {
         String text =
                 new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
         return text.indexOf('\ufffd') >= 0 ? bytes : text;
     }
 
-    private static void show(int character, StringBuilder shown) {
+    private static void appendEscaped(int character, StringBuilder escaped) {
         int type = Character.getType(character);
         boolean plain =
                 !Character.isISOControl(character)
@@ -141,9 +144,9 @@ public final class ConfigText {
                         && type != Character.LINE_SEPARATOR
                         && type != Character.PARAGRAPH_SEPARATOR;
         if (plain) {
-            shown.appendCodePoint(character);
+            escaped.appendCodePoint(character);
         } else {
-            shown.append(String.format("\\x%02x", character));
+            escaped.append(String.format("\\x%02x", character));
         }
     }
 
@@ -156,11 +159,11 @@ public final class ConfigText {
         String lower = lowerCase(word);
         int limit = lower.length() <= 3 ? 1 : 2;
         String best = null;
-        int least = limit + 1;
+        int minDistance = limit + 1;
         for (String candidate : known) {
-            int distance = distance(lower, 0, candidate, 0, least - 1);
-            if (distance < least) {
-                least = distance;
+            int distance = editDistance(lower, 0, candidate, 0, minDistance - 1);
+            if (distance < minDistance) {
+                minDistance = distance;
                 best = candidate;
             }
         }
@@ -173,8 +176,8 @@ public final class ConfigText {
      *
      * @param one in lower case; the case of {@code other} is ignored
      */
-    private static int distance(String one, int i, String other, int j, int limit) {
-        while (i < one.length() && j < other.length() && same(one, i, other, j)) {
+    private static int editDistance(String one, int i, String other, int j, int limit) {
+        while (i < one.length() && j < other.length() && isSameCharacter(one, i, other, j)) {
             i++;
             j++;
         }
@@ -186,21 +189,23 @@ public final class ConfigText {
         if (limit <= 0 || surplus > limit) {
             return limit + 1;
         }
-        int least = distance(one, i + 1, other, j + 1, limit - 1);
-        least = Math.min(least, distance(one, i + 1, other, j, limit - 1));
-        least = Math.min(least, distance(one, i, other, j + 1, limit - 1));
-        if (shorter > 1 && same(one, i, other, j + 1) && same(one, i + 1, other, j)) {
-            least = Math.min(least, distance(one, i + 2, other, j + 2, limit - 1));
+        int minDistance = editDistance(one, i + 1, other, j + 1, limit - 1);
+        minDistance = Math.min(minDistance, editDistance(one, i + 1, other, j, limit - 1));
+        minDistance = Math.min(minDistance, editDistance(one, i, other, j + 1, limit - 1));
+        if (shorter > 1
+                && isSameCharacter(one, i, other, j + 1)
+                && isSameCharacter(one, i + 1, other, j)) {
+            minDistance = Math.min(minDistance, editDistance(one, i + 2, other, j + 2, limit - 1));
         }
-        return least + 1;
+        return minDistance + 1;
     }
 
-    private static boolean same(String lower, int i, String other, int j) {
+    private static boolean isSameCharacter(String lower, int i, String other, int j) {
         return lower.charAt(i) == lowerCase(other.charAt(j));
     }
 
     /** A duration in seconds or, below one second, in milliseconds. */
-    public static String duration(long millis) {
+    public static String formatDuration(long millis) {
         return millis % 1000 == 0
                 ? millis / 1000 + " s"
                 : millis < 1000 ? millis + " ms" : Formats.thousandths(millis);

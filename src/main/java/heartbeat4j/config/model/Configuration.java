@@ -43,7 +43,7 @@ import java.util.TreeSet;
  * @param health this node's health checks and notify commands
  * @param parameters the value of every scalar directive as written, defaults included; by keyword,
  *     as scripts and API clients receive them
- * @param given the directives that are set in ha.cf
+ * @param explicitDirectives the directives that are set in ha.cf
  */
 public record Configuration(
         NodeName self,
@@ -73,7 +73,7 @@ public record Configuration(
         Tiebreaker tiebreaker,
         HealthConfig health,
         Map<String, String> parameters,
-        Set<Directive> given) {
+        Set<Directive> explicitDirectives) {
     public Configuration {
         nodes = List.copyOf(nodes);
         media = List.copyOf(media);
@@ -82,7 +82,7 @@ public record Configuration(
         env = Collections.unmodifiableMap(new LinkedHashMap<>(env));
         groups = List.copyOf(groups);
         parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
-        given = Collections.unmodifiableSet(new TreeSet<>(given));
+        explicitDirectives = Collections.unmodifiableSet(new TreeSet<>(explicitDirectives));
         check(nodes.contains(self), "node %s is not in %s", self, nodes);
         check(!media.isEmpty(), "no medium");
     }
@@ -148,7 +148,7 @@ public record Configuration(
         }
 
         /** Whether this is ipfail, which moves groups to the node that reaches more ping nodes. */
-        public boolean ipfail() {
+        public boolean isIpfail() {
             return path().endsWith("/ipfail");
         }
     }
@@ -171,7 +171,7 @@ public record Configuration(
     }
 
     /** All members but this one. */
-    public List<NodeName> others() {
+    public List<NodeName> peers() {
         return nodes.stream().filter(node -> !node.equals(self)).toList();
     }
 
@@ -184,14 +184,14 @@ public record Configuration(
         if (pings.ipfail()) {
             return Ipfail.BUILT_IN;
         }
-        return clients.stream().anyMatch(Client::ipfail)
+        return clients.stream().anyMatch(Client::isIpfail)
                 ? Ipfail.OFF_IN_LEGACY
                 : Ipfail.NOT_ASKED_FOR;
     }
 
     /** The clients that run as processes; ipfail is built in. */
     public List<Client> programs() {
-        return clients.stream().filter(client -> !client.ipfail()).toList();
+        return clients.stream().filter(client -> !client.isIpfail()).toList();
     }
 
     /** The part of the configuration that the protocol core needs. */

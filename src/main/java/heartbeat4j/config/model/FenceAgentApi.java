@@ -11,14 +11,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The input and output of a fence agent for one node, shared by the daemon and ha check. */
-public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface declared) {
+public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface metadata) {
     /** For a custom agent that prints no metadata. */
     public static final AgentInterface UNDECLARED = new AgentInterface(List.of(), List.of());
 
     /** The option that selects a machine on the device, and its deprecated name. */
     private static final List<String> PLUG = List.of("plug", "port");
 
-    /** These request unfencing, but disable a switch port, which is effective without it. */
+    /**
+     * These agents declare that they need unfencing, but they fence by disabling a switch port,
+     * which also works without it.
+     */
     private static final Pattern SWITCH_AGENT =
             Pattern.compile(".*/fence_(brocade|cisco_mds|ifmib|sanbox2)");
 
@@ -46,13 +49,14 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface declar
     private Map<String, String> options() {
         Map<String, String> options = new LinkedHashMap<>();
         boolean hasPlug = PLUG.stream().anyMatch(call.options()::containsKey);
-        // An agent that has both options may mean something else: for fence_pve, the hypervisor.
-        if (!hasPlug || !declared.names().contains("nodename")) {
+        // If an agent has both plug and nodename, nodename may not mean the target: for fence_pve
+        // it is the hypervisor.
+        if (!hasPlug || !metadata.parameterNames().contains("nodename")) {
             options.put("nodename", node.text());
         }
         if (!hasPlug) {
             PLUG.stream()
-                    .filter(required()::contains)
+                    .filter(requiredOptions()::contains)
                     .findFirst()
                     .ifPresent(name -> options.put(name, node.text()));
         }
@@ -60,8 +64,8 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface declar
         return options;
     }
 
-    private List<String> required() {
-        return declared.parameters().stream()
+    private List<String> requiredOptions() {
+        return metadata.parameters().stream()
                 .filter(Parameter::required)
                 .map(Parameter::name)
                 .toList();
@@ -70,8 +74,8 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface declar
     /** The required options that the agent would receive under neither of their names. */
     public List<String> missingOptions() {
         List<String> given = options().keySet().stream().map(it -> it.replace('-', '_')).toList();
-        Map<String, String> former = declared.formerNames();
-        return required().stream()
+        Map<String, String> former = metadata.formerNames();
+        return requiredOptions().stream()
                 .filter(name -> !name.equals("action") && !former.containsValue(name))
                 .filter(name -> !given.contains(name))
                 .filter(name -> !given.contains(former.getOrDefault(name, name)))
@@ -80,22 +84,22 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface declar
 
     /** Prefers status, because monitor does not check that the device knows the node. */
     public String testAction() {
-        return declared.actions().contains("status") ? "status" : "monitor";
+        return metadata.actions().contains("status") ? "status" : "monitor";
     }
 
     /** Why a confirmation from this agent would prove nothing, and the remedy. */
     public Optional<String> refusal() {
-        if (!declared.unfencing() || SWITCH_AGENT.matcher(call.agent()).matches()) {
+        if (!metadata.unfencing() || SWITCH_AGENT.matcher(call.agent()).matches()) {
             return Optional.empty();
         }
         return Optional.of(
-                ConfigText.visible(call.agent())
+                ConfigText.printable(call.agent())
                         + " needs unfencing, which is not supported, so it would confirm without"
                         + " fencing; use an agent that switches the power off");
     }
 
     /** The first errors in the agent's output, or else its last lines, with secrets masked. */
-    public String error(String output) {
+    public String extractError(String output) {
         String masked = output;
         for (String secret : call.secrets()) {
             masked = masked.replace(secret, "***");

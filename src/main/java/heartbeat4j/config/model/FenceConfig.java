@@ -27,6 +27,9 @@ public record FenceConfig(Optional<FenceMethod> method, Duration delay, StopFail
 
     FenceRules rules() {
         return new FenceRules(
-                method.map(by -> new FenceDevice(by.device(), by.limit(), delay)), stopFailure);
+                method.map(
+                        fenceMethod ->
+                                new FenceDevice(fenceMethod.device(), fenceMethod.limit(), delay)),
+                stopFailure);
     }
 }

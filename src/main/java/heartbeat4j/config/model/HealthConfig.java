@@ -14,12 +14,12 @@ import java.util.Optional;
 /**
  * The ha.cf settings for health checks, failback and notify commands.
  *
- * @param addressInterfaces whether the interface of each virtual IP is tracked too
+ * @param trackAddressInterfaces whether the interface of each virtual IP is tracked too
  * @param failbackWindow the hours of the day to which automatic failback is restricted
  */
 public record HealthConfig(
         List<Watch> watches,
-        boolean addressInterfaces,
+        boolean trackAddressInterfaces,
         List<Monitor> monitors,
         Duration preemptDelay,
         Optional<Window> failbackWindow,
@@ -48,8 +48,8 @@ public record HealthConfig(
         /** The start is inclusive and the end is exclusive. */
         public boolean contains(LocalTime time) {
             boolean started = !time.isBefore(from);
-            boolean goesOn = time.isBefore(to);
-            return from.isBefore(to) ? started && goesOn : started || goesOn;
+            boolean beforeEnd = time.isBefore(to);
+            return from.isBefore(to) ? started && beforeEnd : started || beforeEnd;
         }
     }
 

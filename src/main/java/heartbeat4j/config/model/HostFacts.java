@@ -30,7 +30,7 @@ public interface HostFacts {
 
     boolean groupExists(String name);
 
-    FileKind file(String path);
+    FileKind fileKind(String path);
 
     /** Whether only the caller's lack of privileges hides the path; it is then assumed valid. */
     default boolean isHidden(String path) {
@@ -38,7 +38,7 @@ public interface HostFacts {
     }
 
     /** False for a hypothetical host, on which every named file is assumed to be valid. */
-    default boolean filesAreKnown() {
+    default boolean areFilesKnown() {
         return true;
     }
 
@@ -89,7 +89,7 @@ public interface HostFacts {
     }
 
     /** The user that the daemon would run as if it were started like this process. */
-    default String runsAs() {
+    default String daemonUser() {
         return "root";
     }
 
@@ -104,7 +104,7 @@ public interface HostFacts {
     }
 
     /** Those of the addresses to which this host has no route; empty if that is unknown. */
-    default List<InetAddress> withoutRoute(List<InetAddress> addresses) {
+    default List<InetAddress> unroutable(List<InetAddress> addresses) {
         return List.of();
     }
 
@@ -114,7 +114,7 @@ public interface HostFacts {
     }
 
     /** A system file, one character for each byte; empty when it cannot be read. */
-    default Optional<String> text(String path) {
+    default Optional<String> readText(String path) {
         return Optional.empty();
     }
 

@@ -25,7 +25,8 @@ public final class PublicNames {
     public static Map<String, String> ofGroups(List<Group> groups) {
         PublicNames names = new PublicNames();
         Map<String, String> all = new LinkedHashMap<>();
-        groups.forEach(group -> all.put(group.name().text(), names.unique(preferredName(group))));
+        groups.forEach(
+                group -> all.put(group.name().text(), names.assignUnique(preferredName(group))));
         return all;
     }
 
@@ -40,15 +41,18 @@ public final class PublicNames {
                 withoutArguments = Optional.of(resource);
             }
         }
-        return ConfigText.visible(withoutArguments.orElse(group.resources().getFirst()).script());
+        return ConfigText.printable(withoutArguments.orElse(group.resources().getFirst()).script());
     }
 
     /** The address of a virtual IP, else the script. */
     public static String ofResource(Resource resource) {
-        return isAddress(resource) ? address(resource) : ConfigText.visible(resource.script());
+        return isAddress(resource) ? address(resource) : ConfigText.printable(resource.script());
     }
 
-    /** Only the key of a well-formed address has a place. */
+    /**
+     * Whether the resource is a well-formed virtual IP. The key of any other resource has an empty
+     * place.
+     */
     private static boolean isAddress(Resource resource) {
         return !resource.key().place().isEmpty();
     }
@@ -64,11 +68,11 @@ public final class PublicNames {
     /** For text that may be a truncated resource, such as the name of a monitor. */
     public static String withoutArguments(String text) {
         int arguments = text.indexOf("::");
-        return ConfigText.visible(arguments < 0 ? text : text.substring(0, arguments));
+        return ConfigText.printable(arguments < 0 ? text : text.substring(0, arguments));
     }
 
     /** Returns that name, with a number if this instance has already assigned it. */
-    public String unique(String name) {
+    public String assignUnique(String name) {
         String unique = name;
         while (taken.putIfAbsent(unique, 1) != null) {
             unique = name + "-" + taken.merge(name, 1, Integer::sum);

@@ -27,11 +27,11 @@ public record StartupSettings(
     }
 
     /** Why a reload of that configuration is refused. */
-    public Optional<String> refusal(Configuration changed, boolean watchdogOpen) {
+    public Optional<String> reloadRefusal(Configuration changed, boolean watchdogOpen) {
         if (!changed.self().equals(self)) {
             return Optional.of("the name of this node changed; restart heartbeat to apply it");
         }
-        boolean otherDevice = daemon.watchdog().isPresent() && watchdogDiffers(changed);
+        boolean otherDevice = daemon.watchdog().isPresent() && hasWatchdogChanged(changed);
         return otherDevice && changed.quorum().selfFence() && watchdogOpen
                 ? Optional.of(
                         "the self_fence watchdog changed; stop and start heartbeat to apply it")
@@ -39,13 +39,13 @@ public record StartupSettings(
     }
 
     /** A warning for each change that a reload accepts but does not apply. */
-    public List<String> deferred(Configuration changed) {
+    public List<String> deferredChanges(Configuration changed) {
         List<String> warnings = new ArrayList<>();
         if (!changed.logging().equals(logging)) {
             warnings.add("the log directives changed; they take effect at the next start");
         }
         boolean opensNow = changed.quorum().selfFence() && daemon.watchdog().isEmpty();
-        if (!opensNow && watchdogDiffers(changed)) {
+        if (!opensNow && hasWatchdogChanged(changed)) {
             warnings.add("the watchdog changed; it takes effect at the next start");
         }
         Configuration.Daemon other = changed.daemon();
@@ -59,7 +59,7 @@ public record StartupSettings(
         return warnings;
     }
 
-    private boolean watchdogDiffers(Configuration changed) {
+    private boolean hasWatchdogChanged(Configuration changed) {
         return !daemon.watchdog().equals(changed.daemon().watchdog());
     }
 }

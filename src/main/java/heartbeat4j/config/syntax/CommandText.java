@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param arguments the words of the tail, up to a redirection
  */
 public record CommandText(String text, String program, String tail, List<String> arguments) {
-    private static final String MORE_THAN_ONE =
+    private static final String SECOND_COMMAND_ERROR =
             "\"%s\" starts a second command, which would never run; wrap the whole command in sh"
                     + " -c '...', or use a script";
 
@@ -25,10 +25,10 @@ public record CommandText(String text, String program, String tail, List<String>
     }
 
     /** Parses a command, which may be enclosed in quotation marks as in keepalived.conf. */
-    public static Reading read(String written) {
-        String text = unwrapped(written.strip());
+    public static Reading parse(String rawText) {
+        String text = stripEnclosingQuotes(rawText.strip());
         Words words = new Words(text);
-        Optional<String> error = words.read();
+        Optional<String> error = words.split();
         if (error.isPresent()) {
             return new Reading.Bad(error.get());
         }
@@ -40,7 +40,7 @@ public record CommandText(String text, String program, String tail, List<String>
                         List.copyOf(words.list.subList(1, words.list.size()))));
     }
 
-    private static String unwrapped(String text) {
+    private static String stripEnclosingQuotes(String text) {
         char quote = text.charAt(0);
         boolean wrapped = quote == '"' || quote == '\'';
         int end = 1;
@@ -71,42 +71,42 @@ public record CommandText(String text, String program, String tail, List<String>
         private boolean inWord;
         private boolean redirected;
         private int firstEnd;
-        private int at;
+        private int position;
 
         private Words(String text) {
             this.text = text;
             this.firstEnd = text.length();
         }
 
-        private Optional<String> read() {
-            while (at < text.length()) {
-                char c = text.charAt(at);
+        private Optional<String> split() {
+            while (position < text.length()) {
+                char c = text.charAt(position);
                 if (c == '\'' || c == '"' || c == '`') {
-                    if (!quotation(c)) {
+                    if (!readQuoted(c)) {
                         return Optional.of(
                                 "the quotation mark %s is not closed; in ha.cf, # starts a"
                                                 .formatted(c)
                                         + " comment even inside quotes");
                     }
                 } else if (Character.isWhitespace(c)) {
-                    end();
-                } else if (text.startsWith("$(", at)) {
-                    substitution();
-                } else if (";|&()".indexOf(c) >= 0 && !partOfRedirection(c)) {
-                    return Optional.of(MORE_THAN_ONE.formatted(c));
+                    endWord();
+                } else if (text.startsWith("$(", position)) {
+                    readSubstitution();
+                } else if (";|&()".indexOf(c) >= 0 && !isPartOfRedirection(c)) {
+                    return Optional.of(SECOND_COMMAND_ERROR.formatted(c));
                 } else {
                     redirected |= c == '<' || c == '>';
-                    append(c == '\\' && at + 1 < text.length() ? text.charAt(++at) : c);
+                    append(c == '\\' && position + 1 < text.length() ? text.charAt(++position) : c);
                 }
-                at++;
+                position++;
             }
-            end();
+            endWord();
             return list.isEmpty() ? Optional.of("the command is empty") : Optional.empty();
         }
 
         /** True for {@code 2>&1}; not for {@code &>}, which sh reads as a background command. */
-        private boolean partOfRedirection(char c) {
-            return c == '&' && at > 0 && "<>".indexOf(text.charAt(at - 1)) >= 0;
+        private boolean isPartOfRedirection(char c) {
+            return c == '&' && position > 0 && "<>".indexOf(text.charAt(position - 1)) >= 0;
         }
 
         private void append(char c) {
@@ -114,32 +114,32 @@ public record CommandText(String text, String program, String tail, List<String>
             word.append(c);
         }
 
-        private boolean quotation(char quote) {
+        private boolean readQuoted(char quote) {
             inWord = true;
-            for (at++; at < text.length(); at++) {
-                char c = text.charAt(at);
+            for (position++; position < text.length(); position++) {
+                char c = text.charAt(position);
                 if (c == quote) {
                     return true;
                 }
-                boolean escaped = quote != '\'' && c == '\\' && at + 1 < text.length();
-                word.append(escaped ? text.charAt(++at) : c);
+                boolean escaped = quote != '\'' && c == '\\' && position + 1 < text.length();
+                word.append(escaped ? text.charAt(++position) : c);
             }
             return false;
         }
 
-        private void substitution() {
+        private void readSubstitution() {
             int depth = 0;
             do {
-                depth += text.charAt(at) == '(' ? 1 : text.charAt(at) == ')' ? -1 : 0;
-                append(text.charAt(at));
-                at++;
-            } while (at < text.length() && (depth > 0 || text.charAt(at - 1) == '$'));
-            at--;
+                depth += text.charAt(position) == '(' ? 1 : text.charAt(position) == ')' ? -1 : 0;
+                append(text.charAt(position));
+                position++;
+            } while (position < text.length() && (depth > 0 || text.charAt(position - 1) == '$'));
+            position--;
         }
 
-        private void end() {
+        private void endWord() {
             if (inWord && list.isEmpty()) {
-                firstEnd = at;
+                firstEnd = position;
             }
             if (inWord && !redirected) {
                 list.add(word.toString());

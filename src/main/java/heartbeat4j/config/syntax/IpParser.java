@@ -19,8 +19,8 @@ public final class IpParser {
     private IpParser() {}
 
     /** A name or an address, the classic short and octal forms included. */
-    public static Optional<Inet4Address> v4(String host, HostFacts hostFacts) {
-        Optional<Inet4Address> literal = classic(host);
+    public static Optional<Inet4Address> resolveV4(String host, HostFacts hostFacts) {
+        Optional<Inet4Address> literal = parseInetAton(host);
         boolean name = host.matches(NAME);
         return literal.isPresent() || !name ? literal : hostFacts.resolve(host);
     }
@@ -31,19 +31,20 @@ public final class IpParser {
     }
 
     /** Four decimal parts and nothing else. */
-    public static Optional<Inet4Address> strict(String text) {
-        return text.matches(DOTTED_QUAD) ? classic(text) : Optional.empty();
+    public static Optional<Inet4Address> parseDottedQuad(String text) {
+        return text.matches(DOTTED_QUAD) ? parseInetAton(text) : Optional.empty();
     }
 
     /** Four decimal numbers as scripts read them: a leading zero does not mean octal. */
-    public static Optional<Inet4Address> decimal(String text) {
-        return strict(text.matches(DOTTED_QUAD) ? text.replaceAll("\\b0+(?=\\d)", "") : text);
+    public static Optional<Inet4Address> parseDecimal(String text) {
+        return parseDottedQuad(
+                text.matches(DOTTED_QUAD) ? text.replaceAll("\\b0+(?=\\d)", "") : text);
     }
 
     /**
      * The syntax of inet_aton(3): one to four parts, of which the last fills the remaining bytes.
      */
-    public static Optional<Inet4Address> classic(String text) {
+    public static Optional<Inet4Address> parseInetAton(String text) {
         if (OVERLONG_PART.matcher(text).find()) {
             return Optional.empty();
         }
@@ -55,7 +56,7 @@ public final class IpParser {
     }
 
     /** A literal without a zone. */
-    public static Optional<Inet6Address> v6(String text) {
+    public static Optional<Inet6Address> parseV6(String text) {
         if (text.contains("%") || !text.contains(":") || text.startsWith("[")) {
             return Optional.empty();
         }

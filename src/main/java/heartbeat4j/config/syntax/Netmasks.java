@@ -11,18 +11,18 @@ public final class Netmasks {
     private Netmasks() {}
 
     /** Parses a prefix length or a contiguous dotted netmask; empty for anything else. */
-    public static OptionalInt prefix(String mask) {
+    public static OptionalInt parsePrefix(String mask) {
         if (mask.matches("\\d{1,3}")) {
             return OptionalInt.of(Integer.parseInt(mask));
         }
-        Optional<Inet4Address> dotted = IpParser.decimal(mask);
+        Optional<Inet4Address> dotted = IpParser.parseDecimal(mask);
         if (dotted.isEmpty()) {
             return OptionalInt.empty();
         }
         byte[] bytes = dotted.get().getAddress();
         int ones = (int) bits(0, Integer.SIZE).takeWhile(i -> isSet(bytes, i)).count();
-        boolean hole = bits(ones, Integer.SIZE).anyMatch(i -> isSet(bytes, i));
-        return hole ? OptionalInt.empty() : OptionalInt.of(ones);
+        boolean hasGap = bits(ones, Integer.SIZE).anyMatch(i -> isSet(bytes, i));
+        return hasGap ? OptionalInt.empty() : OptionalInt.of(ones);
     }
 
     private static IntStream bits(int from, int to) {
@@ -34,12 +34,12 @@ public final class Netmasks {
     }
 
     /** Whether the host bits are all 1 (if {@code ones}) or all 0. */
-    public static boolean isEdge(InetAddress address, int prefix, boolean ones) {
+    public static boolean areHostBitsAll(InetAddress address, int prefix, boolean ones) {
         byte[] bytes = address.getAddress();
         return bits(prefix, bytes.length * Byte.SIZE).allMatch(i -> isSet(bytes, i) == ones);
     }
 
-    public static boolean sameNetwork(InetAddress one, InetAddress other, int prefix) {
+    public static boolean isSameNetwork(InetAddress one, InetAddress other, int prefix) {
         byte[] first = one.getAddress();
         byte[] second = other.getAddress();
         return first.length == second.length

@@ -8,8 +8,8 @@ public final class TimeText {
     private TimeText() {}
 
     /** Rounded up to whole seconds; empty unless the text is a duration above zero. */
-    public static OptionalLong seconds(String text) {
-        long millis = ValueParser.duration(text).map(Duration::toMillis).orElse(0L);
+    public static OptionalLong parseSeconds(String text) {
+        long millis = ValueParser.parseDuration(text).map(Duration::toMillis).orElse(0L);
         return millis > 0 ? OptionalLong.of(Math.ceilDiv(millis, 1000)) : OptionalLong.empty();
     }
 }

@@ -24,30 +24,30 @@ public final class ValueParser {
     private ValueParser() {}
 
     /** Parses a time by Heartbeat's rules, in milliseconds; empty if invalid or too long. */
-    public static OptionalLong millis(String text) {
-        String number = numberOf(text);
+    public static OptionalLong parseMillis(String text) {
+        String number = leadingNumber(text);
         String unit = ConfigText.lowerCase(text.substring(number.length()));
-        double perMilli;
+        double millisPerUnit;
         if (unit.isEmpty()) {
-            perMilli = 1000;
+            millisPerUnit = 1000;
         } else if (unit.startsWith("ms")) {
-            perMilli = 1;
+            millisPerUnit = 1;
         } else if (unit.startsWith("us")) {
-            perMilli = 0.001;
+            millisPerUnit = 0.001;
         } else {
             return OptionalLong.empty();
         }
         if (number.isEmpty()) {
             return OptionalLong.empty();
         }
-        double millis = decimal(number) * perMilli;
+        double millis = parseDecimal(number) * millisPerUnit;
         return millis <= MILLIS_MAX
                 ? OptionalLong.of((long) Math.floor(millis + 0.5))
                 : OptionalLong.empty();
     }
 
     /** Parses a time with units: {@code 500ms}, {@code 5}, {@code 5s}, {@code 1.5m}, {@code 1h}. */
-    public static Optional<Duration> duration(String text) {
+    public static Optional<Duration> parseDuration(String text) {
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
             return Optional.empty();
@@ -66,13 +66,15 @@ public final class ValueParser {
 
     /** A time in seconds, minutes, hours or days as milliseconds; any other text unchanged. */
     public static String inHeartbeatUnits(String text) {
-        return millis(text).isPresent()
+        return parseMillis(text).isPresent()
                 ? text
-                : duration(ConfigText.lowerCase(text)).map(it -> it.toMillis() + "ms").orElse(text);
+                : parseDuration(ConfigText.lowerCase(text))
+                        .map(it -> it.toMillis() + "ms")
+                        .orElse(text);
     }
 
     /** Formats a time in ha.cf syntax: {@code 500ms}, {@code 90s}, {@code 2m}, {@code 24h}. */
-    public static String written(Duration time) {
+    public static String formatDuration(Duration time) {
         long millis = time.toMillis();
         return millis % 1000 != 0
                 ? millis + "ms"
@@ -81,20 +83,20 @@ public final class ValueParser {
                         : millis % 3_600_000 != 0 ? millis / 60_000 + "m" : time.toHours() + "h";
     }
 
-    private static String numberOf(String text) {
+    private static String leadingNumber(String text) {
         String tail = ConfigText.withoutLeading(NUMBER, text);
         return text.substring(0, text.length() - tail.length());
     }
 
     /** "1.2.3" is 1.2, "5." is 5, "." is 0. */
-    private static double decimal(String digitsAndDots) {
+    private static double parseDecimal(String digitsAndDots) {
         int first = digitsAndDots.indexOf('.');
         int second = first < 0 ? -1 : digitsAndDots.indexOf('.', first + 1);
         String number = second < 0 ? digitsAndDots : digitsAndDots.substring(0, second);
         return number.equals(".") ? 0 : Double.parseDouble(number);
     }
 
-    public static Optional<Boolean> bool(String text) {
+    public static Optional<Boolean> parseBoolean(String text) {
         return switch (ConfigText.lowerCase(text)) {
             case "true", "on", "yes", "y", "1" -> Optional.of(true);
             case "false", "off", "no", "n", "0" -> Optional.of(false);
@@ -104,12 +106,12 @@ public final class ValueParser {
 
     /** A leading decimal integer as C's {@code int}: it wraps, and trailing text is ignored. */
     public record Int(int value, String tail, boolean present) {
-        public boolean clean() {
+        public boolean isPlainNumber() {
             return present && tail.isEmpty();
         }
     }
 
-    public static Int integer(String text) {
+    public static Int parseInt(String text) {
         int start = !text.isEmpty() && "+-".indexOf(text.charAt(0)) >= 0 ? 1 : 0;
         int end = start;
         long value = 0;

@@ -11,7 +11,7 @@ public final class ApiPermissions {
     private static final String ANONYMOUS = "anon";
 
     /** The entry for client names without an apiauth directive. */
-    private static final String OTHERS = "default";
+    private static final String DEFAULT_ENTRY = "default";
 
     /**
      * Heartbeat's cl_status gets this group from its setgid bit, which a shell script cannot have.
@@ -42,18 +42,18 @@ public final class ApiPermissions {
     }
 
     /** Heartbeat's refusal text for an anonymous client; empty if it is authorized. */
-    Optional<String> refuseAnonymous(ClientCredentials client, boolean queryOnly) {
+    Optional<String> refusalForAnonymous(ClientCredentials client, boolean queryOnly) {
         Permission permission = permissions.get(ANONYMOUS);
         if (permission == null) {
             return Optional.of("apiauth anon missing");
         }
-        boolean asker = queryOnly && permission.groups().contains(QUERY_GROUP);
-        return asker ? Optional.empty() : authorize(permission, client);
+        boolean allowedAsQueryClient = queryOnly && permission.groups().contains(QUERY_GROUP);
+        return allowedAsQueryClient ? Optional.empty() : authorize(permission, client);
     }
 
     /** Heartbeat's refusal text for a named client; empty if it is authorized. */
-    Optional<String> refuse(String name, ClientCredentials client) {
-        Permission permission = permissions.getOrDefault(name, permissions.get(OTHERS));
+    Optional<String> refusalForNamed(String name, ClientCredentials client) {
+        Permission permission = permissions.getOrDefault(name, permissions.get(DEFAULT_ENTRY));
         return permission == null
                 ? Optional.of("no default client auth")
                 : authorize(permission, client);

@@ -15,7 +15,7 @@ import java.util.function.Function;
 final class ClientAnswers {
     static final String OK = "OK";
     static final String MORE = "ok/more";
-    static final String BAD = "badreq";
+    static final String BAD_REQUEST = "badreq";
     static final String INVALID = "EINVAL";
 
     private static final String NO_NODE = "no query node name found";
@@ -31,11 +31,12 @@ final class ClientAnswers {
         return Optional.ofNullable(
                 switch (kind) {
                     case "nodelist" -> nodeList();
-                    case "nodestatus" -> ofNode(kind, request, "st", node -> node.state().text());
+                    case "nodestatus" ->
+                            nodeProperty(kind, request, "st", node -> node.state().text());
                     case "nodetype" ->
-                            ofNode(kind, request, "nodetype", node -> node.type().text());
-                    case "nodeweight" -> ofNode(kind, request, "weight", this::weight);
-                    case "nodesite" -> ofNode(kind, request, "site", this::site);
+                            nodeProperty(kind, request, "nodetype", node -> node.type().text());
+                    case "nodeweight" -> nodeProperty(kind, request, "weight", this::weight);
+                    case "nodesite" -> nodeProperty(kind, request, "site", this::site);
                     case "numnodes" -> numberOfNodes();
                     case "iflist" -> linkList(request);
                     case "ifstatus" -> linkStatus(request);
@@ -51,8 +52,8 @@ final class ClientAnswers {
         return reply(kind, namesAndValues).with("result", OK);
     }
 
-    static ClientMessage bad(String kind, String reason) {
-        ClientMessage reply = reply(kind).with("result", BAD);
+    static ClientMessage badRequest(String kind, String reason) {
+        ClientMessage reply = reply(kind).with("result", BAD_REQUEST);
         return reason.isEmpty() ? reply : reply.with("info", reason);
     }
 
@@ -77,11 +78,11 @@ final class ClientAnswers {
                             "st",
                             node.state().text()));
         }
-        return numbered(replies);
+        return withResultCodes(replies);
     }
 
     /** Marks every reply but the last with "ok/more". */
-    private static List<ClientMessage> numbered(List<ClientMessage> replies) {
+    private static List<ClientMessage> withResultCodes(List<ClientMessage> replies) {
         List<ClientMessage> all = new ArrayList<>();
         for (ClientMessage reply : replies) {
             all.add(reply.with("result", all.size() == replies.size() - 1 ? OK : MORE));
@@ -89,19 +90,19 @@ final class ClientAnswers {
         return all;
     }
 
-    private Optional<StatusDocument.Node> node(ClientMessage request) {
+    private Optional<StatusDocument.Node> requestedNode(ClientMessage request) {
         return request.text("node").flatMap(name -> daemon.status().node(name));
     }
 
-    private List<ClientMessage> ofNode(
+    private List<ClientMessage> nodeProperty(
             String kind,
             ClientMessage request,
             String field,
             Function<StatusDocument.Node, String> value) {
         return List.of(
-                node(request)
+                requestedNode(request)
                         .map(node -> ok(kind, field, value.apply(node)))
-                        .orElseGet(() -> bad(kind, INVALID)));
+                        .orElseGet(() -> badRequest(kind, INVALID)));
     }
 
     private String weight(StatusDocument.Node node) {
@@ -113,14 +114,19 @@ final class ClientAnswers {
     }
 
     private List<ClientMessage> numberOfNodes() {
-        long normal = daemon.status().nodes().stream().filter(node -> !node.ping()).count();
+        long normal = daemon.status().nodes().stream().filter(node -> !node.isPingNode()).count();
         return List.of(ok("numnodes", "numnodes", Long.toString(normal)));
     }
 
     private List<ClientMessage> linkList(ClientMessage request) {
-        return node(request)
-                .map(node -> numbered(node.links().stream().map(ClientAnswers::linkReply).toList()))
-                .orElseGet(() -> List.of(bad("iflist", INVALID)));
+        return requestedNode(request)
+                .map(
+                        node ->
+                                withResultCodes(
+                                        node.links().stream()
+                                                .map(ClientAnswers::linkReply)
+                                                .toList()))
+                .orElseGet(() -> List.of(badRequest("iflist", INVALID)));
     }
 
     private static ClientMessage linkReply(StatusDocument.Link link) {
@@ -130,18 +136,18 @@ final class ClientAnswers {
     private List<ClientMessage> linkStatus(ClientMessage request) {
         String wanted = request.text("ifname").orElse("");
         return List.of(
-                node(request).stream()
+                requestedNode(request).stream()
                         .flatMap(node -> node.links().stream())
                         .filter(link -> link.name().equals(wanted))
                         .findFirst()
                         .map(link -> ok("ifstatus", "st", link.state().text()))
-                        .orElseGet(() -> bad("ifstatus", INVALID)));
+                        .orElseGet(() -> badRequest("ifstatus", INVALID)));
     }
 
     private List<ClientMessage> parameter(ClientMessage request) {
         Optional<String> name = request.text("pname");
         if (name.isEmpty()) {
-            return List.of(bad("getparm", INVALID));
+            return List.of(badRequest("getparm", INVALID));
         }
         Optional<String> value =
                 name.get().equals("hbversion")
@@ -154,7 +160,9 @@ final class ClientAnswers {
     private List<ClientMessage> resources() {
         if (!daemon.managesResources()) {
             return List.of(
-                    bad("getrsc", "Resource is managed by crm. Use crm tool to query resource"));
+                    badRequest(
+                            "getrsc",
+                            "Resource is managed by crm. Use crm tool to query resource"));
         }
         StatusDocument status = daemon.status();
         return List.of(
@@ -167,13 +175,13 @@ final class ClientAnswers {
     private List<ClientMessage> uuid(ClientMessage request) {
         Optional<String> name = request.text("queryname");
         if (name.isEmpty()) {
-            return List.of(bad("getuuid", NO_NODE));
+            return List.of(badRequest("getuuid", NO_NODE));
         }
         Optional<NodeUuid> uuid =
                 daemon.status()
                         .node(name.get())
                         .map(node -> daemon.uuid(NodeName.of(node.name())))
-                        .filter(NodeUuid::known);
+                        .filter(NodeUuid::isKnown);
         List<Field> fields = new ArrayList<>(reply("getuuid").fields());
         uuid.ifPresent(known -> fields.add(Field.binary("queryuuid", known.bytes())));
         return List.of(new ClientMessage(fields).with("result", OK));
@@ -183,12 +191,12 @@ final class ClientAnswers {
         Optional<Field.Value> field = request.field("queryuuid");
         if (!(field.orElse(null) instanceof Field.Binary(Octets octets))
                 || octets.length() != NodeUuid.BYTES) {
-            return List.of(bad("getnodename", NO_NODE));
+            return List.of(badRequest("getnodename", NO_NODE));
         }
         NodeUuid wanted = NodeUuid.of(octets.bytes());
         return List.of(
                 daemon.status().nodes().stream()
-                        .filter(node -> !node.ping())
+                        .filter(node -> !node.isPingNode())
                         .map(StatusDocument.Node::name)
                         .filter(name -> daemon.uuid(NodeName.of(name)).equals(wanted))
                         .findFirst()

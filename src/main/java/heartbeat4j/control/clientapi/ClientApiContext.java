@@ -33,27 +33,27 @@ public interface ClientApiContext {
     String site(NodeName node);
 
     /** The names of the client programs whose function is built into the daemon. */
-    List<String> builtIn();
+    List<String> builtInClients();
 
     /** False with {@code heartbeat -M}. */
     boolean managesResources();
 
     /** Whether so many messages are unacknowledged that clients must wait before sending. */
-    boolean congested();
+    boolean isCongested();
 
     /** Sends a message of a named client to all nodes, this one included. */
     void send(List<Message.Text> texts);
 
     /** Asks another node whether that client is signed on there. */
-    void queryClientStatus(NodeName node, String client, String asker);
+    void queryClientStatus(NodeName node, String client, String requester);
 
     /** Publishes the names of the clients that are signed on. */
-    void signedOn(List<String> names);
+    void publishClientNames(List<String> names);
 
     void signal(long pid, int number);
 
     /** Queues the work as a separate event. */
-    void later(Runnable work);
+    void enqueue(Runnable work);
 
     void announce(Notice notice);
 

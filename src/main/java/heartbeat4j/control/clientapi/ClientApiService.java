@@ -33,8 +33,8 @@ public final class ClientApiService {
     private final ClientApiContext daemon;
     private final ClientAnswers answers;
     private final Map<ClientChannel, ClientProgram> clients = new LinkedHashMap<>();
-    private final Deque<Deferred> waiting = new ArrayDeque<>();
-    private int generations;
+    private final Deque<Deferred> deferredMessages = new ArrayDeque<>();
+    private int nextGeneration;
 
     /** A deferred client message. The client's next message waits until this one is handled. */
     private record Deferred(ClientProgram client, ClientMessage message, Runnable done) {}
@@ -44,8 +44,8 @@ public final class ClientApiService {
         this.answers = new ClientAnswers(daemon);
     }
 
-    public void connected(ClientChannel channel) {
-        clients.put(channel, new ClientProgram(channel, generations++));
+    public void onConnected(ClientChannel channel) {
+        clients.put(channel, new ClientProgram(channel, nextGeneration++));
     }
 
     /**
@@ -53,24 +53,24 @@ public final class ClientApiService {
      *
      * @param done called when the client's next message may be delivered
      */
-    public void received(ClientChannel channel, ClientMessage message, Runnable done) {
+    public void onMessage(ClientChannel channel, ClientMessage message, Runnable done) {
         ClientProgram client = clients.get(channel);
         if (client == null) {
             done.run(); // It was disconnected meanwhile.
             return;
         }
-        boolean forCluster = client.signedOn() && !isRequest(message);
-        if (forCluster && client.named() && daemon.congested()) {
-            waiting.add(new Deferred(client, message, done));
+        boolean forCluster = client.isSignedOn() && !isRequest(message);
+        if (forCluster && client.isNamed() && daemon.isCongested()) {
+            deferredMessages.add(new Deferred(client, message, done));
             return;
         }
         publish(message.fields(), ClientProgram.REQUESTS);
-        if (!client.signedOn()) {
+        if (!client.isSignedOn()) {
             signOn(client, message);
         } else if (forCluster) {
             sendToCluster(client, message);
         } else {
-            request(client, message);
+            handleRequest(client, message);
         }
         done.run();
     }
@@ -81,15 +81,15 @@ public final class ClientApiService {
 
     /** Handles deferred messages once the other nodes have caught up. */
     public void resume() {
-        while (!waiting.isEmpty() && !daemon.congested()) {
-            Deferred received = waiting.remove();
-            received(received.client().channel(), received.message(), received.done());
+        while (!deferredMessages.isEmpty() && !daemon.isCongested()) {
+            Deferred deferred = deferredMessages.remove();
+            onMessage(deferred.client().channel(), deferred.message(), deferred.done());
         }
     }
 
     /** Whether any message is deferred. */
-    public boolean waiting() {
-        return !waiting.isEmpty();
+    public boolean hasDeferredMessages() {
+        return !deferredMessages.isEmpty();
     }
 
     private void signOn(ClientProgram client, ClientMessage request) {
@@ -102,32 +102,32 @@ public final class ClientApiService {
                 ClientSignOn.authorize(client, request, this::isOnline, daemon.permissions());
         if (refusal.isEmpty()) {
             client.admit();
-            if (client.named()) {
+            if (client.isNamed()) {
                 // Before the answer, as Heartbeat's clients expect it.
                 announce(client, "join", "signon");
-                daemon.signedOn(names());
+                daemon.publishClientNames(signedOnNames());
             }
-            deliver(client, greeting(ClientAnswers.reply("signon").with("result", "OK")));
+            deliver(client, withGreeting(ClientAnswers.reply("signon").with("result", "OK")));
             return;
         }
-        String why = refusal.get() + remedy(request.text("from_id").orElse(""));
-        warn("%s may not sign on: %s".formatted(client, why));
+        String reason = refusal.get() + remedy(request.text("from_id").orElse(""));
+        warn("%s may not sign on: %s".formatted(client, reason));
         ClientMessage reply = ClientAnswers.reply("signon", "info", refusal.get());
-        deliver(client, greeting(reply.with("result", ClientAnswers.BAD)));
-        if (client.named()) {
+        deliver(client, withGreeting(reply.with("result", ClientAnswers.BAD_REQUEST)));
+        if (client.isNamed()) {
             deliver(client, clientStatus(client, "leave", refusal.get()));
         }
         clients.remove(client.channel());
-        client.channel().finish();
+        client.channel().closeAfterFlush();
     }
 
     private String remedy(String name) {
-        return daemon.builtIn().contains(name)
+        return daemon.builtInClients().contains(name)
                 ? "; %s is built into heartbeat, so do not start it separately".formatted(name)
                 : "";
     }
 
-    private ClientMessage greeting(ClientMessage reply) {
+    private ClientMessage withGreeting(ClientMessage reply) {
         ClientApiContext.Greeting greeting = daemon.greeting();
         return reply.with("deadtime", Long.toHexString(greeting.deadtimeMillis()))
                 .with("keepalive", Long.toHexString(greeting.keepaliveMillis()))
@@ -137,9 +137,9 @@ public final class ClientApiService {
                 .with("logfacility", Integer.toString(greeting.logFacility()));
     }
 
-    private List<String> names() {
+    private List<String> signedOnNames() {
         return clients.values().stream()
-                .filter(client -> client.signedOn() && client.named())
+                .filter(client -> client.isSignedOn() && client.isNamed())
                 .map(ClientProgram::id)
                 .toList();
     }
@@ -167,12 +167,12 @@ public final class ClientApiService {
     }
 
     private void sendToCluster(ClientProgram client, ClientMessage message) {
-        if (!client.named()) {
+        if (!client.isNamed()) {
             warn("%s was disconnected: only a named client may send".formatted(client));
             remove(client, "badclient");
             return;
         }
-        if (daemon.builtIn().contains(client.id())) {
+        if (daemon.builtInClients().contains(client.id())) {
             // A reload has enabled the built-in function; both must not make decisions.
             warn("%s was disconnected%s".formatted(client, remedy(client.id())));
             remove(client, "duplicate add request");
@@ -180,11 +180,11 @@ public final class ClientApiService {
         }
         Optional<String> binary = message.binaryField();
         if (message.type().isEmpty() || binary.isPresent()) {
-            String why = binary.map(name -> "field " + name + " is not text").orElse("no type");
-            warn("message [%s] of %s not sent: %s".formatted(message.type(), client, why));
+            String reason = binary.map(name -> "field " + name + " is not text").orElse("no type");
+            warn("message [%s] of %s not sent: %s".formatted(message.type(), client, reason));
             return;
         }
-        if (client.channel().credentials().uid() != 0 && reservedForRoot(message)) {
+        if (client.channel().credentials().uid() != 0 && isReservedForRoot(message)) {
             warn(
                     "message [%s] of %s not sent: only root may send it"
                             .formatted(message.type(), client));
@@ -197,23 +197,28 @@ public final class ClientApiService {
                         .texts());
     }
 
-    private static boolean reservedForRoot(ClientMessage message) {
+    private static boolean isReservedForRoot(ClientMessage message) {
         return message.texts().stream()
                 .filter(field -> field.name().equals("t"))
                 .map(Message.Text::value)
-                .anyMatch(type -> Roster.changes(type) || DAEMON_TYPES.matcher(type).matches());
+                .anyMatch(
+                        type ->
+                                Roster.isRosterChange(type)
+                                        || DAEMON_TYPES.matcher(type).matches());
     }
 
-    private void request(ClientProgram client, ClientMessage request) {
+    private void handleRequest(ClientProgram client, ClientMessage request) {
         String kind = request.text("reqtype").orElse("");
-        String stated = request.text("from_id").or(() -> request.text("pid")).orElse("");
-        if (kind.isEmpty() || stated.isEmpty()) {
+        String claimedId = request.text("from_id").or(() -> request.text("pid")).orElse("");
+        if (kind.isEmpty() || claimedId.isEmpty()) {
             warn("request of %s not answered: it has no from_id, pid or reqtype".formatted(client));
             return;
         }
         if (!request.text("from_id").orElse("").equals(client.id())
                 && !request.text("pid").orElse("").equals(Long.toString(client.pid()))) {
-            warn("request [%s] of %s not answered: it is not [%s]".formatted(kind, client, stated));
+            warn(
+                    "request [%s] of %s not answered: it is not [%s]"
+                            .formatted(kind, client, claimedId));
             return;
         }
         Optional<List<ClientMessage>> replies = answers.answer(kind, request);
@@ -227,24 +232,24 @@ public final class ClientApiService {
     private void handleCommand(ClientProgram client, String kind, ClientMessage request) {
         switch (kind) {
             case "signoff" -> remove(client, "signoff");
-            case "clientstatus" -> clientStatusWanted(client, request);
+            case "clientstatus" -> handleClientStatus(client, request);
             case "setfilter" -> deliver(client, setFilter(client, request));
             case "setsignal" -> deliver(client, setSignal(client, request));
             // Ignored: the queue limit already exceeds what Heartbeat's clients request.
             case "set_sendqlen" -> {}
             default -> {
                 warn("bad request [%s] of %s".formatted(kind, client));
-                deliver(client, ClientAnswers.bad(kind, ""));
+                deliver(client, ClientAnswers.badRequest(kind, ""));
             }
         }
     }
 
-    private void clientStatusWanted(ClientProgram client, ClientMessage request) {
+    private void handleClientStatus(ClientProgram client, ClientMessage request) {
         Optional<String> wanted = request.text("cn");
         Optional<StatusDocument.Node> node =
                 request.text("node").flatMap(name -> daemon.status().node(name));
         if (wanted.isEmpty() || node.isEmpty()) {
-            deliver(client, ClientAnswers.bad("clientstatus", ClientAnswers.INVALID));
+            deliver(client, ClientAnswers.badRequest("clientstatus", ClientAnswers.INVALID));
         } else if (node.get().self() || !node.get().state().is(NodeStatus.ACTIVE)) {
             boolean online = node.get().self() && isOnline(wanted.get());
             deliver(
@@ -262,37 +267,37 @@ public final class ClientApiService {
     }
 
     private boolean isOnline(String id) {
-        return daemon.builtIn().contains(id)
+        return daemon.builtInClients().contains(id)
                 || clients.values().stream()
-                        .anyMatch(client -> client.signedOn() && client.id().equals(id));
+                        .anyMatch(client -> client.isSignedOn() && client.id().equals(id));
     }
 
     private static ClientMessage setFilter(ClientProgram client, ClientMessage request) {
-        int bits = number(request.text("fmask"), 16);
+        int bits = parseNumber(request.text("fmask"), 16);
         if ((bits & ClientProgram.EVERYTHING) == 0) {
-            return ClientAnswers.bad("setfilter", ClientAnswers.INVALID);
+            return ClientAnswers.badRequest("setfilter", ClientAnswers.INVALID);
         }
-        boolean more = (bits & ~ClientProgram.EVENTS) != 0;
-        if (more && client.filter() == ClientProgram.EVENTS && !client.mayMonitor()) {
-            return ClientAnswers.bad("setfilter", "EPERM");
+        boolean beyondEvents = (bits & ~ClientProgram.EVENTS) != 0;
+        if (beyondEvents && client.filter() == ClientProgram.EVENTS && !client.mayMonitor()) {
+            return ClientAnswers.badRequest("setfilter", "EPERM");
         }
         client.setFilter(bits);
         return ClientAnswers.ok("setfilter");
     }
 
     private static ClientMessage setSignal(ClientProgram client, ClientMessage request) {
-        int number = number(request.text("signal"), 10);
+        int number = parseNumber(request.text("signal"), 10);
         if (request.text("signal").isEmpty()) {
-            return ClientAnswers.bad("setsignal", "");
+            return ClientAnswers.badRequest("setsignal", "");
         }
         if (number < 0 || number >= SIGNALS_MAX || number == SIGKILL || number == SIGSTOP) {
-            return ClientAnswers.bad("setsignal", ClientAnswers.INVALID);
+            return ClientAnswers.badRequest("setsignal", ClientAnswers.INVALID);
         }
         client.setSignal(number);
         return ClientAnswers.ok("setsignal");
     }
 
-    private static int number(Optional<String> text, int radix) {
+    private static int parseNumber(Optional<String> text, int radix) {
         try {
             return Integer.parseInt(text.orElse(""), radix);
         } catch (NumberFormatException e) {
@@ -301,22 +306,22 @@ public final class ClientApiService {
     }
 
     /** Delivers a message to its addressee, or to all subscribed clients if it has none. */
-    public void publish(Supplier<List<Field>> message, boolean news) {
+    public void publish(Supplier<List<Field>> message, boolean isEvent) {
         if (clients.isEmpty()) {
             return;
         }
-        publish(message.get(), news ? ClientProgram.EVENTS : ClientProgram.UNCHANGED);
+        publish(message.get(), isEvent ? ClientProgram.EVENTS : ClientProgram.UNCHANGED);
     }
 
     private void publish(List<Field> message, int kind) {
-        ClientMessage told = new ClientMessage(message);
-        Optional<String> to = told.text("to_id");
+        ClientMessage clientMessage = new ClientMessage(message);
+        Optional<String> to = clientMessage.text("to_id");
         for (ClientProgram client : List.copyOf(clients.values())) {
             // A reply reaches its addressee even without a subscription to events.
             boolean addressed = to.isPresent() && to.get().equals(client.id());
-            boolean answered = addressed && client.signedOn() && kind == ClientProgram.EVENTS;
-            if (answered || ((addressed || to.isEmpty()) && client.subscribesTo(kind))) {
-                deliver(client, told);
+            boolean isReply = addressed && client.isSignedOn() && kind == ClientProgram.EVENTS;
+            if (isReply || ((addressed || to.isEmpty()) && client.isSubscribedTo(kind))) {
+                deliver(client, clientMessage);
             }
         }
     }
@@ -333,47 +338,47 @@ public final class ClientApiService {
             warn("%s was disconnected: it is not reading its messages".formatted(client));
             client.channel().abort();
             // Deferred, so as not to re-enter the step that is delivering this message.
-            daemon.later(() -> signOff(client, "sendfail"));
+            daemon.enqueue(() -> signOff(client, "sendfail"));
         }
     }
 
     /** Handles a client that has disconnected, or was disconnected for a protocol error. */
-    public void disconnected(ClientChannel channel, String why) {
+    public void onDisconnected(ClientChannel channel, String reason) {
         ClientProgram client = clients.get(channel);
         if (client == null) {
             return;
         }
-        if (!why.equals(ClientListener.END)) {
-            warn("%s was disconnected: %s".formatted(client, why));
+        if (!reason.equals(ClientListener.END)) {
+            warn("%s was disconnected: %s".formatted(client, reason));
         }
         clients.remove(channel);
-        boolean lives = ProcessHandle.of(client.pid()).isPresent();
-        signOff(client, lives ? ClientListener.END : "died");
+        boolean alive = ProcessHandle.of(client.pid()).isPresent();
+        signOff(client, alive ? ClientListener.END : "died");
     }
 
     private void remove(ClientProgram client, String reason) {
         clients.remove(client.channel());
-        if (client.signedOn() && client.named()) {
+        if (client.isSignedOn() && client.isNamed()) {
             deliver(client, clientStatus(client, "leave", reason));
         }
-        client.channel().finish();
+        client.channel().closeAfterFlush();
         signOff(client, reason);
     }
 
     private void signOff(ClientProgram client, String reason) {
-        waiting.stream()
-                .filter(received -> received.client() == client)
+        deferredMessages.stream()
+                .filter(deferred -> deferred.client() == client)
                 .forEach(s -> s.done().run());
-        waiting.removeIf(received -> received.client() == client);
-        if (client.signedOn() && client.named()) {
+        deferredMessages.removeIf(deferred -> deferred.client() == client);
+        if (client.isSignedOn() && client.isNamed()) {
             announce(client, "leave", reason);
-            daemon.signedOn(names());
+            daemon.publishClientNames(signedOnNames());
         }
     }
 
     /** Publishes the clients again after this node has started a new generation. */
     public void republishClients() {
-        daemon.signedOn(names());
+        daemon.publishClientNames(signedOnNames());
     }
 
     private void warn(String text) {

@@ -28,8 +28,8 @@ public final class ClientChannel implements ConnectionSlot {
     private final WritableByteChannel channel;
     private final ClientCredentials credentials;
     private final BlockingQueue<ByteBuffer> outgoing = new LinkedBlockingQueue<>();
-    private final AtomicLong bytesWaiting = new AtomicLong();
-    private final CountDownLatch decided = new CountDownLatch(1);
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final CountDownLatch signOnFinished = new CountDownLatch(1);
     private volatile long lastActive = System.nanoTime();
 
     ClientChannel(WritableByteChannel channel, ClientCredentials credentials) {
@@ -58,13 +58,13 @@ public final class ClientChannel implements ConnectionSlot {
 
     /** Cancels the sign-on timeout. */
     void admit() {
-        decided.countDown();
+        signOnFinished.countDown();
     }
 
     /** Waits until the client has signed on or disconnected; false on timeout. */
-    boolean decidedWithin(Duration limit) {
+    boolean awaitSignOn(Duration timeout) {
         try {
-            return decided.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return signOnFinished.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;
@@ -75,27 +75,27 @@ public final class ClientChannel implements ConnectionSlot {
     boolean send(byte[] body) {
         ByteBuffer frame = ClientFrames.frame(body);
         if (outgoing.size() >= MESSAGES_MAX
-                || bytesWaiting.addAndGet(frame.remaining()) > BYTES_MAX) {
+                || queuedBytes.addAndGet(frame.remaining()) > BYTES_MAX) {
             return false;
         }
         return outgoing.offer(frame);
     }
 
     /** Disconnects after the queued messages have been written. */
-    void finish() {
+    void closeAfterFlush() {
         outgoing.add(END);
     }
 
     /** Disconnects at once. */
     void abort() {
-        decided.countDown();
+        signOnFinished.countDown();
         outgoing.clear();
         outgoing.add(END);
         close();
     }
 
     /** Writes queued messages until the connection ends. */
-    void write() {
+    void writeLoop() {
         try (channel) {
             for (ByteBuffer frame = outgoing.take();
                     frame.hasRemaining();
@@ -104,7 +104,7 @@ public final class ClientChannel implements ConnectionSlot {
                 while (frame.hasRemaining()) {
                     channel.write(frame);
                 }
-                bytesWaiting.addAndGet(-length);
+                queuedBytes.addAndGet(-length);
             }
         } catch (IOException e) {
             // The client has disconnected; the reading thread detects and reports that.

@@ -33,7 +33,7 @@ public final class ClientConnection implements AutoCloseable {
 
     private final ByteChannel channel;
     private final String pid;
-    private String reason = "";
+    private String lastError = "";
 
     private ClientConnection(ByteChannel channel, long pid) {
         this.channel = channel;
@@ -66,11 +66,11 @@ public final class ClientConnection implements AutoCloseable {
 
     private SignOn signOn(String uid, String gid) throws IOException {
         send(
-                request("signon")
+                newRequest("signon")
                         .with("uid", uid)
                         .with("gid", gid)
                         .with(ClientSignOn.QUERY_ONLY, "1"));
-        Optional<ClientMessage> greeting = reply("signon");
+        Optional<ClientMessage> greeting = readReply("signon");
         if (greeting.isEmpty()) {
             close();
             return new SignOn.NotRunning();
@@ -82,7 +82,7 @@ public final class ClientConnection implements AutoCloseable {
         return new SignOn.Accepted(this, greeting.get());
     }
 
-    private ClientMessage request(String kind) {
+    private ClientMessage newRequest(String kind) {
         return ClientMessage.of(
                 "t", ClientMessage.REQUEST, "reqtype", kind, "pid", pid, "from_id", pid);
     }
@@ -98,8 +98,8 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     /** Reads the next reply to a request of this kind, skipping events. */
-    private Optional<ClientMessage> reply(String kind) throws IOException {
-        for (Optional<ClientMessage> next = next(); next.isPresent(); next = next()) {
+    private Optional<ClientMessage> readReply(String kind) throws IOException {
+        for (Optional<ClientMessage> next = readMessage(); next.isPresent(); next = readMessage()) {
             ClientMessage message = next.get();
             if (message.type().equals(ClientMessage.RESPONSE)
                     && message.text("reqtype").orElse("").equals(kind)) {
@@ -109,37 +109,38 @@ public final class ClientConnection implements AutoCloseable {
         return Optional.empty();
     }
 
-    private Optional<ClientMessage> next() throws IOException {
+    private Optional<ClientMessage> readMessage() throws IOException {
         Optional<byte[]> body = ClientFrames.read(channel);
         if (body.isEmpty()) {
             return Optional.empty();
         }
         return switch (ClientMessage.read(body.get())) {
             case Decoded.Accepted<ClientMessage>(ClientMessage message) -> Optional.of(message);
-            case Decoded.Rejected<ClientMessage>(String why) -> throw new IOException(why);
+            case Decoded.Rejected<ClientMessage>(String decodeError) ->
+                    throw new IOException(decodeError);
         };
     }
 
     /**
-     * Sends a query. Empty on failure; {@link #reason} then has the daemon's reason, if any.
+     * Sends a query. Empty on failure; {@link #lastError} then has the daemon's reason, if any.
      *
      * @param arguments alternating names and values
      */
-    public Optional<ClientMessage> ask(String kind, String... arguments) {
-        return list(kind, arguments).map(List::getFirst);
+    public Optional<ClientMessage> query(String kind, String... arguments) {
+        return queryAll(kind, arguments).map(List::getFirst);
     }
 
-    /** Like {@link #ask}, for queries with several replies. */
-    public Optional<List<ClientMessage>> list(String kind, String... arguments) {
-        reason = "";
+    /** Like {@link #query}, for queries with several replies. */
+    public Optional<List<ClientMessage>> queryAll(String kind, String... arguments) {
+        lastError = "";
         List<ClientMessage> all = new ArrayList<>();
         try {
-            send(with(request(kind), arguments));
+            send(withArguments(newRequest(kind), arguments));
             while (true) {
-                Optional<ClientMessage> reply = reply(kind);
+                Optional<ClientMessage> reply = readReply(kind);
                 String result = reply.flatMap(r -> r.text("result")).orElse("");
                 if (!result.equals(ClientAnswers.OK) && !result.equals(ClientAnswers.MORE)) {
-                    reason = reply.flatMap(r -> r.text("info")).orElse("");
+                    lastError = reply.flatMap(r -> r.text("info")).orElse("");
                     return Optional.empty();
                 }
                 all.add(reply.get());
@@ -153,16 +154,18 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     /** Queries the status of a client program; another node's reply arrives as an event. */
-    public Optional<String> clientStatus(String node, String client) {
-        reason = "";
+    public Optional<String> queryClientStatus(String node, String client) {
+        lastError = "";
         try {
-            send(with(request("clientstatus"), "node", node, "cn", client));
-            for (Optional<ClientMessage> next = next(); next.isPresent(); next = next()) {
+            send(withArguments(newRequest("clientstatus"), "node", node, "cn", client));
+            for (Optional<ClientMessage> next = readMessage();
+                    next.isPresent();
+                    next = readMessage()) {
                 ClientMessage message = next.get();
-                boolean answer =
+                boolean isReply =
                         message.type().equals(ClientMessage.RESPONSE)
                                 || message.type().equals("respond-cstatus");
-                if (answer) {
+                if (isReply) {
                     return message.text("cs");
                 }
             }
@@ -172,7 +175,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    private static ClientMessage with(ClientMessage request, String... arguments) {
+    private static ClientMessage withArguments(ClientMessage request, String... arguments) {
         ClientMessage message = request;
         for (int i = 0; i < arguments.length; i += 2) {
             message = message.with(arguments[i], arguments[i + 1]);
@@ -181,15 +184,15 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     /** Why the last query failed; may be empty. */
-    public String reason() {
-        return reason;
+    public String lastError() {
+        return lastError;
     }
 
     /** Signs off. */
     @Override
     public void close() {
         try (channel) {
-            send(request("signoff"));
+            send(newRequest("signoff"));
         } catch (IOException e) {
             // The daemon has closed the connection, so no sign-off is needed.
         }

@@ -14,7 +14,7 @@ public record ClientCredentials(long pid, int uid, int gid, String user, String 
     }
 
     /** Adds the user and group names, which Java provides, to the kernel's numeric ids. */
-    public static ClientCredentials named(SocketChannel client, long pid, int uid, int gid)
+    public static ClientCredentials withNames(SocketChannel client, long pid, int uid, int gid)
             throws IOException {
         UnixDomainPrincipal peer = client.getOption(ExtendedSocketOptions.SO_PEERCRED);
         return new ClientCredentials(pid, uid, gid, peer.user().getName(), peer.group().getName());

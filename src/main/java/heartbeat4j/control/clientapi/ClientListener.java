@@ -5,17 +5,17 @@ public interface ClientListener {
     /** Heartbeat's reason for a client that closed its connection. */
     String END = "EOF";
 
-    void connected(ClientChannel channel);
+    void onConnected(ClientChannel channel);
 
     /**
      * Receives a client's message. The next one is not delivered until this one is handled.
      *
      * @param done must be called once, when the next message may be delivered
      */
-    void received(ClientChannel channel, ClientMessage message, Runnable done);
+    void onMessage(ClientChannel channel, ClientMessage message, Runnable done);
 
     /** A client has disconnected ({@link #END}), or was disconnected for this reason. */
-    void disconnected(ClientChannel channel, String why);
+    void onDisconnected(ClientChannel channel, String reason);
 
     /** Logs a problem, such as a rejected client. */
     void warn(String text);

@@ -36,10 +36,10 @@ final class ClientProgram {
         return generation;
     }
 
-    void identify(String as, boolean hasName, boolean asksOnly) {
-        id = as;
+    void identify(String clientId, boolean hasName, boolean isQueryOnly) {
+        id = clientId;
         named = hasName;
-        queryOnly = asksOnly;
+        queryOnly = isQueryOnly;
     }
 
     String id() {
@@ -47,7 +47,7 @@ final class ClientProgram {
     }
 
     /** Whether it has a name and may send messages; anonymous clients are identified by pid. */
-    boolean named() {
+    boolean isNamed() {
         return named;
     }
 
@@ -56,11 +56,11 @@ final class ClientProgram {
         channel.admit();
     }
 
-    boolean signedOn() {
+    boolean isSignedOn() {
         return signedOn;
     }
 
-    boolean subscribesTo(int kind) {
+    boolean isSubscribedTo(int kind) {
         return signedOn && !queryOnly && (filter & kind) != 0;
     }
 

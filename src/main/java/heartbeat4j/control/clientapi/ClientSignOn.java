@@ -17,19 +17,19 @@ final class ClientSignOn {
     /**
      * Records the client's identity, and returns the refusal text if it may not sign on.
      *
-     * @param taken whether a name is already in use
+     * @param isNameTaken whether a name is already in use
      */
     static Optional<String> authorize(
             ClientProgram client,
             ClientMessage request,
-            Predicate<String> taken,
+            Predicate<String> isNameTaken,
             ApiPermissions permissions) {
-        OptionalLong pid = number(request.text("pid"));
+        OptionalLong pid = parseNumber(request.text("pid"));
         if (pid.isEmpty() || pid.getAsLong() <= 0) {
             return Optional.of("bad pid");
         }
         String id = request.text("from_id").orElse(Long.toString(pid.getAsLong()));
-        if (taken.test(id)) {
+        if (isNameTaken.test(id)) {
             return Optional.of("duplicate add request");
         }
         if (id.isEmpty() || id.length() > NAME_CHARACTERS_MAX) {
@@ -39,8 +39,8 @@ final class ClientSignOn {
         boolean queryOnly = !named && request.text(QUERY_ONLY).isPresent();
         client.identify(id, named, queryOnly);
         ClientCredentials credentials = client.channel().credentials();
-        OptionalLong uid = number(request.text("uid"));
-        OptionalLong gid = number(request.text("gid"));
+        OptionalLong uid = parseNumber(request.text("uid"));
+        OptionalLong gid = parseNumber(request.text("gid"));
         if (uid.isEmpty() || gid.isEmpty()) {
             return Optional.of("invalid id info");
         }
@@ -49,15 +49,15 @@ final class ClientSignOn {
         }
         Optional<String> refusal =
                 named
-                        ? permissions.refuse(id, credentials)
-                        : permissions.refuseAnonymous(credentials, queryOnly);
+                        ? permissions.refusalForNamed(id, credentials)
+                        : permissions.refusalForAnonymous(credentials, queryOnly);
         if (refusal.isEmpty() && pid.getAsLong() != credentials.pid()) {
             return Optional.of("pid mismatch");
         }
         return refusal;
     }
 
-    private static OptionalLong number(Optional<String> text) {
+    private static OptionalLong parseNumber(Optional<String> text) {
         return text.filter(t -> t.matches("[0-9]{1,10}"))
                 .map(t -> OptionalLong.of(Long.parseLong(t)))
                 .orElseGet(OptionalLong::empty);

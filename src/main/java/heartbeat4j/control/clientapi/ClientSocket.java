@@ -27,42 +27,43 @@ public final class ClientSocket implements AutoCloseable {
     static final int CLIENTS_MAX = 128;
 
     /** A client must sign on within this time, so that idle connections cannot block others. */
-    static final Duration SIGN_ON_LIMIT = Duration.ofSeconds(10);
+    static final Duration SIGN_ON_TIMEOUT = Duration.ofSeconds(10);
 
     private final UnixListener listener;
-    private final ClientListener clients;
+    private final ClientListener clientListener;
     private final ClientCredentials.Reader credentials;
-    private final Duration signOnLimit;
+    private final Duration signOnTimeout;
     private final Set<ClientChannel> connections = ConcurrentHashMap.newKeySet();
 
     private ClientSocket(
             UnixListener listener,
-            ClientListener clients,
+            ClientListener clientListener,
             ClientCredentials.Reader credentials,
-            Duration signOnLimit) {
+            Duration signOnTimeout) {
         this.listener = listener;
-        this.clients = clients;
+        this.clientListener = clientListener;
         this.credentials = credentials;
-        this.signOnLimit = signOnLimit;
+        this.signOnTimeout = signOnTimeout;
     }
 
     /** Opens the socket; the file of a dead daemon is replaced. */
     public static OpenResult<ClientSocket> open(
-            Path path, ClientListener clients, ClientCredentials.Reader credentials) {
-        return open(path, clients, credentials, SIGN_ON_LIMIT);
+            Path path, ClientListener clientListener, ClientCredentials.Reader credentials) {
+        return open(path, clientListener, credentials, SIGN_ON_TIMEOUT);
     }
 
     static OpenResult<ClientSocket> open(
             Path path,
-            ClientListener clients,
+            ClientListener clientListener,
             ClientCredentials.Reader credentials,
-            Duration signOnLimit) {
+            Duration signOnTimeout) {
         try {
             Files.createDirectories(path.toAbsolutePath().getParent());
             Files.deleteIfExists(path);
             UnixListener listener = UnixListener.bind(path, "rwxrwxrwx");
-            ClientSocket socket = new ClientSocket(listener, clients, credentials, signOnLimit);
-            listener.start("client accept", socket::receive);
+            ClientSocket socket =
+                    new ClientSocket(listener, clientListener, credentials, signOnTimeout);
+            listener.start("client accept", socket::onClientConnected);
             return new OpenResult.Ready<>(socket);
         } catch (IOException | UnsupportedOperationException e) {
             return new OpenResult.Failed<>(
@@ -77,16 +78,16 @@ public final class ClientSocket implements AutoCloseable {
     /** Connects a command that runs inside the daemon; it is authorized like any other client. */
     public ClientConnection.SignOn signOn(ClientCredentials program) throws IOException {
         InProcessChannel.Ends ends = InProcessChannel.open();
-        if (hasRoom()) {
-            serve(ends.here(), program);
+        if (tryMakeRoom()) {
+            serve(ends.server(), program);
         } else {
-            ends.here().close();
+            ends.server().close();
         }
-        return ClientConnection.signOn(ends.there(), program);
+        return ClientConnection.signOn(ends.client(), program);
     }
 
-    private void receive(SocketChannel channel) throws IOException {
-        if (!hasRoom()) {
+    private void onClientConnected(SocketChannel channel) throws IOException {
+        if (!tryMakeRoom()) {
             channel.close();
             return;
         }
@@ -94,51 +95,54 @@ public final class ClientSocket implements AutoCloseable {
             serve(channel, credentials.of(channel));
         } catch (IOException e) {
             channel.close();
-            clients.warn("a client program was disconnected: " + IoErrorText.of(e));
+            clientListener.warn("a client program was disconnected: " + IoErrorText.of(e));
         }
     }
 
-    private boolean hasRoom() {
+    private boolean tryMakeRoom() {
         if (connections.size() < CLIENTS_MAX) {
             return true;
         }
-        Optional<ClientChannel> leaves = ConnectionSlot.toEvict(connections);
-        clients.warn("more than " + CLIENTS_MAX + " client programs: one was disconnected");
-        leaves.ifPresent(
-                line -> {
-                    connections.remove(line);
-                    line.abort();
+        Optional<ClientChannel> evicted = ConnectionSlot.selectForEviction(connections);
+        clientListener.warn("more than " + CLIENTS_MAX + " client programs: one was disconnected");
+        evicted.ifPresent(
+                clientChannel -> {
+                    connections.remove(clientChannel);
+                    clientChannel.abort();
                 });
-        return leaves.isPresent();
+        return evicted.isPresent();
     }
 
     private void serve(ByteChannel channel, ClientCredentials program) {
-        ClientChannel line = new ClientChannel(channel, program);
-        connections.add(line);
-        Thread.ofPlatform().daemon().name("client write").start(line::write);
-        Thread.ofPlatform().daemon().name("client read").start(() -> read(channel, line));
-        Thread.ofPlatform().daemon().name("client sign-on").start(() -> awaitSignOn(line));
+        ClientChannel clientChannel = new ClientChannel(channel, program);
+        connections.add(clientChannel);
+        Thread.ofPlatform().daemon().name("client write").start(clientChannel::writeLoop);
+        Thread.ofPlatform()
+                .daemon()
+                .name("client read")
+                .start(() -> readLoop(channel, clientChannel));
+        Thread.ofPlatform().daemon().name("client sign-on").start(() -> awaitSignOn(clientChannel));
     }
 
-    private void awaitSignOn(ClientChannel line) {
-        if (!line.decidedWithin(signOnLimit)) {
-            line.abort();
+    private void awaitSignOn(ClientChannel clientChannel) {
+        if (!clientChannel.awaitSignOn(signOnTimeout)) {
+            clientChannel.abort();
         }
     }
 
-    private void read(ByteChannel channel, ClientChannel line) {
-        clients.connected(line);
+    private void readLoop(ByteChannel channel, ClientChannel clientChannel) {
+        clientListener.onConnected(clientChannel);
         // One message at a time: a client that floods cannot fill the daemon's queue.
-        Semaphore turn = new Semaphore(1);
-        String why = ClientListener.END;
+        Semaphore deliveryPermit = new Semaphore(1);
+        String disconnectReason = ClientListener.END;
         try {
             Optional<byte[]> body = ClientFrames.read(channel);
             while (body.isPresent()) {
-                line.markActive();
+                clientChannel.markActive();
                 switch (ClientMessage.read(body.get())) {
                     case Decoded.Accepted<ClientMessage>(ClientMessage message) -> {
-                        turn.acquire();
-                        clients.received(line, message, turn::release);
+                        deliveryPermit.acquire();
+                        clientListener.onMessage(clientChannel, message, deliveryPermit::release);
                     }
                     case Decoded.Rejected<ClientMessage>(String reason) ->
                             throw new ProtocolException("malformed message: " + reason);
@@ -146,16 +150,16 @@ public final class ClientSocket implements AutoCloseable {
                 body = ClientFrames.read(channel);
             }
         } catch (ProtocolException e) {
-            why = e.getMessage();
+            disconnectReason = e.getMessage();
         } catch (IOException e) {
             // A connection reset, or a close by the daemon: treat both as end of stream.
-            why = ClientListener.END;
+            disconnectReason = ClientListener.END;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            line.abort();
-            connections.remove(line);
-            clients.disconnected(line, why);
+            clientChannel.abort();
+            connections.remove(clientChannel);
+            clientListener.onDisconnected(clientChannel, disconnectReason);
         }
     }
 

@@ -33,7 +33,7 @@ public final class Fifo implements AutoCloseable {
     private static final int FILE_TYPE_FIFO = 0010000;
 
     /** An unterminated message is accepted after this idle time, as in Heartbeat. */
-    private static final Duration QUIET = Duration.ofSeconds(1);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final ByteBuffer CLOSED = ByteBuffer.allocate(0);
 
@@ -42,7 +42,7 @@ public final class Fifo implements AutoCloseable {
     private final Consumer<String> errors;
     private final BlockingQueue<ByteBuffer> chunks = new ArrayBlockingQueue<>(CHUNKS_MAX);
     private final FifoParser parser = new FifoParser();
-    private LineBuffer lines = newLines();
+    private LineBuffer lines = newLineBuffer();
 
     private Fifo(FileChannel pipe, Consumer<List<Message.Text>> messages, Consumer<String> errors) {
         this.pipe = pipe;
@@ -86,7 +86,7 @@ public final class Fifo implements AutoCloseable {
             Files.delete(path);
         }
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            makePipe(path);
+            runMkfifo(path);
         }
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
     }
@@ -96,17 +96,17 @@ public final class Fifo implements AutoCloseable {
         return (mode & FILE_TYPE) == FILE_TYPE_FIFO;
     }
 
-    private static void makePipe(Path path) throws IOException {
+    private static void runMkfifo(Path path) throws IOException {
         Process mkfifo =
                 new ProcessBuilder("mkfifo", "-m", "600", path.toString())
                         .redirectErrorStream(true)
                         .start();
         try {
             mkfifo.getOutputStream().close();
-            String said =
+            String output =
                     new String(mkfifo.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (mkfifo.waitFor() != 0) {
-                throw new IOException("mkfifo failed: " + said.strip());
+                throw new IOException("mkfifo failed: " + output.strip());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -144,11 +144,11 @@ public final class Fifo implements AutoCloseable {
         try {
             while (true) {
                 ByteBuffer chunk =
-                        parser.unfinished()
-                                ? chunks.poll(QUIET.toMillis(), TimeUnit.MILLISECONDS)
+                        parser.isInMessage()
+                                ? chunks.poll(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                                 : chunks.take();
                 if (chunk == null) {
-                    takeUnfinished();
+                    flushUnterminated();
                 } else if (!chunk.hasRemaining()) {
                     return;
                 } else {
@@ -163,25 +163,25 @@ public final class Fifo implements AutoCloseable {
     private void parse(ByteBuffer chunk) {
         while (chunk.hasRemaining()) {
             lines.add(chunk);
-            for (String line = lines.next(); line != null; line = lines.next()) {
-                parser.line(line, this::pass);
+            for (String line = lines.pollLine(); line != null; line = lines.pollLine()) {
+                parser.parseLine(line, this::dispatch);
             }
-            if (lines.overflowed()) {
-                lines = newLines();
-                parser.discard("a line has more than " + LINE_BYTES_MAX + " bytes", this::pass);
+            if (lines.hasOverflowed()) {
+                lines = newLineBuffer();
+                parser.discard("a line has more than " + LINE_BYTES_MAX + " bytes", this::dispatch);
             }
         }
     }
 
-    private void takeUnfinished() {
-        String rest = lines.rest();
+    private void flushUnterminated() {
+        String rest = lines.takePartialLine();
         if (!rest.isEmpty()) {
-            parser.line(rest, this::pass);
+            parser.parseLine(rest, this::dispatch);
         }
-        parser.end().ifPresent(this::pass);
+        parser.flush().ifPresent(this::dispatch);
     }
 
-    private void pass(FifoParser.Parsed parsed) {
+    private void dispatch(FifoParser.Parsed parsed) {
         switch (parsed) {
             case FifoParser.Parsed.Taken(List<Message.Text> fields) -> messages.accept(fields);
             case FifoParser.Parsed.Discarded(String reason) -> errors.accept(reason);
@@ -189,7 +189,7 @@ public final class Fifo implements AutoCloseable {
     }
 
     /** Uses ISO-8859-1 to preserve every byte, since the scripts choose the encoding. */
-    private static LineBuffer newLines() {
+    private static LineBuffer newLineBuffer() {
         return new LineBuffer(LINE_BYTES_MAX, StandardCharsets.ISO_8859_1);
     }
 

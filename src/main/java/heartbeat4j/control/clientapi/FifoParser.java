@@ -34,22 +34,22 @@ final class FifoParser {
 
     private final List<Message.Text> fields = new ArrayList<>();
     private int characters;
-    private int open;
-    private boolean typed;
-    private boolean taken;
+    private int openMessages;
+    private boolean hasType;
+    private boolean messageEmitted;
 
     /** Takes a line without its newline. */
-    void line(String line, Consumer<Parsed> result) {
+    void parseLine(String line, Consumer<Parsed> result) {
         if (line.equals(">>>")) {
-            open++;
-        } else if (open > 0) {
-            inner(line, result);
+            openMessages++;
+        } else if (openMessages > 0) {
+            parseMessageLine(line, result);
         }
     }
 
-    private void inner(String line, Consumer<Parsed> result) {
+    private void parseMessageLine(String line, Consumer<Parsed> result) {
         if (line.equals("<<<")) {
-            finish(result);
+            onEndMarker(result);
             return;
         }
         int equals = line.indexOf('=');
@@ -58,9 +58,9 @@ final class FifoParser {
             return;
         }
         String name = line.substring(0, equals);
-        if (name.equals("t") && typed && open > 1) {
+        if (name.equals("t") && hasType && openMessages > 1) {
             // Another script's message begins, so the fields so far are complete.
-            result.accept(take());
+            result.accept(completeMessage());
         }
         characters += line.length();
         if (fields.size() == FIELDS_MAX) {
@@ -68,40 +68,42 @@ final class FifoParser {
         } else if (characters > CHARACTERS_MAX) {
             discard("more than " + CHARACTERS_MAX + " characters", result);
         } else {
-            typed |= name.equals("t");
+            hasType |= name.equals("t");
             fields.add(new Message.Text(name, line.substring(equals + 1)));
         }
     }
 
     /** Handles an end marker. Whichever script wrote it, the fields so far are complete. */
-    private void finish(Consumer<Parsed> result) {
-        if (!fields.isEmpty() || (open == 1 && !taken)) {
-            result.accept(take());
+    private void onEndMarker(Consumer<Parsed> result) {
+        if (!fields.isEmpty() || (openMessages == 1 && !messageEmitted)) {
+            result.accept(completeMessage());
         }
-        open--;
-        taken &= open > 0;
+        openMessages--;
+        messageEmitted &= openMessages > 0;
     }
 
     /** Whether a message has started but not ended. */
-    boolean unfinished() {
-        return open > 0;
+    boolean isInMessage() {
+        return openMessages > 0;
     }
 
     /** Ends an unterminated message after a timeout. */
-    Optional<Parsed> end() {
+    Optional<Parsed> flush() {
         Optional<Parsed> last =
-                open == 0 || (fields.isEmpty() && taken) ? Optional.empty() : Optional.of(take());
+                openMessages == 0 || (fields.isEmpty() && messageEmitted)
+                        ? Optional.empty()
+                        : Optional.of(completeMessage());
         reset();
         return last;
     }
 
-    private Parsed take() {
+    private Parsed completeMessage() {
         Parsed parsed =
-                typed
+                hasType
                         ? new Parsed.Taken(fields)
                         : new Parsed.Discarded("invalid message: it has no type (t=...)");
         clear();
-        taken = true;
+        messageEmitted = true;
         return parsed;
     }
 
@@ -112,13 +114,13 @@ final class FifoParser {
 
     private void reset() {
         clear();
-        open = 0;
-        taken = false;
+        openMessages = 0;
+        messageEmitted = false;
     }
 
     private void clear() {
         characters = 0;
-        typed = false;
+        hasType = false;
         fields.clear();
     }
 

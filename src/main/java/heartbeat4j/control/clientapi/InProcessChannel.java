@@ -9,14 +9,14 @@ import java.nio.channels.WritableByteChannel;
 
 /** One end of a connection between two threads of this process, which behaves like a socket's. */
 record InProcessChannel(ReadableByteChannel in, WritableByteChannel out) implements ByteChannel {
-    record Ends(InProcessChannel here, InProcessChannel there) {}
+    record Ends(InProcessChannel server, InProcessChannel client) {}
 
     static Ends open() throws IOException {
-        Pipe to = Pipe.open();
-        Pipe fro = Pipe.open();
+        Pipe toServer = Pipe.open();
+        Pipe toClient = Pipe.open();
         return new Ends(
-                new InProcessChannel(to.source(), fro.sink()),
-                new InProcessChannel(fro.source(), to.sink()));
+                new InProcessChannel(toServer.source(), toClient.sink()),
+                new InProcessChannel(toClient.source(), toServer.sink()));
     }
 
     @Override

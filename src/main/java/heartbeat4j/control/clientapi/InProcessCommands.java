@@ -22,5 +22,5 @@ public interface InProcessCommands {
      * @return the exit code, then each output line, prefixed with "1" for standard output or "2"
      *     for standard error. Empty if nothing was done and the caller must run the command itself
      */
-    Optional<List<String>> run(CommandInvocation call, Daemon daemon);
+    Optional<List<String>> run(CommandInvocation invocation, Daemon daemon);
 }

@@ -15,11 +15,11 @@ final class AddressJson {
         JsonObject json = new JsonObject();
         json.addProperty("address", address.address());
         json.addProperty("group", address.group());
-        json.addProperty("on", address.on());
+        json.addProperty("on", address.interfaceName());
         json.addProperty("state", address.state().text());
         json.addProperty("reason", address.reason());
-        json.addProperty("attention", address.attention());
-        address.lease().ifPresent(lease -> add(lease, json));
+        json.addProperty("attention", address.needsAttention());
+        address.lease().ifPresent(lease -> addLease(lease, json));
         return json;
     }
 
@@ -32,16 +32,16 @@ final class AddressJson {
                 OpenEnum.parse(VipStatus.values(), json.get("state").getAsString()),
                 json.get("reason").getAsString(),
                 json.get("attention").getAsBoolean(),
-                json.has("lost") ? Optional.of(lease(json)) : Optional.empty());
+                json.has("lost") ? Optional.of(readLease(json)) : Optional.empty());
     }
 
-    private static void add(StatusDocument.Lease lease, JsonObject json) {
+    private static void addLease(StatusDocument.Lease lease, JsonObject json) {
         lease.seconds().ifPresent(seconds -> json.addProperty("seconds", seconds));
         lease.refreshedMillis().ifPresent(millis -> json.addProperty("refreshedMillis", millis));
         json.addProperty("lost", lease.lost());
     }
 
-    private static StatusDocument.Lease lease(JsonObject json) {
+    private static StatusDocument.Lease readLease(JsonObject json) {
         JsonElement seconds = json.get("seconds");
         return new StatusDocument.Lease(
                 seconds == null ? OptionalInt.empty() : OptionalInt.of(seconds.getAsInt()),
@@ -53,7 +53,7 @@ final class AddressJson {
         JsonObject json = new JsonObject();
         json.addProperty("when", overlap.when());
         overlap.atMostMillis().ifPresent(millis -> json.addProperty("atMostMillis", millis));
-        json.addProperty("because", overlap.because());
+        json.addProperty("because", overlap.reason());
         return json;
     }
 

@@ -13,18 +13,20 @@ final class AdminJson {
 
     static JsonObject write(AdminView admin) {
         JsonObject json = new JsonObject();
-        json.add("settings", StatusJson.array(admin.settings(), AdminJson::setting));
-        json.add("unconfirmed", strings(admin.unconfirmed()));
-        json.add("ignoring", strings(admin.ignoring()));
-        json.add("unmanaged", strings(admin.unmanaged()));
-        json.add("disabled", strings(admin.disabled()));
+        json.add("settings", StatusJson.writeArray(admin.settings(), AdminJson::writeSetting));
+        json.add("unconfirmed", writeStrings(admin.unconfirmed()));
+        json.add("ignoring", writeStrings(admin.ignoring()));
+        json.add("unmanaged", writeStrings(admin.unmanaged()));
+        json.add("disabled", writeStrings(admin.disabled()));
         json.addProperty("probing", admin.probing());
-        json.add("transitions", StatusJson.array(admin.transitions(), AdminJson::transition));
+        json.add(
+                "transitions",
+                StatusJson.writeArray(admin.transitions(), AdminJson::writeTransition));
         json.addProperty("transitionsComplete", admin.transitionsComplete());
         return json;
     }
 
-    private static JsonObject setting(AdminView.Setting setting) {
+    private static JsonObject writeSetting(AdminView.Setting setting) {
         JsonObject json = new JsonObject();
         json.addProperty("kind", setting.kind().text());
         setting.target().ifPresent(it -> json.addProperty("target", it));
@@ -35,7 +37,7 @@ final class AdminJson {
         return json;
     }
 
-    private static JsonObject transition(AdminView.Transition transition) {
+    private static JsonObject writeTransition(AdminView.Transition transition) {
         JsonObject json = new JsonObject();
         json.addProperty("group", transition.group());
         json.addProperty("node", transition.node());
@@ -43,7 +45,7 @@ final class AdminJson {
         return json;
     }
 
-    private static JsonArray strings(List<String> values) {
+    private static JsonArray writeStrings(List<String> values) {
         JsonArray array = new JsonArray();
         values.forEach(array::add);
         return array;
@@ -51,13 +53,13 @@ final class AdminJson {
 
     static AdminView read(JsonObject json) {
         return new AdminView(
-                StatusJson.list(json, "settings", AdminJson::readSetting),
+                StatusJson.readList(json, "settings", AdminJson::readSetting),
                 readStrings(json, "unconfirmed"),
                 readStrings(json, "ignoring"),
                 readStrings(json, "unmanaged"),
                 readStrings(json, "disabled"),
                 json.get("probing").getAsBoolean(),
-                StatusJson.list(json, "transitions", AdminJson::readTransition),
+                StatusJson.readList(json, "transitions", AdminJson::readTransition),
                 json.get("transitionsComplete").getAsBoolean());
     }
 

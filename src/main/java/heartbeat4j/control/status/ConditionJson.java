@@ -24,21 +24,21 @@ final class ConditionJson {
     static JsonObject write(Status.Condition condition) {
         JsonObject json = new JsonObject();
         json.addProperty("health", condition.health());
-        json.addProperty("words", condition.words());
+        json.addProperty("words", condition.detail());
         json.addProperty("tiebreaker", condition.tiebreaker());
         JsonArray waits = new JsonArray();
         condition.waits().forEach(waits::add);
         json.add("waits", waits);
-        JsonObject unheard = new JsonObject();
-        condition.diagnoses().forEach(unheard::addProperty);
-        json.add("unheard", unheard);
+        JsonObject diagnoses = new JsonObject();
+        condition.diagnoses().forEach(diagnoses::addProperty);
+        json.add("unheard", diagnoses);
         JsonArray obstacles = new JsonArray();
         condition.memberObstacles().forEach(it -> obstacles.add(write(it)));
         if (!obstacles.isEmpty()) {
             json.add("member_obstacles", obstacles);
         }
         if (!condition.findings().isEmpty()) {
-            json.add("findings", StatusJson.array(condition.findings(), ConditionJson::write));
+            json.add("findings", StatusJson.writeArray(condition.findings(), ConditionJson::write));
         }
         return json;
     }
@@ -69,19 +69,19 @@ final class ConditionJson {
         if (json.has("waits")) {
             json.getAsJsonArray("waits").forEach(wait -> waits.add(wait.getAsString()));
         }
-        SortedMap<String, String> unheard = new TreeMap<>();
+        SortedMap<String, String> diagnoses = new TreeMap<>();
         if (json.has("unheard")) {
             json.getAsJsonObject("unheard")
                     .entrySet()
-                    .forEach(node -> unheard.put(node.getKey(), node.getValue().getAsString()));
+                    .forEach(node -> diagnoses.put(node.getKey(), node.getValue().getAsString()));
         }
         return new Status.Condition(
                 json.get("health").getAsInt(),
                 json.get("words").getAsString(),
                 json.get("tiebreaker").getAsString(),
                 waits,
-                unheard,
-                obstacles(json),
+                diagnoses,
+                readObstacles(json),
                 findings(json, status));
     }
 
@@ -122,7 +122,7 @@ final class ConditionJson {
         return Optional.empty();
     }
 
-    private static List<MemberObstacle> obstacles(JsonObject condition) {
+    private static List<MemberObstacle> readObstacles(JsonObject condition) {
         List<MemberObstacle> obstacles = new ArrayList<>();
         if (condition.has("member_obstacles")) {
             for (JsonElement element : condition.getAsJsonArray("member_obstacles")) {

@@ -17,19 +17,26 @@ final class DuplicateAddressRisk {
             List<Status.Overlap> overlaps, List<StatusDocument.Address> addresses) {
         String unleased =
                 addresses.stream()
-                        .filter(address -> address.lease().isEmpty() && !address.on().isEmpty())
+                        .filter(
+                                address ->
+                                        address.lease().isEmpty()
+                                                && !address.interfaceName().isEmpty())
                         .map(StatusDocument.Address::address)
                         .collect(Collectors.joining(", "));
         return overlaps.stream()
                 .map(StatusDocument::of)
-                .map(overlap -> unleased.isEmpty() ? overlap : corrected(overlap, unleased))
+                .map(
+                        overlap ->
+                                unleased.isEmpty()
+                                        ? overlap
+                                        : adjustForMissingLease(overlap, unleased))
                 .toList();
     }
 
-    private static StatusDocument.Overlap corrected(
+    private static StatusDocument.Overlap adjustForMissingLease(
             StatusDocument.Overlap overlap, String unleased) {
-        boolean ours = overlap.when().startsWith("this node ");
-        return ours && overlap.atMostMillis().isPresent()
+        boolean localFailure = overlap.when().startsWith("this node ");
+        return localFailure && overlap.atMostMillis().isPresent()
                 ? new StatusDocument.Overlap(
                         overlap.when(),
                         OptionalLong.empty(),

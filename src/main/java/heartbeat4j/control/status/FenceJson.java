@@ -16,7 +16,7 @@ final class FenceJson {
         json.addProperty("attempt", fence.attempt());
         json.addProperty("lastFailure", fence.lastFailure());
         fence.nextMillis().ifPresent(millis -> json.addProperty("nextMillis", millis));
-        json.addProperty("waitsFor", fence.waitsFor());
+        json.addProperty("waitsFor", fence.delayReason());
         return json;
     }
 

@@ -24,7 +24,7 @@ public final class GroupAges {
 
     /** Samples the placements, unless the previous sample is too recent. */
     public void sample(Moment now, Function<Moment, List<GroupPlacement>> placements) {
-        if (now.reached(nextSample)) {
+        if (now.hasReached(nextSample)) {
             update(now, placements.apply(now));
         }
     }
@@ -38,11 +38,11 @@ public final class GroupAges {
             current.put(placement.group(), unchanged ? before : new Entry(placement, now));
         }
         entries = current;
-        nextSample = now.plus(Durations.times(PAUSE_PER_GROUP, placements.size()));
+        nextSample = now.plus(Durations.multiply(PAUSE_PER_GROUP, placements.size()));
     }
 
     /** Absent for a group that has not been sampled. */
-    OptionalLong millis(Moment now, GroupName group) {
+    OptionalLong ageMillis(Moment now, GroupName group) {
         Entry entry = entries.get(group);
         return entry == null
                 ? OptionalLong.empty()

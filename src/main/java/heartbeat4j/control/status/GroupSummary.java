@@ -42,7 +42,7 @@ public record GroupSummary(GroupView group, OpenEnum<GroupStatus> state, List<St
     private static GroupSummary of(
             StatusDocument document, GroupView group, List<AdminView.Transition> transitions) {
         List<String> owners = document.owners(group);
-        if (owners.stream().anyMatch(document::dead)) {
+        if (owners.stream().anyMatch(document::isDead)) {
             return new GroupSummary(group, GroupStatus.UNKNOWN, owners);
         }
         if (document.admin().unmanaged().contains(group.name())) {
@@ -79,11 +79,11 @@ public record GroupSummary(GroupView group, OpenEnum<GroupStatus> state, List<St
         GroupStatus state =
                 group.state().is(GroupStatus.UNKNOWN) ? GroupStatus.UNKNOWN : GroupStatus.STOPPED;
         return new GroupSummary(
-                group, document.disabled(group) ? GroupStatus.DISABLED : state, List.of());
+                group, document.isDisabled(group) ? GroupStatus.DISABLED : state, List.of());
     }
 
     /** Whether it runs, or has an owner that leaves it alone during maintenance. */
-    public boolean started() {
+    public boolean isStarted() {
         return state.is(GroupStatus.RUNNING)
                 || (state.is(GroupStatus.MAINTENANCE) && !nodes.isEmpty());
     }

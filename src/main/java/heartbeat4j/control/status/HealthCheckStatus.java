@@ -13,19 +13,19 @@ import java.util.OptionalLong;
 /**
  * The state of one local health check.
  *
- * @param good whether the check is passing; absent before the first result
+ * @param passing whether the check is passing; absent before the first result
  * @param sinceMillis how long it has been in that state
  * @param streak the number of consecutive results that contradict the state, which changes at
  *     {@code fall} or {@code rise}
  * @param weight the node's penalty while the check fails; if absent, the node is unhealthy then
  * @param groups the groups that depend on the check; empty means all
  * @param lastResult the last result as text; may be empty
- * @param answeredMillis the age of the last result
+ * @param resultAgeMillis the age of the last result
  * @param nextMillis the time until the next run; absent while it is running or if unknown
  */
 public record HealthCheckStatus(
         String name,
-        Optional<Boolean> good,
+        Optional<Boolean> passing,
         OptionalLong sinceMillis,
         int streak,
         int fall,
@@ -33,7 +33,7 @@ public record HealthCheckStatus(
         OptionalInt weight,
         List<String> groups,
         String lastResult,
-        OptionalLong answeredMillis,
+        OptionalLong resultAgeMillis,
         OptionalLong nextMillis) {
     /** Whether a check passes; unknown before its first result. */
     public enum State {
@@ -57,8 +57,8 @@ public record HealthCheckStatus(
                 check.rise(),
                 check.weight(),
                 check.groups().stream().map(GroupName::text).toList(),
-                view.words(),
-                millis(view.answered()),
+                view.detail(),
+                millis(view.resultAge()),
                 nextMillis);
     }
 
@@ -66,31 +66,31 @@ public record HealthCheckStatus(
         return duration.stream().mapToLong(it -> it.toMillis()).findFirst();
     }
 
-    public boolean concerns(String group) {
+    public boolean appliesTo(String group) {
         return groups.isEmpty() || groups.contains(group);
     }
 
-    public boolean failing() {
-        return good.equals(Optional.of(false));
+    public boolean isFailing() {
+        return passing.equals(Optional.of(false));
     }
 
     /** The state as {@code ha status} shows it. */
     public State state() {
-        return good.map(it -> it ? State.PASSING : State.FAILING).orElse(State.UNKNOWN);
+        return passing.map(it -> it ? State.PASSING : State.FAILING).orElse(State.UNKNOWN);
     }
 
     /** The last result, and the progress towards a state change. */
-    public String answer() {
-        String said =
-                lastResult.isEmpty() ? (answeredMillis.isEmpty() ? "none yet" : "-") : lastResult;
-        boolean turns = streak > 0 && good.isPresent();
-        return turns
+    public String describeLastResult() {
+        String resultText =
+                lastResult.isEmpty() ? (resultAgeMillis.isEmpty() ? "none yet" : "-") : lastResult;
+        boolean changePending = streak > 0 && passing.isPresent();
+        return changePending
                 ? "%s (%s %d of %d times)"
                         .formatted(
-                                said,
-                                failing() ? "passed" : "failed",
+                                resultText,
+                                isFailing() ? "passed" : "failed",
                                 streak,
-                                failing() ? rise : fall)
-                : said;
+                                isFailing() ? rise : fall)
+                : resultText;
     }
 }

@@ -17,7 +17,7 @@ final class HealthJson {
     static JsonObject write(HealthCheckStatus check) {
         JsonObject json = new JsonObject();
         json.addProperty("name", check.name());
-        check.good().ifPresent(good -> json.addProperty("good", good));
+        check.passing().ifPresent(passing -> json.addProperty("good", passing));
         check.sinceMillis().ifPresent(millis -> json.addProperty("sinceMillis", millis));
         json.addProperty("row", check.streak());
         json.addProperty("fall", check.fall());
@@ -27,7 +27,7 @@ final class HealthJson {
         check.groups().forEach(groups::add);
         json.add("groups", groups);
         json.addProperty("words", check.lastResult());
-        check.answeredMillis().ifPresent(millis -> json.addProperty("answeredMillis", millis));
+        check.resultAgeMillis().ifPresent(millis -> json.addProperty("answeredMillis", millis));
         check.nextMillis().ifPresent(millis -> json.addProperty("nextMillis", millis));
         return json;
     }
@@ -39,15 +39,15 @@ final class HealthJson {
         return new HealthCheckStatus(
                 json.get("name").getAsString(),
                 Optional.ofNullable(json.get("good")).map(JsonElement::getAsBoolean),
-                millis(json, "sinceMillis"),
+                readMillis(json, "sinceMillis"),
                 json.get("row").getAsInt(),
                 json.get("fall").getAsInt(),
                 json.get("rise").getAsInt(),
                 weight == null ? OptionalInt.empty() : OptionalInt.of(weight.getAsInt()),
                 groups,
                 json.get("words").getAsString(),
-                millis(json, "answeredMillis"),
-                millis(json, "nextMillis"));
+                readMillis(json, "answeredMillis"),
+                readMillis(json, "nextMillis"));
     }
 
     static JsonObject write(NotifyStatus notified) {
@@ -68,10 +68,10 @@ final class HealthJson {
                 json.get("command").getAsString(),
                 json.get("outcome").getAsString(),
                 json.get("failed").getAsBoolean(),
-                millis(json, "endedMillis"));
+                readMillis(json, "endedMillis"));
     }
 
-    private static OptionalLong millis(JsonObject json, String name) {
+    private static OptionalLong readMillis(JsonObject json, String name) {
         JsonElement millis = json.get(name);
         return millis == null ? OptionalLong.empty() : OptionalLong.of(millis.getAsLong());
     }

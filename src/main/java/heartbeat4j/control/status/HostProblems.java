@@ -33,14 +33,16 @@ public final class HostProblems {
             List<StatusDocument.Address> addresses,
             List<NotifyStatus> notified) {
         HostProblems found = new HostProblems(self);
-        helpers.stream().filter(Helper::attention).forEach(found::helper);
-        balancer.ifPresent(found::balancer);
-        addresses.stream().filter(StatusDocument.Address::attention).forEach(found::address);
-        notified.stream().filter(NotifyStatus::failed).forEach(found::notified);
+        helpers.stream().filter(Helper::needsAttention).forEach(found::addHelperProblem);
+        balancer.ifPresent(found::addBalancerProblems);
+        addresses.stream()
+                .filter(StatusDocument.Address::needsAttention)
+                .forEach(found::addAddressProblem);
+        notified.stream().filter(NotifyStatus::failed).forEach(found::addNotifyProblem);
         return found.problems;
     }
 
-    private void helper(Helper helper) {
+    private void addHelperProblem(Helper helper) {
         Code code =
                 switch (helper.name().split(" ", 2)[0]) {
                     case "watchdog" -> Code.WATCHDOG_FAILED;
@@ -56,8 +58,8 @@ public final class HostProblems {
         add(code, severity, self, text);
     }
 
-    private void balancer(StatusDocument.Balancer balancer) {
-        for (String service : balancer.idle()) {
+    private void addBalancerProblems(StatusDocument.Balancer balancer) {
+        for (String service : balancer.withoutServer()) {
             String text = "service " + service + " has no server";
             add(Code.SERVICE_WITHOUT_SERVER, CRITICAL, service, text);
         }
@@ -66,13 +68,13 @@ public final class HostProblems {
         }
     }
 
-    private void address(StatusDocument.Address address) {
+    private void addAddressProblem(StatusDocument.Address address) {
         boolean unusable = address.state().isAnyOf(UNUSABLE_ADDRESS);
         String text = "address " + address.address() + ": " + address.reason();
         add(Code.ADDRESS_FAILED, unusable ? CRITICAL : WARNING, address.address(), text);
     }
 
-    private void notified(NotifyStatus status) {
+    private void addNotifyProblem(NotifyStatus status) {
         String text =
                 "notify command %s failed for %s (%s): %s"
                         .formatted(

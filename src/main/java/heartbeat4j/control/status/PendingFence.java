@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * @param attempt the number of the current or next attempt
  * @param lastFailure why the previous attempt failed; empty for the first
  * @param nextMillis the time until the next attempt; absent while one is in progress
- * @param waitsFor a clause that explains what delays the next attempt; may be empty
+ * @param delayReason a clause that explains what delays the next attempt; may be empty
  */
 public record PendingFence(
         String node,
@@ -19,7 +19,7 @@ public record PendingFence(
         long attempt,
         String lastFailure,
         OptionalLong nextMillis,
-        String waitsFor) {
+        String delayReason) {
     public static PendingFence of(Status.Fence fence) {
         return new PendingFence(
                 fence.node().text(),
@@ -32,7 +32,7 @@ public record PendingFence(
 
     /** Describes the progress, without a final full stop. */
     public String describe() {
-        String stands =
+        String progress =
                 nextMillis.isPresent()
                         ? "attempt %d in %d.%d s"
                                 .formatted(
@@ -40,8 +40,8 @@ public record PendingFence(
                                         nextMillis.getAsLong() / 1000,
                                         nextMillis.getAsLong() % 1000 / 100)
                         : "attempt %d in progress".formatted(attempt);
-        return stands
-                + (waitsFor.isEmpty() ? "" : ", as " + waitsFor)
+        return progress
+                + (delayReason.isEmpty() ? "" : ", as " + delayReason)
                 + (lastFailure.isEmpty() ? "" : "; the last one failed: " + lastFailure);
     }
 }

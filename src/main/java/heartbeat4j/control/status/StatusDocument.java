@@ -110,7 +110,7 @@ public record StatusDocument(
             links = List.copyOf(links);
         }
 
-        public boolean ping() {
+        public boolean isPingNode() {
             return type.is(Status.Kind.PING);
         }
     }
@@ -121,7 +121,7 @@ public record StatusDocument(
     /**
      * A resource group as this node sees it.
      *
-     * @param standing absent if a peer reports only local and foreign resource sets
+     * @param ownership absent if a peer reports only local and foreign resource sets
      * @param wanted absent while no node is eligible, and from an older daemon
      * @param ageMillis the time since this node saw its owners or its state change; absent from an
      *     observer and from an older daemon
@@ -132,7 +132,7 @@ public record StatusDocument(
             boolean claimed,
             OpenEnum<GroupStatus> state,
             String reason,
-            Optional<Standing> standing,
+            Optional<GroupOwnershipView> ownership,
             Optional<Wanted> wanted,
             List<ResourceView> resources,
             OptionalLong ageMillis) {
@@ -142,14 +142,14 @@ public record StatusDocument(
     }
 
     /** A group's owners by majority vote, and what this node is about to do with the group. */
-    public record Standing(List<String> owners, String summary) {
-        public Standing {
+    public record GroupOwnershipView(List<String> owners, String summary) {
+        public GroupOwnershipView {
             owners = List.copyOf(owners);
         }
     }
 
     /** The node on which a group should run, and why. */
-    public record Wanted(String node, String because) {}
+    public record Wanted(String node, String reason) {}
 
     /** Whether this node has quorum, and the vote counts as text. */
     public record Quorum(boolean present, String summary) {}
@@ -162,13 +162,13 @@ public record StatusDocument(
         }
 
         /** Its last status call could not determine its state. */
-        public boolean unknown() {
+        public boolean isStateUnknown() {
             return lastRun.startsWith(ResourceStatus.UNKNOWN.text());
         }
     }
 
     /** A past decision with its age and reason. */
-    public record Decision(long agoMillis, String what, String because) {}
+    public record Decision(long agoMillis, String text, String reason) {}
 
     /** The traffic counters of one link, by name. */
     public record Counters(String link, SortedMap<String, Long> values) {
@@ -181,28 +181,28 @@ public record StatusDocument(
      * An auxiliary component from ha.cf: the watchdog, the fence device or a respawned program.
      *
      * @param name its ha.cf line, without secrets
-     * @param attention whether it needs an operator's attention
+     * @param needsAttention whether it needs an operator's attention
      */
     public record Helper(
-            String name, OpenEnum<HelperStatus> state, String reason, boolean attention) {
-        public Helper(String name, HelperStatus state, String reason, boolean attention) {
-            this(name, OpenEnum.of(state), reason, attention);
+            String name, OpenEnum<HelperStatus> state, String reason, boolean needsAttention) {
+        public Helper(String name, HelperStatus state, String reason, boolean needsAttention) {
+            this(name, OpenEnum.of(state), reason, needsAttention);
         }
     }
 
     /**
      * A summary of the load balancer.
      *
-     * @param idle the virtual services without an available real server
+     * @param withoutServer the virtual services without an available real server
      * @param problems other problems that need attention
      * @param notes facts that are not problems
      */
     public record Balancer(
-            int services, List<String> idle, List<String> problems, List<String> notes) {
+            int services, List<String> withoutServer, List<String> problems, List<String> notes) {
         public Balancer {
             problems = List.copyOf(problems);
             notes = List.copyOf(notes);
-            idle = List.copyOf(idle);
+            withoutServer = List.copyOf(withoutServer);
         }
     }
 
@@ -212,22 +212,22 @@ public record StatusDocument(
      * @param when the kind of failure
      * @param atMostMillis absent: as long as the failure lasts
      */
-    public record Overlap(String when, OptionalLong atMostMillis, String because) {}
+    public record Overlap(String when, OptionalLong atMostMillis, String reason) {}
 
     /**
      * A virtual IP on this host, and the state of its announcement.
      *
-     * @param on the interface; empty while it is on none
-     * @param attention whether it needs an operator's attention
+     * @param interfaceName the interface; empty while it is on none
+     * @param needsAttention whether it needs an operator's attention
      * @param lease absent if its script does not report how it manages the address
      */
     public record Address(
             String address,
             String group,
-            String on,
+            String interfaceName,
             OpenEnum<VipStatus> state,
             String reason,
-            boolean attention,
+            boolean needsAttention,
             Optional<Lease> lease) {}
 
     /**
@@ -288,9 +288,9 @@ public record StatusDocument(
                 OpenEnum.of(status.failback()),
                 status.generation().number(),
                 status.nodes().stream().map(StatusDocument::of).toList(),
-                status.groups().stream().map(it -> of(it, ages.millis(now, it.name()))).toList(),
+                status.groups().stream().map(it -> of(it, ages.ageMillis(now, it.name()))).toList(),
                 status.pings(),
-                status.quorum().map(it -> new Quorum(it.present(), it.words())),
+                status.quorum().map(it -> new Quorum(it.present(), it.detail())),
                 status.decisions().stream().map(d -> of(d, now)).toList(),
                 daemon.parameters(),
                 daemon.links(),
@@ -314,9 +314,10 @@ public record StatusDocument(
     }
 
     /** The status of an observer on that host; no node is marked as self. */
-    public static StatusDocument of(String host, Observation seen, Moment now, DaemonState daemon) {
+    public static StatusDocument of(
+            String host, Observation observation, Moment now, DaemonState daemon) {
         SortedMap<String, String> wanted = new TreeMap<>();
-        for (Observation.GroupView group : seen.groups()) {
+        for (Observation.GroupView group : observation.groups()) {
             group.wanted().ifPresent(node -> wanted.put(group.name().text(), node.text()));
         }
         return new StatusDocument(
@@ -324,16 +325,16 @@ public record StatusDocument(
                 daemon.pid(),
                 host,
                 OpenEnum.of(NodeStatus.OBSERVING),
-                seen.handOver(),
+                observation.handOver(),
                 true,
                 OpenEnum.of(Holdings.NONE),
-                OpenEnum.of(seen.failback()),
+                OpenEnum.of(observation.failback()),
                 0,
-                seen.nodes().stream().map(StatusDocument::of).toList(),
-                seen.groups().stream().map(StatusDocument::of).toList(),
+                observation.nodes().stream().map(StatusDocument::of).toList(),
+                observation.groups().stream().map(StatusDocument::of).toList(),
                 "",
                 Optional.empty(),
-                seen.decisions().stream().map(d -> of(d, now)).toList(),
+                observation.decisions().stream().map(d -> of(d, now)).toList(),
                 daemon.parameters(),
                 daemon.links(),
                 daemon.helpers(),
@@ -347,7 +348,7 @@ public record StatusDocument(
                 AdminView.NONE,
                 daemon.dropped(),
                 daemon.ignored(),
-                Optional.of(new Observed(seen.differences(), wanted)));
+                Optional.of(new Observed(observation.differences(), wanted)));
     }
 
     private static GroupView of(Observation.GroupView group) {
@@ -356,7 +357,7 @@ public record StatusDocument(
                 group.preferred().text(),
                 false,
                 OpenEnum.of(GroupStatus.OBSERVED),
-                group.because(),
+                group.reason(),
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
@@ -388,7 +389,7 @@ public record StatusDocument(
                 OpenEnum.of(GroupStatus.of(group.state())),
                 group.reason(),
                 group.ownership().map(StatusDocument::of),
-                group.wanted().map(it -> new Wanted(it.node().text(), it.because())),
+                group.wanted().map(it -> new Wanted(it.node().text(), it.reason())),
                 group.resources().stream()
                         .map(r -> new ResourceView(r.text(), r.lastRun()))
                         .toList(),
@@ -398,17 +399,17 @@ public record StatusDocument(
     static Overlap of(Status.Overlap overlap) {
         OptionalLong millis =
                 overlap.atMost().stream().mapToLong(duration -> duration.toMillis()).findFirst();
-        return new Overlap(overlap.when(), millis, overlap.because());
+        return new Overlap(overlap.failure(), millis, overlap.reason());
     }
 
-    private static Standing of(Status.Ownership standing) {
-        return new Standing(
-                standing.owners().stream().map(NodeName::text).toList(), standing.words());
+    private static GroupOwnershipView of(Status.Ownership ownership) {
+        return new GroupOwnershipView(
+                ownership.owners().stream().map(NodeName::text).toList(), ownership.detail());
     }
 
     private static Decision of(Status.Decision decision, Moment now) {
         long ago = now.since(decision.at()).toMillis();
-        return new Decision(ago, decision.what(), decision.because());
+        return new Decision(ago, decision.what(), decision.reason());
     }
 
     /** The resource sets that this node holds, such as "the local groups". */
@@ -425,21 +426,24 @@ public record StatusDocument(
     }
 
     /** Whether that node has been declared dead. */
-    public boolean dead(String name) {
+    public boolean isDead(String name) {
         return node(name).filter(node -> node.state().is(NodeStatus.DEAD)).isPresent();
     }
 
     /** Finds a group by its name, or by a resource, address or script unique to it. */
     public Optional<GroupView> group(String name) {
-        List<Group> lines = groups.stream().map(StatusDocument::line).toList();
-        List<Group> found = GroupFinder.matches(lines, name);
+        List<Group> lines = groups.stream().map(StatusDocument::toGroup).toList();
+        List<Group> found = GroupFinder.findMatches(lines, name);
         return found.size() == 1
                 ? Optional.of(groups.get(lines.indexOf(found.getFirst())))
                 : Optional.empty();
     }
 
-    /** An observer knows only the first resource. */
-    private static Group line(GroupView group) {
+    /**
+     * Converts a view back to a group. An observer's view has no resources, so the group's name
+     * stands in as its first resource.
+     */
+    private static Group toGroup(GroupView group) {
         List<Resource> resources =
                 group.resources().stream().map(it -> Resource.parse(it.text())).toList();
         return new Group(
@@ -449,29 +453,29 @@ public record StatusDocument(
     }
 
     /** Whether the group is disabled and maintenance does not postpone that. */
-    public boolean disabled(GroupView group) {
+    public boolean isDisabled(GroupView group) {
         return admin.disabled().contains(group.name()) && !admin.unmanaged().contains(group.name());
     }
 
     /** The nodes known to run a group, in ha.cf order; more than one means split brain. */
     public List<String> owners(GroupView group) {
-        if (disabled(group)) {
+        if (isDisabled(group)) {
             return List.of();
         }
-        if (group.standing().isPresent()) {
+        if (group.ownership().isPresent()) {
             // With two nodes, this node counts only if the group is actually running here.
-            boolean here = quorum.isPresent() || group.state().is(GroupStatus.RUNNING);
-            return group.standing().get().owners().stream()
-                    .filter(owner -> here || !owner.equals(self))
+            boolean countSelf = quorum.isPresent() || group.state().is(GroupStatus.RUNNING);
+            return group.ownership().get().owners().stream()
+                    .filter(owner -> countSelf || !owner.equals(self))
                     .toList();
         }
         return nodes.stream()
-                .filter(node -> !node.ping() && holds(node, group))
+                .filter(node -> !node.isPingNode() && isHolding(node, group))
                 .map(Node::name)
                 .toList();
     }
 
-    private boolean holds(Node node, GroupView group) {
+    private boolean isHolding(Node node, GroupView group) {
         if (node.self()) {
             return group.state().is(GroupStatus.RUNNING);
         }
@@ -479,7 +483,7 @@ public record StatusDocument(
         return !node.state().is(NodeStatus.DEAD)
                 && node.holdings()
                         .flatMap(OpenEnum::constant)
-                        .filter(h -> preferred ? h.local() : h.foreign())
+                        .filter(h -> preferred ? h.includesLocal() : h.includesForeign())
                         .isPresent();
     }
 
@@ -526,10 +530,10 @@ public record StatusDocument(
     }
 
     /** The most recent decisions, newest first. */
-    public List<Decision> newestDecisions(int most) {
+    public List<Decision> newestDecisions(int limit) {
         return decisions.stream()
                 .sorted(Comparator.comparingLong(Decision::agoMillis))
-                .limit(most)
+                .limit(limit)
                 .toList();
     }
 }

@@ -49,37 +49,38 @@ public final class StatusJson {
         json.addProperty("holdings", document.holdings().text());
         json.addProperty("failback", document.failback().text());
         json.addProperty("generation", document.generation());
-        json.add("nodes", array(document.nodes(), StatusJson::node));
-        json.add("groups", array(document.groups(), StatusJson::group));
+        json.add("nodes", writeArray(document.nodes(), StatusJson::writeNode));
+        json.add("groups", writeArray(document.groups(), StatusJson::writeGroup));
         json.addProperty("pings", document.pings());
-        document.quorum().ifPresent(quorum -> json.add("quorum", quorum(quorum)));
-        json.add("decisions", array(document.decisions(), StatusJson::decision));
+        document.quorum().ifPresent(quorum -> json.add("quorum", writeQuorum(quorum)));
+        json.add("decisions", writeArray(document.decisions(), StatusJson::writeDecision));
         JsonObject parameters = new JsonObject();
         document.parameters().forEach(parameters::addProperty);
         json.add("parameters", parameters);
-        json.add("links", array(document.links(), StatusJson::counters));
-        json.add("helpers", array(document.helpers(), StatusJson::helper));
-        document.balancer().ifPresent(it -> json.add("balancer", balancer(it)));
-        json.add("overlaps", array(document.overlaps(), AddressJson::write));
+        json.add("links", writeArray(document.links(), StatusJson::writeCounters));
+        json.add("helpers", writeArray(document.helpers(), StatusJson::writeHelper));
+        document.balancer().ifPresent(it -> json.add("balancer", writeBalancer(it)));
+        json.add("overlaps", writeArray(document.overlaps(), AddressJson::write));
         json.add("condition", ConditionJson.write(document.condition()));
-        json.add("fences", array(document.fences(), FenceJson::write));
-        json.add("addresses", array(document.addresses(), AddressJson::write));
-        // Kept for scripts that read this key from before the two lists were merged.
-        json.add("leases", array(leased(document), AddressJson::write));
-        json.add("checks", array(document.checks(), HealthJson::write));
-        json.add("notified", array(document.notified(), HealthJson::write));
+        json.add("fences", writeArray(document.fences(), FenceJson::write));
+        json.add("addresses", writeArray(document.addresses(), AddressJson::write));
+        // The key "leases" repeats the addresses that have a lease. It is kept for scripts that
+        // were written before leases became part of "addresses".
+        json.add("leases", writeArray(leasedAddresses(document), AddressJson::write));
+        json.add("checks", writeArray(document.checks(), HealthJson::write));
+        json.add("notified", writeArray(document.notified(), HealthJson::write));
         json.add("admin", AdminJson.write(document.admin()));
-        json.add("dropped", numbers(document.dropped()));
-        json.add("ignored", numbers(document.ignored()));
-        document.observed().ifPresent(observed -> json.add("observed", observed(observed)));
+        json.add("dropped", writeNumbers(document.dropped()));
+        json.add("ignored", writeNumbers(document.ignored()));
+        document.observed().ifPresent(observed -> json.add("observed", writeObserved(observed)));
         // Derived from the other keys, and so not read back.
         StatusProblems problems = StatusProblems.of(document);
         json.addProperty("verdict", problems.verdict().id());
-        json.add("problems", array(problems.list(), StatusJson::problem));
+        json.add("problems", writeArray(problems.list(), StatusJson::writeProblem));
         return json.toString();
     }
 
-    private static JsonObject problem(StatusProblem problem) {
+    private static JsonObject writeProblem(StatusProblem problem) {
         JsonObject json = new JsonObject();
         json.addProperty("code", problem.code().id());
         json.addProperty("severity", problem.severity().id());
@@ -89,7 +90,7 @@ public final class StatusJson {
         return json;
     }
 
-    private static JsonObject node(StatusDocument.Node node) {
+    private static JsonObject writeNode(StatusDocument.Node node) {
         JsonObject json = new JsonObject();
         json.addProperty("name", node.name());
         json.addProperty("type", node.type().text());
@@ -98,56 +99,56 @@ public final class StatusJson {
         json.addProperty("generation", node.generation());
         node.silentMillis().ifPresent(millis -> json.addProperty("silentMillis", millis));
         node.holdings().ifPresent(it -> json.addProperty("holdings", it.text()));
-        json.add("links", array(node.links(), StatusJson::link));
+        json.add("links", writeArray(node.links(), StatusJson::writeLink));
         node.version().ifPresent(version -> json.addProperty("version", version));
         return json;
     }
 
-    private static JsonObject link(StatusDocument.Link link) {
+    private static JsonObject writeLink(StatusDocument.Link link) {
         JsonObject json = new JsonObject();
         json.addProperty("name", link.name());
         json.addProperty("state", link.state().text());
         return json;
     }
 
-    private static JsonObject group(StatusDocument.GroupView group) {
+    private static JsonObject writeGroup(StatusDocument.GroupView group) {
         JsonObject json = new JsonObject();
         json.addProperty("name", group.name());
         json.addProperty("preferred", group.preferred());
         json.addProperty("claimed", group.claimed());
         json.addProperty("state", group.state().text());
         json.addProperty("reason", group.reason());
-        group.standing().ifPresent(standing -> json.add("standing", standing(standing)));
-        group.wanted().ifPresent(wanted -> json.add("wanted", wanted(wanted)));
-        json.add("resources", array(group.resources(), StatusJson::resource));
+        group.ownership().ifPresent(ownership -> json.add("standing", writeOwnership(ownership)));
+        group.wanted().ifPresent(wanted -> json.add("wanted", writeWanted(wanted)));
+        json.add("resources", writeArray(group.resources(), StatusJson::writeResource));
         group.ageMillis().ifPresent(millis -> json.addProperty("ageMillis", millis));
         return json;
     }
 
-    private static JsonObject quorum(StatusDocument.Quorum quorum) {
+    private static JsonObject writeQuorum(StatusDocument.Quorum quorum) {
         JsonObject json = new JsonObject();
         json.addProperty("present", quorum.present());
         json.addProperty("words", quorum.summary());
         return json;
     }
 
-    private static JsonObject balancer(StatusDocument.Balancer balancer) {
+    private static JsonObject writeBalancer(StatusDocument.Balancer balancer) {
         JsonObject json = new JsonObject();
         json.addProperty("services", balancer.services());
-        json.add("withoutServer", strings(balancer.idle()));
-        json.add("problems", strings(balancer.problems()));
-        json.add("notes", strings(balancer.notes()));
+        json.add("withoutServer", writeStrings(balancer.withoutServer()));
+        json.add("problems", writeStrings(balancer.problems()));
+        json.add("notes", writeStrings(balancer.notes()));
         return json;
     }
 
-    private static JsonArray strings(List<String> texts) {
+    private static JsonArray writeStrings(List<String> texts) {
         JsonArray array = new JsonArray();
         texts.forEach(array::add);
         return array;
     }
 
     /** Empty where an older daemon omits the key. */
-    private static List<String> strings(JsonObject json, String key) {
+    private static List<String> readStrings(JsonObject json, String key) {
         List<String> texts = new ArrayList<>();
         if (json.has(key)) {
             json.getAsJsonArray(key).forEach(text -> texts.add(text.getAsString()));
@@ -158,69 +159,69 @@ public final class StatusJson {
     private static StatusDocument.Balancer readBalancer(JsonObject json) {
         return new StatusDocument.Balancer(
                 json.get("services").getAsInt(),
-                strings(json, "withoutServer"),
-                strings(json, "problems"),
-                strings(json, "notes"));
+                readStrings(json, "withoutServer"),
+                readStrings(json, "problems"),
+                readStrings(json, "notes"));
     }
 
-    private static JsonObject wanted(StatusDocument.Wanted wanted) {
+    private static JsonObject writeWanted(StatusDocument.Wanted wanted) {
         JsonObject json = new JsonObject();
         json.addProperty("node", wanted.node());
-        json.addProperty("because", wanted.because());
+        json.addProperty("because", wanted.reason());
         return json;
     }
 
-    private static JsonObject standing(StatusDocument.Standing standing) {
+    private static JsonObject writeOwnership(StatusDocument.GroupOwnershipView ownership) {
         JsonObject json = new JsonObject();
         JsonArray owners = new JsonArray();
-        standing.owners().forEach(owners::add);
+        ownership.owners().forEach(owners::add);
         json.add("owners", owners);
-        json.addProperty("words", standing.summary());
+        json.addProperty("words", ownership.summary());
         return json;
     }
 
-    private static JsonObject resource(StatusDocument.ResourceView resource) {
+    private static JsonObject writeResource(StatusDocument.ResourceView resource) {
         JsonObject json = new JsonObject();
         json.addProperty("text", resource.text());
         json.addProperty("lastRun", resource.lastRun());
         return json;
     }
 
-    private static JsonObject decision(StatusDocument.Decision decision) {
+    private static JsonObject writeDecision(StatusDocument.Decision decision) {
         JsonObject json = new JsonObject();
         json.addProperty("agoMillis", decision.agoMillis());
-        json.addProperty("what", decision.what());
-        json.addProperty("because", decision.because());
+        json.addProperty("what", decision.text());
+        json.addProperty("because", decision.reason());
         return json;
     }
 
-    private static JsonObject helper(StatusDocument.Helper helper) {
+    private static JsonObject writeHelper(StatusDocument.Helper helper) {
         JsonObject json = new JsonObject();
         json.addProperty("name", helper.name());
         json.addProperty("state", helper.state().text());
         json.addProperty("reason", helper.reason());
-        json.addProperty("attention", helper.attention());
+        json.addProperty("attention", helper.needsAttention());
         return json;
     }
 
-    private static List<StatusDocument.Address> leased(StatusDocument document) {
+    private static List<StatusDocument.Address> leasedAddresses(StatusDocument document) {
         return document.addresses().stream().filter(a -> a.lease().isPresent()).toList();
     }
 
-    private static JsonObject counters(StatusDocument.Counters counters) {
+    private static JsonObject writeCounters(StatusDocument.Counters counters) {
         JsonObject json = new JsonObject();
         json.addProperty("link", counters.link());
-        json.add("counters", numbers(counters.values()));
+        json.add("counters", writeNumbers(counters.values()));
         return json;
     }
 
-    private static JsonObject numbers(SortedMap<String, Long> numbers) {
+    private static JsonObject writeNumbers(SortedMap<String, Long> numbers) {
         JsonObject json = new JsonObject();
         numbers.forEach(json::addProperty);
         return json;
     }
 
-    private static JsonObject observed(StatusDocument.Observed observed) {
+    private static JsonObject writeObserved(StatusDocument.Observed observed) {
         JsonObject json = new JsonObject();
         JsonArray differences = new JsonArray();
         observed.differences().forEach(differences::add);
@@ -231,7 +232,7 @@ public final class StatusJson {
         return json;
     }
 
-    static <T> JsonArray array(List<T> items, Function<T, JsonObject> write) {
+    static <T> JsonArray writeArray(List<T> items, Function<T, JsonObject> write) {
         JsonArray array = new JsonArray(items.size());
         items.forEach(item -> array.add(write.apply(item)));
         return array;
@@ -242,7 +243,7 @@ public final class StatusJson {
             JsonObject json = JsonParser.parseString(text).getAsJsonObject();
             int schema = json.get("schema").getAsInt();
             return schema == SCHEMA
-                    ? new Read.Valid(document(json))
+                    ? new Read.Valid(readDocument(json))
                     : new Read.Invalid(
                             "the daemon uses status schema "
                                     + schema
@@ -258,45 +259,49 @@ public final class StatusJson {
         }
     }
 
-    private static StatusDocument document(JsonObject json) {
+    private static StatusDocument readDocument(JsonObject json) {
         return new StatusDocument(
-                text(json, "version"),
+                readString(json, "version"),
                 json.get("pid").getAsLong(),
-                text(json, "self"),
-                OpenEnum.parse(NodeStatus.values(), text(json, "state")),
-                text(json, "phase"),
+                readString(json, "self"),
+                OpenEnum.parse(NodeStatus.values(), readString(json, "state")),
+                readString(json, "phase"),
                 json.get("settled").getAsBoolean(),
-                OpenEnum.parse(Holdings.values(), text(json, "holdings")),
-                OpenEnum.parse(Failback.values(), text(json, "failback")),
+                OpenEnum.parse(Holdings.values(), readString(json, "holdings")),
+                OpenEnum.parse(Failback.values(), readString(json, "failback")),
                 json.get("generation").getAsLong(),
-                list(json, "nodes", StatusJson::readNode),
-                list(json, "groups", StatusJson::readGroup),
-                text(json, "pings"),
+                readList(json, "nodes", StatusJson::readNode),
+                readList(json, "groups", StatusJson::readGroup),
+                readString(json, "pings"),
                 Optional.ofNullable(json.getAsJsonObject("quorum"))
                         .map(
                                 it ->
                                         new StatusDocument.Quorum(
                                                 it.get("present").getAsBoolean(),
-                                                text(it, "words"))),
-                list(json, "decisions", StatusJson::readDecision),
-                map(json.getAsJsonObject("parameters"), JsonElement::getAsString),
-                list(json, "links", StatusJson::readCounters),
-                // A daemon that was started from an older version does not tell.
-                json.has("helpers") ? list(json, "helpers", StatusJson::readHelper) : List.of(),
+                                                readString(it, "words"))),
+                readList(json, "decisions", StatusJson::readDecision),
+                readMap(json.getAsJsonObject("parameters"), JsonElement::getAsString),
+                readList(json, "links", StatusJson::readCounters),
+                // A daemon of an earlier release omits some of the following keys.
+                json.has("helpers") ? readList(json, "helpers", StatusJson::readHelper) : List.of(),
                 Optional.ofNullable(json.getAsJsonObject("balancer")).map(StatusJson::readBalancer),
                 json.has("addresses")
-                        ? list(json, "addresses", AddressJson::readAddress)
+                        ? readList(json, "addresses", AddressJson::readAddress)
                         : List.of(),
-                json.has("overlaps") ? list(json, "overlaps", AddressJson::readOverlap) : List.of(),
+                json.has("overlaps")
+                        ? readList(json, "overlaps", AddressJson::readOverlap)
+                        : List.of(),
                 ConditionJson.read(json),
-                json.has("fences") ? list(json, "fences", FenceJson::read) : List.of(),
-                json.has("checks") ? list(json, "checks", HealthJson::readCheck) : List.of(),
-                json.has("notified") ? list(json, "notified", HealthJson::readNotified) : List.of(),
+                json.has("fences") ? readList(json, "fences", FenceJson::read) : List.of(),
+                json.has("checks") ? readList(json, "checks", HealthJson::readCheck) : List.of(),
+                json.has("notified")
+                        ? readList(json, "notified", HealthJson::readNotified)
+                        : List.of(),
                 Optional.ofNullable(json.getAsJsonObject("admin"))
                         .map(AdminJson::read)
                         .orElse(AdminView.NONE),
-                map(json.getAsJsonObject("dropped"), JsonElement::getAsLong),
-                map(json.getAsJsonObject("ignored"), JsonElement::getAsLong),
+                readMap(json.getAsJsonObject("dropped"), JsonElement::getAsLong),
+                readMap(json.getAsJsonObject("ignored"), JsonElement::getAsLong),
                 Optional.ofNullable(json.getAsJsonObject("observed"))
                         .map(StatusJson::readObserved));
     }
@@ -305,86 +310,94 @@ public final class StatusJson {
         List<String> differences = new ArrayList<>();
         json.getAsJsonArray("differences").forEach(text -> differences.add(text.getAsString()));
         return new StatusDocument.Observed(
-                differences, map(json.getAsJsonObject("wanted"), JsonElement::getAsString));
+                differences, readMap(json.getAsJsonObject("wanted"), JsonElement::getAsString));
     }
 
     private static StatusDocument.Node readNode(JsonObject json) {
         JsonElement silent = json.get("silentMillis");
         return new StatusDocument.Node(
-                text(json, "name"),
-                OpenEnum.parse(Status.Kind.values(), text(json, "type")),
+                readString(json, "name"),
+                OpenEnum.parse(Status.Kind.values(), readString(json, "type")),
                 json.get("self").getAsBoolean(),
-                OpenEnum.parse(NodeStatus.values(), text(json, "state")),
+                OpenEnum.parse(NodeStatus.values(), readString(json, "state")),
                 json.get("generation").getAsLong(),
                 silent == null ? OptionalLong.empty() : OptionalLong.of(silent.getAsLong()),
                 Optional.ofNullable(json.get("holdings"))
                         .map(it -> OpenEnum.parse(Holdings.values(), it.getAsString())),
-                list(json, "links", StatusJson::readLink),
+                readList(json, "links", StatusJson::readLink),
                 Optional.ofNullable(json.get("version")).map(JsonElement::getAsString));
     }
 
     private static StatusDocument.Link readLink(JsonObject json) {
         return new StatusDocument.Link(
-                text(json, "name"), OpenEnum.parse(LinkStatus.values(), text(json, "state")));
+                readString(json, "name"),
+                OpenEnum.parse(LinkStatus.values(), readString(json, "state")));
     }
 
     private static StatusDocument.GroupView readGroup(JsonObject json) {
         return new StatusDocument.GroupView(
-                text(json, "name"),
-                text(json, "preferred"),
+                readString(json, "name"),
+                readString(json, "preferred"),
                 json.get("claimed").getAsBoolean(),
-                OpenEnum.parse(GroupStatus.values(), text(json, "state")),
-                text(json, "reason"),
-                Optional.ofNullable(json.getAsJsonObject("standing")).map(StatusJson::readStanding),
+                OpenEnum.parse(GroupStatus.values(), readString(json, "state")),
+                readString(json, "reason"),
+                Optional.ofNullable(json.getAsJsonObject("standing"))
+                        .map(StatusJson::readOwnership),
                 Optional.ofNullable(json.getAsJsonObject("wanted"))
                         .map(
                                 it ->
                                         new StatusDocument.Wanted(
-                                                text(it, "node"), text(it, "because"))),
-                list(
+                                                readString(it, "node"), readString(it, "because"))),
+                readList(
                         json,
                         "resources",
-                        r -> new StatusDocument.ResourceView(text(r, "text"), text(r, "lastRun"))),
+                        r ->
+                                new StatusDocument.ResourceView(
+                                        readString(r, "text"), readString(r, "lastRun"))),
                 json.has("ageMillis")
                         ? OptionalLong.of(json.get("ageMillis").getAsLong())
                         : OptionalLong.empty());
     }
 
-    private static StatusDocument.Standing readStanding(JsonObject json) {
+    private static StatusDocument.GroupOwnershipView readOwnership(JsonObject json) {
         List<String> owners = new ArrayList<>();
         json.getAsJsonArray("owners").forEach(owner -> owners.add(owner.getAsString()));
-        return new StatusDocument.Standing(owners, text(json, "words"));
+        return new StatusDocument.GroupOwnershipView(owners, readString(json, "words"));
     }
 
     private static StatusDocument.Decision readDecision(JsonObject json) {
         return new StatusDocument.Decision(
-                json.get("agoMillis").getAsLong(), text(json, "what"), text(json, "because"));
+                json.get("agoMillis").getAsLong(),
+                readString(json, "what"),
+                readString(json, "because"));
     }
 
     private static StatusDocument.Helper readHelper(JsonObject json) {
         return new StatusDocument.Helper(
-                text(json, "name"),
-                HelperStatus.parse(text(json, "state")),
-                text(json, "reason"),
+                readString(json, "name"),
+                HelperStatus.parse(readString(json, "state")),
+                readString(json, "reason"),
                 json.get("attention").getAsBoolean());
     }
 
     private static StatusDocument.Counters readCounters(JsonObject json) {
         return new StatusDocument.Counters(
-                text(json, "link"), map(json.getAsJsonObject("counters"), JsonElement::getAsLong));
+                readString(json, "link"),
+                readMap(json.getAsJsonObject("counters"), JsonElement::getAsLong));
     }
 
-    private static String text(JsonObject json, String name) {
+    private static String readString(JsonObject json, String name) {
         return json.get(name).getAsString();
     }
 
-    static <T> List<T> list(JsonObject json, String name, Function<JsonObject, T> read) {
+    static <T> List<T> readList(JsonObject json, String name, Function<JsonObject, T> read) {
         List<T> items = new ArrayList<>();
         json.getAsJsonArray(name).forEach(item -> items.add(read.apply(item.getAsJsonObject())));
         return items;
     }
 
-    private static <T> SortedMap<String, T> map(JsonObject json, Function<JsonElement, T> read) {
+    private static <T> SortedMap<String, T> readMap(
+            JsonObject json, Function<JsonElement, T> read) {
         SortedMap<String, T> values = new TreeMap<>();
         for (Map.Entry<String, JsonElement> entry : json.entrySet()) {
             values.put(entry.getKey(), read.apply(entry.getValue()));

@@ -55,7 +55,7 @@ public record StatusProblems(List<StatusProblem> list) {
 
     public static StatusProblems of(StatusDocument document) {
         Finder finder = new Finder(document);
-        document.observed().ifPresentOrElse(finder::differences, finder::all);
+        document.observed().ifPresentOrElse(finder::addObserverDifferences, finder::findAll);
         return withFindings(finder.problems, document.condition().findings());
     }
 
@@ -78,8 +78,9 @@ public record StatusProblems(List<StatusProblem> list) {
     }
 
     /** The problems that affect one group of the document. */
-    public StatusProblems about(StatusDocument document, GroupView group) {
-        // A dead standby is not a problem of the group, so its effect is listed instead.
+    public StatusProblems forGroup(StatusDocument document, GroupView group) {
+        // A dead standby node is not a problem of the group. Its effect, that no node can take the
+        // group over, is listed instead.
         return withFindings(
                 list.stream().filter(it -> affects(it, document, group)).toList(),
                 document.findings(Finding.Kind.NO_STANDBY).stream()
@@ -94,7 +95,8 @@ public record StatusProblems(List<StatusProblem> list) {
             case GROUP -> subject.equals(group.name());
             case CHECK ->
                     document.checks().stream()
-                            .anyMatch(it -> it.name().equals(subject) && it.concerns(group.name()));
+                            .anyMatch(
+                                    it -> it.name().equals(subject) && it.appliesTo(group.name()));
             case ADDRESS ->
                     document.addresses().stream()
                             .anyMatch(
@@ -103,7 +105,8 @@ public record StatusProblems(List<StatusProblem> list) {
                                                     && it.group().equals(group.name()));
             case NODE ->
                     AFFECT_ALL_GROUPS.contains(problem.code())
-                            || (document.dead(subject) && document.owners(group).contains(subject));
+                            || (document.isDead(subject)
+                                    && document.owners(group).contains(subject));
             case SERVICE -> false;
         };
     }
@@ -118,25 +121,27 @@ public record StatusProblems(List<StatusProblem> list) {
             this.document = document;
         }
 
-        void differences(StatusDocument.Observed observed) {
+        void addObserverDifferences(StatusDocument.Observed observed) {
             for (String difference : observed.differences()) {
                 add(Code.OBSERVER_DIFFERENCE, WARNING, document.self(), difference);
             }
         }
 
-        void all() {
-            document.nodes().forEach(this::node);
-            document.quorum().filter(it -> !it.present()).ifPresent(this::noQuorum);
-            document.fences().forEach(this::fence);
-            document.condition().memberObstacles().forEach(this::memberObstacle);
+        void findAll() {
+            document.nodes().forEach(this::checkNode);
+            document.quorum().filter(it -> !it.present()).ifPresent(this::addNoQuorum);
+            document.fences().forEach(this::addPendingFence);
+            document.condition().memberObstacles().forEach(this::addMemberObstacle);
             // During a planned move a group is briefly without an owner, which is no problem.
             boolean ownerExpected =
                     document.settled()
-                            || document.nodes().stream().anyMatch(Finder::lost)
+                            || document.nodes().stream().anyMatch(Finder::isDeadMember)
                             || !document.condition().memberObstacles().isEmpty();
-            document.nodes().stream().filter(Finder::lost).forEach(this::pendingTakeover);
-            document.admin().transitions().forEach(this::blockedOnPeer);
-            document.groups().forEach(group -> group(group, ownerExpected));
+            document.nodes().stream()
+                    .filter(Finder::isDeadMember)
+                    .forEach(this::checkPendingTakeover);
+            document.admin().transitions().forEach(this::checkBlockedOnPeer);
+            document.groups().forEach(group -> checkGroup(group, ownerExpected));
             // The pending fencing operations are problems of their own.
             List<Helper> helpers =
                     document.helpers().stream()
@@ -152,26 +157,28 @@ public record StatusProblems(List<StatusProblem> list) {
                             document.balancer(),
                             document.addresses(),
                             document.notified()));
-            document.checks().stream().filter(HealthCheckStatus::failing).forEach(this::check);
+            document.checks().stream()
+                    .filter(HealthCheckStatus::isFailing)
+                    .forEach(this::addFailingCheck);
             if (!document.admin().settings().isEmpty()) {
-                document.admin().ignoring().forEach(this::ignoring);
+                document.admin().ignoring().forEach(this::addSettingsIgnored);
             }
         }
 
-        private static boolean lost(Node node) {
-            return !node.ping() && node.state().is(NodeStatus.DEAD);
+        private static boolean isDeadMember(Node node) {
+            return !node.isPingNode() && node.state().is(NodeStatus.DEAD);
         }
 
-        private void node(Node node) {
+        private void checkNode(Node node) {
             String name = node.name();
             String diagnosis = document.condition().diagnoses().get(name);
             String cause = diagnosis == null ? "" : ": " + diagnosis;
             if (!node.state().is(NodeStatus.ACTIVE) && !node.state().is(NodeStatus.PING)) {
                 Code code =
-                        node.ping()
+                        node.isPingNode()
                                 ? Code.PING_NODE_DEAD
-                                : lost(node) ? Code.NODE_DEAD : Code.NODE_STARTING;
-                String type = node.ping() ? "ping node " : "node ";
+                                : isDeadMember(node) ? Code.NODE_DEAD : Code.NODE_STARTING;
+                String type = node.isPingNode() ? "ping node " : "node ";
                 String joined =
                         code == Code.NODE_STARTING ? ", but has not joined the cluster" : "";
                 add(code, WARNING, name, type + name + " is " + node.state() + joined + cause);
@@ -188,12 +195,12 @@ public record StatusProblems(List<StatusProblem> list) {
             }
         }
 
-        private void noQuorum(StatusDocument.Quorum quorum) {
+        private void addNoQuorum(StatusDocument.Quorum quorum) {
             String text = "this node has no quorum: " + quorum.summary();
             add(Code.NO_QUORUM, CRITICAL, document.self(), text);
         }
 
-        private void memberObstacle(MemberObstacle obstacle) {
+        private void addMemberObstacle(MemberObstacle obstacle) {
             Code code =
                     switch (obstacle.kind()) {
                         case MEMBERS_DIFFER -> Code.MEMBERS_DIFFER;
@@ -210,7 +217,7 @@ public record StatusProblems(List<StatusProblem> list) {
                     "no group can start or fail over: " + obstacle.text());
         }
 
-        private void fence(PendingFence fence) {
+        private void addPendingFence(PendingFence fence) {
             boolean failed = !fence.lastFailure().isEmpty();
             add(
                     failed ? Code.FENCING_FAILED : Code.FENCING_PENDING,
@@ -225,7 +232,7 @@ public record StatusProblems(List<StatusProblem> list) {
         }
 
         /** A dead node owns its groups until it has been fenced or its votes have expired. */
-        private void pendingTakeover(Node node) {
+        private void checkPendingTakeover(Node node) {
             long count =
                     document.groups().stream()
                             .filter(it -> document.owners(it).contains(node.name()))
@@ -240,22 +247,27 @@ public record StatusProblems(List<StatusProblem> list) {
             }
         }
 
-        private void blockedOnPeer(AdminView.Transition it) {
-            if (it.state().is(GroupStatus.BLOCKED) && !it.node().equals(document.self())) {
-                blockedOnPeers.add(it.group());
+        private void checkBlockedOnPeer(AdminView.Transition transition) {
+            if (transition.state().is(GroupStatus.BLOCKED)
+                    && !transition.node().equals(document.self())) {
+                blockedOnPeers.add(transition.group());
                 add(
                         Code.GROUP_BLOCKED,
                         CRITICAL,
-                        it.group(),
-                        "group " + it.group() + " is blocked on " + it.node() + ": a stop failed");
+                        transition.group(),
+                        "group "
+                                + transition.group()
+                                + " is blocked on "
+                                + transition.node()
+                                + ": a stop failed");
             }
         }
 
-        private void group(GroupView group, boolean ownerExpected) {
+        private void checkGroup(GroupView group, boolean ownerExpected) {
             List<String> owners = document.owners(group);
             String name = group.name();
             String subject = "group " + name;
-            boolean down = owners.isEmpty() && !document.disabled(group);
+            boolean down = owners.isEmpty() && !document.isDisabled(group);
             if (group.state().is(GroupStatus.BLOCKED)) {
                 add(Code.GROUP_BLOCKED, CRITICAL, name, subject + " is blocked: " + group.reason());
             } else if (group.state().is(GroupStatus.FAILED)) {
@@ -273,15 +285,15 @@ public record StatusProblems(List<StatusProblem> list) {
                 add(Code.GROUP_NOT_RUNNING, CRITICAL, name, text);
             }
             for (StatusDocument.ResourceView resource : group.resources()) {
-                if (group.state().is(GroupStatus.RUNNING) && resource.unknown()) {
+                if (group.state().is(GroupStatus.RUNNING) && resource.isStateUnknown()) {
                     String text = "resource " + resource.text() + ": " + resource.lastRun();
                     add(Code.RESOURCE_UNKNOWN, WARNING, name, text);
                 }
             }
         }
 
-        private void check(HealthCheckStatus check) {
-            String text = "check " + check.name() + " is failing: " + check.answer();
+        private void addFailingCheck(HealthCheckStatus check) {
+            String text = "check " + check.name() + " is failing: " + check.describeLastResult();
             Optional<GroupView> monitored = monitoredGroup(check);
             if (monitored.isEmpty()) {
                 add(Code.CHECK_FAILING, WARNING, check.name(), text);
@@ -295,18 +307,21 @@ public record StatusProblems(List<StatusProblem> list) {
                     text);
         }
 
-        /** A monitor is a check of one group, named after a resource; long arguments are cut. */
+        /**
+         * The group that this check monitors, if it is a monitor. A monitor applies to one group
+         * and is named after one of its resources, with long arguments truncated.
+         */
         private Optional<GroupView> monitoredGroup(HealthCheckStatus check) {
             String name = check.name();
-            Predicate<String> named =
+            Predicate<String> matchesName =
                     text -> name.contains("::") ? text.startsWith(name) : text.equals(name);
             return document.groups().stream()
-                    .filter(it -> check.groups().size() == 1 && check.concerns(it.name()))
-                    .filter(it -> it.resources().stream().anyMatch(r -> named.test(r.text())))
+                    .filter(it -> check.groups().size() == 1 && check.appliesTo(it.name()))
+                    .filter(it -> it.resources().stream().anyMatch(r -> matchesName.test(r.text())))
                     .findFirst();
         }
 
-        private void ignoring(String node) {
+        private void addSettingsIgnored(String node) {
             String text = "node " + node + " ignores maintenance, standby and disabled groups";
             add(Code.SETTINGS_IGNORED, WARNING, node, text);
         }

@@ -60,7 +60,10 @@ public sealed interface AddressAction {
     /** Stop announcing the addresses, then remove them; the jobs end like scripts. */
     record Remove(List<Action.RunScript> jobs) implements Command {}
 
-    /** Announce the first periodically, leave the second as they are, and announce no others. */
+    /**
+     * Announce the {@code active} addresses periodically, keep the present announcement state of
+     * the {@code unchanged} ones, and stop announcing all others.
+     */
     record Announce(List<Vip> active, List<Vip> unchanged) implements Command {}
 
     /**

@@ -19,7 +19,7 @@ final class AddressContext {
     final HostView host;
     ClusterView cluster;
     Policy policy;
-    AddressPolicy rules;
+    AddressPolicy addressPolicy;
 
     // Both grow only with the resources that haresources has named.
     private final Map<String, Optional<Vip>> parsed = new LinkedHashMap<>();
@@ -27,11 +27,11 @@ final class AddressContext {
     private final List<AddressAction> actions = new ArrayList<>();
     private final List<Event> reports = new ArrayList<>();
 
-    AddressContext(HostView host, ClusterView cluster, Policy policy, AddressPolicy rules) {
+    AddressContext(HostView host, ClusterView cluster, Policy policy, AddressPolicy addressPolicy) {
         this.host = host;
         this.cluster = cluster;
         this.policy = policy;
-        this.rules = rules;
+        this.addressPolicy = addressPolicy;
     }
 
     Optional<Vip> vip(Resource resource) {
@@ -74,9 +74,9 @@ final class AddressContext {
     }
 
     /** The addresses that a start of the group may still have to add. */
-    List<Vip> toAdd(GroupName group) {
+    List<Vip> vipsToAdd(GroupName group) {
         List<Vip> vips = vips(group);
-        vips.removeIf(vip -> find(vip).filter(AddressEntry::managed).isPresent());
+        vips.removeIf(vip -> find(vip).filter(AddressEntry::isManaged).isPresent());
         return vips;
     }
 

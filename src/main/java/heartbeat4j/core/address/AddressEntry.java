@@ -55,7 +55,7 @@ final class AddressEntry {
     }
 
     /** Whether the daemon renews the address and detects its loss. */
-    boolean managed() {
+    boolean isManaged() {
         return supportsLease && (state == State.ADDING || state == State.HELD);
     }
 }

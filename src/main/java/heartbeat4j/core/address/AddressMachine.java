@@ -42,8 +42,8 @@ import java.util.function.Function;
  * HELD --expired, deleted or dropped--> ABSENT --found configured--> HELD
  * </pre>
  *
- * <p>Give it input, then perform what {@link #drain} returns. Call {@link #settle} after each step
- * of the node, and have the node take a step at {@link #wakeAt}. It outlives the node's
+ * <p>Give it input, then perform what {@link #drain} returns. Call {@link #evaluate} after each
+ * step of the node, and have the node take a step at {@link #wakeAt}. It outlives the node's
  * generations, as the addresses do.
  */
 public final class AddressMachine {
@@ -76,7 +76,7 @@ public final class AddressMachine {
     private final ConflictRules conflicts;
     private final LeaseRenewal leases;
     private final UnavailableAddresses unavailable;
-    private final Map<GroupName, PendingStart> pending = new LinkedHashMap<>();
+    private final Map<GroupName, PendingStart> pendingStarts = new LinkedHashMap<>();
 
     /** Address jobs that the shell is executing. */
     private final Map<JobId, RunScript> executing = new TreeMap<>();
@@ -91,8 +91,9 @@ public final class AddressMachine {
     private Moment wake = Moment.NEVER;
     private boolean groupsChanged;
 
-    public AddressMachine(HostView host, ClusterView cluster, Policy policy, AddressPolicy rules) {
-        this.context = new AddressContext(host, cluster, policy, rules);
+    public AddressMachine(
+            HostView host, ClusterView cluster, Policy policy, AddressPolicy addressPolicy) {
+        this.context = new AddressContext(host, cluster, policy, addressPolicy);
         this.probes = new ProbeCache(context);
         this.conflicts = new ConflictRules(context);
         this.leases = new LeaseRenewal(context);
@@ -102,10 +103,10 @@ public final class AddressMachine {
     // ---- input from the node ----
 
     /** After a reload, or when the node begins a new generation. */
-    public void reconfigure(ClusterView cluster, Policy policy, AddressPolicy rules) {
+    public void reconfigure(ClusterView cluster, Policy policy, AddressPolicy addressPolicy) {
         context.cluster = cluster;
         context.policy = policy;
-        context.rules = rules;
+        context.addressPolicy = addressPolicy;
     }
 
     /** Each job is answered by exactly one {@link Event.ScriptFinished}. */
@@ -113,12 +114,12 @@ public final class AddressMachine {
         Optional<Vip> vip = context.vip(job.resource());
         if (job.verb() == Verb.START) {
             unavailable.unblock(job.group());
-            enqueue(job).sentinel = vip.isPresent() ? Optional.empty() : sentinel(now, job);
+            enqueue(job).sentinel = vip.isPresent() ? Optional.empty() : findSentinel(now, job);
         } else if (vip.isEmpty() || job.purpose() == RunScript.Purpose.STRAY_CHECK) {
             // A query would adopt a stray address, and renew its lease.
             context.emit(new AddressAction.Run(job));
         } else if (job.verb() == Verb.STOP) {
-            unavailable.stopping(vip.get());
+            unavailable.onAddressStopping(vip.get());
             remove(job, vip.get());
         } else {
             execute(queries, job);
@@ -127,14 +128,18 @@ public final class AddressMachine {
 
     private PendingStart enqueue(RunScript job) {
         advance(job, State.PROBING);
-        PendingStart start = pending.computeIfAbsent(job.group(), _ -> new PendingStart());
+        PendingStart start = pendingStarts.computeIfAbsent(job.group(), _ -> new PendingStart());
         start.jobs.add(job);
         return start;
     }
 
-    /** A silent peer may still run the group: its address shows that before a disk is mounted. */
-    private Optional<Vip> sentinel(Moment now, RunScript job) {
-        if (context.rules.anyFamily() || !conflicts.anyPeerSilent(now)) {
+    /**
+     * Returns the address to probe before a resource to the left of the group's addresses is
+     * started. A silent peer may still run the group, and the probe reveals that before a disk is
+     * mounted here.
+     */
+    private Optional<Vip> findSentinel(Moment now, RunScript job) {
+        if (context.addressPolicy.anyFamily() || !conflicts.isAnyPeerSilent(now)) {
             return Optional.empty();
         }
         // Not only the first resource: that one may be running already, as a shared service.
@@ -142,17 +147,19 @@ public final class AddressMachine {
                 context.resources(job.group()).stream()
                         .takeWhile(it -> context.vip(it).isEmpty())
                         .anyMatch(job.resource()::equals);
-        return leftOfAddresses ? context.toAdd(job.group()).stream().findFirst() : Optional.empty();
+        return leftOfAddresses
+                ? context.vipsToAdd(job.group()).stream().findFirst()
+                : Optional.empty();
     }
 
     /** Fails a start that still waits; any other job is aborted by the shell. */
     public void abort(JobId id) {
-        for (PendingStart start : pending.values()) {
+        for (PendingStart start : pendingStarts.values()) {
             Optional<RunScript> waiting =
                     start.jobs.stream().filter(it -> it.job().equals(id)).findFirst();
             if (waiting.isPresent()) {
                 start.jobs.remove(waiting.get());
-                giveUp(waiting.get());
+                cancelStart(waiting.get());
                 return;
             }
         }
@@ -166,31 +173,31 @@ public final class AddressMachine {
     }
 
     /** A live peer is stopping these groups for this node. */
-    public void expectHandOver(Moment now, List<GroupName> groups) {
-        groups.forEach(group -> probes.shorten(now, group));
+    public void expectHandover(Moment now, List<GroupName> groups) {
+        groups.forEach(group -> probes.allowShortProbe(now, group));
     }
 
     /** A reload may have moved an address into this group. */
-    public void groupHeld(Group line) {
+    public void onGroupHeld(Group line) {
         for (Resource resource : line.resources()) {
             context.vip(resource).flatMap(context::find).ifPresent(it -> it.group = line.name());
         }
     }
 
-    public void groupReleased(GroupName group) {
+    public void onGroupReleased(GroupName group) {
         conflicts.reset(group);
-        unavailable.released(group);
+        unavailable.onGroupReleased(group);
     }
 
     /** Records a sent heartbeat, with the lease that may be granted after it. */
-    public void heartbeatSent(Moment now, OptionalInt lease) {
-        leases.heartbeatSent(now, lease);
+    public void onHeartbeatSent(Moment now, OptionalInt lease) {
+        leases.onHeartbeatSent(now, lease);
         unavailable.poll(now);
     }
 
-    /** Peers have taken over. */
+    /** Removes all leased addresses immediately, because peers have taken over. */
     public void dropAll() {
-        leases.drop();
+        leases.dropAll();
     }
 
     /** Extends the leases before the daemon exits for a planned restart. */
@@ -204,26 +211,26 @@ public final class AddressMachine {
     public void handle(Moment now, AddressEvent event) {
         switch (event) {
             case AddressEvent.Probed it when it.probe().purpose() == AddressAction.Purpose.RETRY ->
-                    unavailable.probed(it);
+                    unavailable.onProbed(it);
             case AddressEvent.Probed it -> {
-                probes.probed(it);
+                probes.onProbed(it);
                 wakeStarts(now);
             }
             case AddressEvent.StatusHookEnded _ -> wakeStarts(now);
-            case AddressEvent.Renewed it -> leases.renewed(now, it);
-            case AddressEvent.Removed it -> leases.removed(now, it.vips(), it.from());
-            case AddressEvent.Adopted it -> leases.adopted(it);
+            case AddressEvent.Renewed it -> leases.onRenewed(now, it);
+            case AddressEvent.Removed it -> leases.onRemoved(now, it.vips(), it.from());
+            case AddressEvent.Adopted it -> leases.onAdopted(it);
         }
     }
 
     private void wakeStarts(Moment at) {
-        if (!pending.isEmpty()) {
+        if (!pendingStarts.isEmpty()) {
             wake = Moment.earlier(wake, at);
         }
     }
 
     /** A job of any resource has ended. */
-    public void jobEnded(Moment now, Event.ScriptFinished end) {
+    public void onJobEnded(Moment now, Event.ScriptFinished end) {
         RunScript job = executing.remove(end.job());
         if (job == null) {
             finished.add(end);
@@ -231,8 +238,8 @@ public final class AddressMachine {
         }
         AddressEntry entry = context.entry(context.vip(job.resource()).orElseThrow(), job.group());
         switch (job.verb()) {
-            case START -> added(now, job, entry, end.result());
-            case STATUS -> queried(job, entry, end.result());
+            case START -> onAddEnded(now, job, entry, end.result());
+            case STATUS -> onQueryEnded(job, entry, end.result());
             case STOP -> {
                 if (entry.is(State.REMOVING)) {
                     entry.enter(State.ABSENT);
@@ -242,7 +249,7 @@ public final class AddressMachine {
         }
     }
 
-    private void added(Moment now, RunScript job, AddressEntry entry, ScriptResult result) {
+    private void onAddEnded(Moment now, RunScript job, AddressEntry entry, ScriptResult result) {
         boolean late = entry.supportsLease && !result.timedOut() && result.exitCode() == TOO_LATE;
         entry.lateAdds = late ? entry.lateAdds + 1 : 0;
         if (late && entry.lateAdds < LATE_ADDS_MAX) {
@@ -250,36 +257,38 @@ public final class AddressMachine {
             wakeStarts(now.plus(LATE_ADD_PAUSE));
         } else if (result.succeeded()) {
             entry.enter(State.HELD);
-            unavailable.present(entry.vip);
+            unavailable.onAddressPresent(entry.vip);
             finish(job, result);
         } else {
             entry.lateAdds = 0;
             entry.enter(State.ABSENT);
-            if (!skip(now, job, result)) {
+            if (!trySkip(now, job, result)) {
                 finish(job, result);
             }
         }
     }
 
-    private void queried(RunScript job, AddressEntry entry, ScriptResult result) {
+    private void onQueryEnded(RunScript job, AddressEntry entry, ScriptResult result) {
         if (result.output().strip().equals(RUNNING.output())) {
-            if (!entry.managed()) {
+            if (!entry.isManaged()) {
                 entry.group = job.group();
                 entry.supportsLease = context.host.supportsLease(entry.vip);
             }
             entry.enter(State.HELD);
-            unavailable.present(entry.vip);
+            unavailable.onAddressPresent(entry.vip);
         }
-        finish(job, unavailable.excused(entry.vip) ? RUNNING : result);
+        finish(job, unavailable.isAbsenceTolerated(entry.vip) ? RUNNING : result);
     }
 
     // ---- decisions ----
 
     /** Releases, delays or refuses the pending starts. */
-    public void settle(Moment now) {
+    public void evaluate(Moment now) {
         wake = Moment.NEVER;
-        if (!pending.isEmpty()) {
-            pending.entrySet().removeIf(it -> decide(now, it.getKey(), it.getValue()));
+        if (!pendingStarts.isEmpty()) {
+            pendingStarts
+                    .entrySet()
+                    .removeIf(it -> tryResolveStart(now, it.getKey(), it.getValue()));
         }
         probes.flush(now);
         wake = Moment.earlier(wake, probes.wakeAt());
@@ -291,37 +300,37 @@ public final class AddressMachine {
     }
 
     /** Returns false while the start has to wait. */
-    private boolean decide(Moment now, GroupName group, PendingStart start) {
+    private boolean tryResolveStart(Moment now, GroupName group, PendingStart start) {
         if (start.jobs.isEmpty() || !context.cluster.wants(group)) {
-            start.jobs.forEach(this::giveUp);
+            start.jobs.forEach(this::cancelStart);
             return true;
         }
-        if (context.cluster.onHold(group) || waitsForHook(now, group, start)) {
+        if (context.cluster.isOnHold(group) || waitsForHook(now, group, start)) {
             return false;
         }
-        if (!now.reached(start.notBefore)) {
+        if (!now.hasReached(start.notBefore)) {
             wakeStarts(start.notBefore);
             return false;
         }
         List<Vip> vips = new ArrayList<>();
         for (RunScript job : start.jobs) {
             advance(job, State.PROBING);
-            probedFor(start, job).ifPresent(vips::add);
+            vipToProbe(start, job).ifPresent(vips::add);
         }
-        Optional<Map<String, AddressVerdict>> verdicts = verdicts(now, group, vips);
+        Optional<Map<String, AddressVerdict>> verdicts = collectVerdicts(now, group, vips);
         if (verdicts.isEmpty() || waitsForLease(start, verdicts.get().values())) {
             return false;
         }
-        release(now, start, verdicts.get());
+        dispatchStarts(now, start, verdicts.get());
         return true;
     }
 
-    private void giveUp(RunScript job) {
-        String what =
+    private void cancelStart(RunScript job) {
+        String outcome =
                 context.vip(job.resource())
                         .map("address %s was not acquired"::formatted)
                         .orElse(job.resource() + " was not started");
-        String reason = what + ": its group was released meanwhile";
+        String reason = outcome + ": its group was released meanwhile";
         context.log(INFO, reason);
         refuse(job, reason);
     }
@@ -329,8 +338,8 @@ public final class AddressMachine {
     /** Operators use rc.d/status to power a dead node off, so nothing starts before it ends. */
     private boolean waitsForHook(Moment now, GroupName group, PendingStart start) {
         Optional<Moment> limit =
-                context.host.statusHookStarted().map(it -> it.plus(STATUS_HOOK_MAX));
-        boolean waits = limit.isPresent() && !now.reached(limit.get());
+                context.host.statusHookStartedAt().map(it -> it.plus(STATUS_HOOK_MAX));
+        boolean waits = limit.isPresent() && !now.hasReached(limit.get());
         if (waits) {
             wakeStarts(limit.get());
             if (!start.heldByHook) {
@@ -341,26 +350,28 @@ public final class AddressMachine {
                     WARN,
                     "rc.d/status is still running after %d s; starting resources anyway"
                             .formatted(STATUS_HOOK_MAX.toSeconds()));
-            pending.values().forEach(it -> it.heldByHook = false);
+            pendingStarts.values().forEach(it -> it.heldByHook = false);
         }
         start.heldByHook = waits;
         return waits;
     }
 
-    private Optional<Vip> probedFor(PendingStart start, RunScript job) {
+    private Optional<Vip> vipToProbe(PendingStart start, RunScript job) {
         return start.sentinel.isPresent() ? start.sentinel : context.vip(job.resource());
     }
 
     /** By {@link Vip#id()}; empty while a probe is under way. */
-    private Optional<Map<String, AddressVerdict>> verdicts(
+    private Optional<Map<String, AddressVerdict>> collectVerdicts(
             Moment now, GroupName group, List<Vip> vips) {
         Map<String, AddressVerdict> verdicts = new LinkedHashMap<>();
         List<Vip> toProbe = new ArrayList<>();
         for (Vip vip : vips) {
-            Optional<String> down = context.host.interfaceDown(vip);
+            Optional<String> down = context.host.interfaceDownReason(vip);
             if (down.isPresent()) {
-                verdicts.put(vip.id(), ConflictRules.noInterface(vip, down.get(), "that changes"));
-            } else if (context.rules.probe().isEmpty()) {
+                verdicts.put(
+                        vip.id(),
+                        ConflictRules.refuseWithoutInterface(vip, down.get(), "that changes"));
+            } else if (context.addressPolicy.probe().isEmpty()) {
                 verdicts.put(vip.id(), AddressVerdict.FREE);
             } else {
                 toProbe.add(vip);
@@ -370,7 +381,7 @@ public final class AddressMachine {
             return Optional.of(verdicts);
         }
         Optional<List<ProbeResult>> results =
-                probes.take(now, group, toProbe, context.rules.probe().orElseThrow());
+                probes.take(now, group, toProbe, context.addressPolicy.probe().orElseThrow());
         if (results.isEmpty()) {
             return Optional.empty();
         }
@@ -397,20 +408,21 @@ public final class AddressMachine {
     }
 
     /** Nothing to the right of a refused address starts, as if they were started one by one. */
-    private void release(Moment now, PendingStart start, Map<String, AddressVerdict> verdicts) {
+    private void dispatchStarts(
+            Moment now, PendingStart start, Map<String, AddressVerdict> verdicts) {
         Optional<Resource> refused = Optional.empty();
         for (RunScript job : start.jobs) {
-            Optional<Vip> vip = probedFor(start, job);
+            Optional<Vip> vip = vipToProbe(start, job);
             AddressVerdict verdict =
                     vip.isPresent() ? verdicts.get(vip.get().id()) : AddressVerdict.FREE;
             if (refused.isPresent()) {
                 refuse(job, "it depends on " + refused.get());
             } else if (verdict instanceof AddressVerdict.Take(Optional<Notice> notice)) {
                 notice.ifPresent(it -> context.emit(new AddressAction.Log(it)));
-                start.sentinel.ifPresent(_ -> probes.shorten(now, job.group()));
+                start.sentinel.ifPresent(_ -> probes.allowShortProbe(now, job.group()));
                 start(job);
             } else if (verdict instanceof AddressVerdict.Refuse it
-                    && !skip(now, job, failure(it.reason()))) {
+                    && !trySkip(now, job, failure(it.reason()))) {
                 unavailable.block(job.group(), vip.orElseThrow(), it.retry());
                 refuse(job, it.reason());
                 refused = Optional.of(job.resource());
@@ -431,10 +443,14 @@ public final class AddressMachine {
         execute(leases.grant(entry) ? leasedAdds : permanentAdds, job);
     }
 
-    /** If the group continues without the address, a stop cleans up and answers for the start. */
-    private boolean skip(Moment now, RunScript job, ScriptResult result) {
+    /**
+     * Returns true if the group continues without this address ({@code dual_stack any}). The
+     * address is then removed under the id of the start job, so the result of the removal is
+     * reported as the result of the start.
+     */
+    private boolean trySkip(Moment now, RunScript job, ScriptResult result) {
         Optional<Vip> vip = context.vip(job.resource());
-        if (vip.isEmpty() || !unavailable.skip(now, job.group(), vip.get(), result)) {
+        if (vip.isEmpty() || !unavailable.trySkip(now, job.group(), vip.get(), result)) {
             return false;
         }
         remove(
@@ -513,12 +529,12 @@ public final class AddressMachine {
                 leasedAdds,
                 jobs ->
                         new AddressAction.Add(
-                                jobs, /* leased= */ true, context.rules.takeOnConflict()));
+                                jobs, /* leased= */ true, context.addressPolicy.takeOnConflict()));
         flush(
                 permanentAdds,
                 jobs ->
                         new AddressAction.Add(
-                                jobs, /* leased= */ false, context.rules.takeOnConflict()));
+                                jobs, /* leased= */ false, context.addressPolicy.takeOnConflict()));
         flush(queries, AddressAction.Query::new);
     }
 
@@ -534,8 +550,8 @@ public final class AddressMachine {
     }
 
     /** The addresses that are held or being added, and whose loss is to be reported. */
-    public List<Vip> managed() {
-        return leases.managed();
+    public List<Vip> managedVips() {
+        return leases.managedVips();
     }
 
     /** Empty before the first job of that address. */
@@ -544,7 +560,7 @@ public final class AddressMachine {
                 .map(
                         it ->
                                 new AddressStatus(
-                                        it.managed(),
+                                        it.isManaged(),
                                         leases.seconds(),
                                         it.renewedAt,
                                         it.losses,

@@ -14,7 +14,7 @@ public interface ClusterView {
     boolean wants(GroupName group);
 
     /** The group may start nothing more for now, as while a live peer is still stopping it. */
-    boolean onHold(GroupName group);
+    boolean isOnHold(GroupName group);
 
     List<Status.GroupView> groups();
 }

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  */
 final class ConflictRules {
     /** The minimum wait for a peer that still answers. */
-    private static final Duration WAIT = Duration.ofSeconds(2);
+    private static final Duration WAIT_MIN = Duration.ofSeconds(2);
 
     private final AddressContext context;
 
@@ -31,8 +31,8 @@ final class ConflictRules {
 
     /** One conflict under evaluation. */
     private record Case(Moment now, GroupName group, Vip vip, ProbeResult.Conflict conflict) {
-        String describe(String verb, String who) {
-            return "address %s is %s by %s on %s".formatted(vip, verb, who, conflict.on());
+        String describe(String verb, String host) {
+            return "address %s is %s by %s on %s".formatted(vip, verb, host, conflict.on());
         }
     }
 
@@ -45,92 +45,97 @@ final class ConflictRules {
         waitingSince.remove(group);
     }
 
-    boolean anyPeerSilent(Moment now) {
-        return peer(it -> silent(now, it)).isPresent();
+    boolean isAnyPeerSilent(Moment now) {
+        return findPeer(it -> isSilent(now, it)).isPresent();
     }
 
     AddressVerdict evaluate(Moment now, GroupName group, Vip vip, ProbeResult result) {
         return switch (result) {
             case ProbeResult.Free _ -> AddressVerdict.FREE;
-            case ProbeResult.NoInterface(String why) ->
-                    noInterface(vip, why, "an interface is available");
-            case ProbeResult.Failed(String why) ->
-                    unverified(now, "cannot probe for address %s: %s".formatted(vip, why));
+            case ProbeResult.NoInterface(String reason) ->
+                    refuseWithoutInterface(vip, reason, "an interface is available");
+            case ProbeResult.Failed(String reason) ->
+                    evaluateUnverified(
+                            now, "cannot probe for address %s: %s".formatted(vip, reason));
             case ProbeResult.Proxied(String mac, String on) ->
-                    unverified(
+                    evaluateUnverified(
                             now,
                             "address %s: the reply from %s on %s comes from a proxy, not a host"
                                     .formatted(vip, mac, on));
-            case ProbeResult.Conflict conflict -> conflict(new Case(now, group, vip, conflict));
+            case ProbeResult.Conflict conflict ->
+                    evaluateConflict(new Case(now, group, vip, conflict));
         };
     }
 
-    static AddressVerdict noInterface(Vip vip, String why, String when) {
+    static AddressVerdict refuseWithoutInterface(Vip vip, String reason, String when) {
         return new AddressVerdict.Refuse(
                 "address %s has no usable interface: %s; it will be added when %s"
-                        .formatted(vip, why, when),
+                        .formatted(vip, reason, when),
                 AddressVerdict.Retry.WHEN_INTERFACE_EXISTS);
     }
 
     /** Without evidence from the network, only the expiry of every silent peer's lease counts. */
-    private AddressVerdict unverified(Moment now, String line) {
+    private AddressVerdict evaluateUnverified(Moment now, String line) {
         Moment expiry = Moment.LONG_AGO;
         for (Peer peer : context.cluster.peers()) {
             expiry = Moment.later(expiry, leaseExpiry(now, peer));
         }
-        if (now.reached(expiry)) {
+        if (now.hasReached(expiry)) {
             return take(INFO, line);
         }
         context.log(INFO, line + "; waiting for the lease of a silent peer to expire");
         return new AddressVerdict.Wait(expiry);
     }
 
-    private AddressVerdict conflict(Case it) {
+    private AddressVerdict evaluateConflict(Case it) {
         String mac = it.conflict().mac();
         Optional<Peer> identified =
                 it.conflict()
                         .source()
-                        .flatMap(source -> peer(p -> p.endpoints().sources().contains(source)))
-                        .or(() -> peer(p -> p.endpoints().macs().contains(mac)));
+                        .flatMap(source -> findPeer(p -> p.endpoints().sources().contains(source)))
+                        .or(() -> findPeer(p -> p.endpoints().macs().contains(mac)));
         if (identified.isPresent()) {
-            return usedByPeer(it, identified.get(), mac + ", " + identified.get().name());
+            return evaluatePeerConflict(it, identified.get(), mac + ", " + identified.get().name());
         }
         boolean probing = it.conflict().evidence() == ProbeResult.Evidence.PROBE;
-        Optional<Peer> suspect = suspect(it);
+        Optional<Peer> suspect = findSuspectPeer(it);
         if (suspect.isEmpty()) {
-            return probing && !waitIsOver(it, Moment.LONG_AGO)
+            return probing && !isWaitOver(it, Moment.LONG_AGO)
                     ? await(it, Moment.LONG_AGO, it.describe("being probed", mac) + " too")
-                    : usedByOtherHost(it);
+                    : evaluateOtherHostConflict(it);
         }
-        String who = mac + ", possibly " + suspect.get().name();
-        if (probing || suspect.get().known()) {
-            return usedByPeer(it, suspect.get(), who + ", which is dead,");
+        String host = mac + ", possibly " + suspect.get().name();
+        if (probing || suspect.get().isKnown()) {
+            return evaluatePeerConflict(it, suspect.get(), host + ", which is dead,");
         }
         // A peer that never sent a heartbeat may be serving clients behind a firewall.
-        return context.rules.takeOnConflict()
-                ? usedByOtherHost(it)
+        return context.addressPolicy.takeOnConflict()
+                ? evaluateOtherHostConflict(it)
                 : refuseWhileUsed(
-                        it.describe("used", who + ", from which no heartbeat was ever received,"));
+                        it.describe("used", host + ", from which no heartbeat was ever received,"));
     }
 
-    /** Of the silent peers that the MAC address does not rule out, the last to lose its lease. */
-    private Optional<Peer> suspect(Case it) {
-        boolean hidden = it.conflict().evidence() == ProbeResult.Evidence.PING;
+    /**
+     * Finds the silent peer that may be the conflicting host. If the MAC address leaves several
+     * possible, it is the peer whose lease expires last.
+     */
+    private Optional<Peer> findSuspectPeer(Case it) {
+        boolean macHidden = it.conflict().evidence() == ProbeResult.Evidence.PING;
         return context.cluster.peers().stream()
-                .filter(peer -> silent(it.now(), peer) && !peer.departed())
-                .filter(peer -> hidden || peer.endpoints().macs().isEmpty())
+                .filter(peer -> isSilent(it.now(), peer) && !peer.hasDeparted())
+                .filter(peer -> macHidden || peer.endpoints().macs().isEmpty())
                 .max(Comparator.comparing(peer -> leaseExpiry(it.now(), peer)));
     }
 
-    private AddressVerdict usedByPeer(Case it, Peer peer, String who) {
+    private AddressVerdict evaluatePeerConflict(Case it, Peer peer, String host) {
         Moment expiry = leaseExpiry(it.now(), peer);
-        String used = it.describe("still used", who);
-        if (!waitIsOver(it, expiry)) {
+        String used = it.describe("still used", host);
+        if (!isWaitOver(it, expiry)) {
             return await(it, expiry, used);
         }
         // Only a running daemon keeps an address beyond its lease.
         boolean renewed = !expiry.equals(Moment.LONG_AGO) && context.host.supportsLease(it.vip());
-        if (renewed && !context.rules.takeOnConflict()) {
+        if (renewed && !context.addressPolicy.takeOnConflict()) {
             return refuseWhileUsed(
                     used
                             + " after its lease should have expired: the peer is"
@@ -140,26 +145,26 @@ final class ConflictRules {
         return take(
                 WARN,
                 "acquiring address %s although %s still answers for it on %s after %.1f s"
-                        .formatted(it.vip(), who, it.conflict().on(), waited));
+                        .formatted(it.vip(), host, it.conflict().on(), waited));
     }
 
-    private AddressVerdict usedByOtherHost(Case it) {
+    private AddressVerdict evaluateOtherHostConflict(Case it) {
         String used = it.describe("used", it.conflict().mac());
-        return context.rules.takeOnConflict()
+        return context.addressPolicy.takeOnConflict()
                 ? take(WARN, used + "; acquiring it anyway (ha.cf: address_conflict take)")
                 : new AddressVerdict.Refuse(
                         used + "; not acquiring it", AddressVerdict.Retry.LIKE_ANY_FAILED_START);
     }
 
-    private boolean waitIsOver(Case it, Moment expiry) {
+    private boolean isWaitOver(Case it, Moment expiry) {
         Moment since = waitingSince.get(it.group());
-        return since != null && it.now().reached(Moment.later(since.plus(WAIT), expiry));
+        return since != null && it.now().hasReached(Moment.later(since.plus(WAIT_MIN), expiry));
     }
 
     private AddressVerdict await(Case it, Moment expiry, String line) {
         Moment now = it.now();
         if (waitingSince.putIfAbsent(it.group(), now) == null) {
-            long millis = Moment.later(now.plus(WAIT), expiry).since(now).toMillis();
+            long millis = Moment.later(now.plus(WAIT_MIN), expiry).since(now).toMillis();
             context.log(
                     WARN,
                     line
@@ -167,7 +172,7 @@ final class ConflictRules {
                                     .formatted(Math.ceilDiv(millis, 1000)));
         }
         return new AddressVerdict.Wait(
-                now.plus(Durations.part(context.rules.probe().orElseThrow(), 4)));
+                now.plus(Durations.divide(context.addressPolicy.probe().orElseThrow(), 4)));
     }
 
     private static AddressVerdict take(Notice.Level level, String line) {
@@ -182,16 +187,18 @@ final class ConflictRules {
 
     /** Long ago for a peer that is not silent, has shut down cleanly, or has no lease. */
     private Moment leaseExpiry(Moment now, Peer peer) {
-        return silent(now, peer) && !peer.departed()
-                ? peer.addressesGone().map(peer.lastStatus()::plus).orElse(Moment.LONG_AGO)
+        return isSilent(now, peer) && !peer.hasDeparted()
+                ? peer.addressExpiryDelay()
+                        .map(peer.lastHeartbeatAt()::plus)
+                        .orElse(Moment.LONG_AGO)
                 : Moment.LONG_AGO;
     }
 
-    private boolean silent(Moment now, Peer peer) {
-        return peer.silentFor(now, context.policy.timing().deadtime());
+    private boolean isSilent(Moment now, Peer peer) {
+        return peer.isSilentFor(now, context.policy.timing().deadtime());
     }
 
-    private Optional<Peer> peer(Predicate<Peer> test) {
+    private Optional<Peer> findPeer(Predicate<Peer> test) {
         return context.cluster.peers().stream().filter(test).findFirst();
     }
 }

@@ -14,8 +14,8 @@ public interface HostView {
     boolean supportsLease(Vip vip);
 
     /** The explanation, if an operator has set the interface of this address down. */
-    Optional<String> interfaceDown(Vip vip);
+    Optional<String> interfaceDownReason(Vip vip);
 
     /** When the newest rc.d/status hook that still runs for a dead node was started. */
-    Optional<Moment> statusHookStarted();
+    Optional<Moment> statusHookStartedAt();
 }

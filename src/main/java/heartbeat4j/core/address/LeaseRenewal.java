@@ -39,7 +39,7 @@ final class LeaseRenewal {
         return seconds;
     }
 
-    void adopted(AddressEvent.Adopted event) {
+    void onAdopted(AddressEvent.Adopted event) {
         for (Vip vip : event.vips()) {
             AddressEntry entry = context.entry(vip, event.group());
             entry.supportsLease = true;
@@ -65,25 +65,25 @@ final class LeaseRenewal {
         return entry.supportsLease && seconds.isPresent() && lastHeartbeat.isPresent();
     }
 
-    void heartbeatSent(Moment now, OptionalInt lease) {
+    void onHeartbeatSent(Moment now, OptionalInt lease) {
         boolean changed = !lease.equals(seconds);
         seconds = lease;
         lastHeartbeat = Optional.of(now);
-        if (changed || (lease.isPresent() && due(now, lease.getAsInt()))) {
+        if (changed || (lease.isPresent() && isRenewalDue(now, lease.getAsInt()))) {
             renew(now);
         }
     }
 
     /** Each renewal wakes every netlink listener on the host, so most heartbeats skip it. */
-    private boolean due(Moment now, int lease) {
+    private boolean isRenewalDue(Moment now, int lease) {
         long interval = Math.min(lease * 1000L / RENEWALS_PER_LEASE, INTERVAL_MILLIS_MAX);
         Moment nextHeartbeat = now.plus(context.policy.timing().keepalive());
-        if (!lastRequest.plus(Duration.ofMillis(interval)).reached(nextHeartbeat)) {
+        if (!lastRequest.plus(Duration.ofMillis(interval)).hasReached(nextHeartbeat)) {
             return true;
         }
         for (AddressEntry entry : context.entries()) {
-            if (entry.managed() && !entry.renewalConfirmed) {
-                return !lastRequest.plus(RETRY).reached(nextHeartbeat);
+            if (entry.isManaged() && !entry.renewalConfirmed) {
+                return !lastRequest.plus(RETRY).hasReached(nextHeartbeat);
             }
         }
         return false;
@@ -93,7 +93,7 @@ final class LeaseRenewal {
         List<Vip> held = new ArrayList<>();
         List<Vip> adding = new ArrayList<>();
         for (AddressEntry entry : context.entries()) {
-            if (entry.managed()) {
+            if (entry.isManaged()) {
                 entry.renewalConfirmed = false;
                 (entry.is(State.HELD) ? held : adding).add(entry.vip);
             }
@@ -104,17 +104,17 @@ final class LeaseRenewal {
         }
     }
 
-    void renewed(Moment now, AddressEvent.Renewed event) {
+    void onRenewed(Moment now, AddressEvent.Renewed event) {
         for (Vip vip : event.renewed()) {
             context.find(vip).ifPresent(entry -> confirm(entry, event.at()));
         }
         for (AddressEntry entry : context.entries()) {
             String error = event.refused().get(entry.vip.id());
-            if (error != null && entry.managed()) {
+            if (error != null && entry.isManaged()) {
                 entry.renewalError = Optional.of(error);
             }
         }
-        removed(now, event.missing(), "its interface");
+        onRemoved(now, event.missing(), "its interface");
     }
 
     private static void confirm(AddressEntry entry, Moment at) {
@@ -124,37 +124,40 @@ final class LeaseRenewal {
         entry.unrenewable = false;
     }
 
-    void removed(Moment now, List<Vip> vips, String from) {
+    void onRemoved(Moment now, List<Vip> vips, String from) {
         for (Vip vip : vips) {
             context.find(vip)
-                    .filter(entry -> entry.managed() && entry.is(State.HELD))
-                    .ifPresent(entry -> lost(now, entry, from));
+                    .filter(entry -> entry.isManaged() && entry.is(State.HELD))
+                    .ifPresent(entry -> reportLoss(now, entry, from));
         }
     }
 
-    private void lost(Moment now, AddressEntry entry, String from) {
+    private void reportLoss(Moment now, AddressEntry entry, String from) {
         long age = entry.renewedAt.map(at -> now.since(at).toSeconds()).orElse(0L);
         // The kernel counts whole seconds, and the first lifetime may be one second shorter.
         boolean expired = seconds.isPresent() && age >= Math.max(1, seconds.getAsInt() - 1);
-        String cause = expired ? whyExpired(entry) : "another program removed it from " + from;
+        String cause = expired ? expiryReason(entry) : "another program removed it from " + from;
         entry.enter(State.ABSENT);
         entry.unrenewable = entry.renewalError.isPresent();
         entry.losses++;
         context.report(new Event.AddressLost(entry.group, entry.vip.address(), cause, expired));
     }
 
-    private String whyExpired(AddressEntry entry) {
+    private String expiryReason(AddressEntry entry) {
         String stalled = "this node stalled or was too busy to renew it";
         return "its lease of %d s expired: %s"
                 .formatted(seconds.getAsInt(), entry.renewalError.orElse(stalled));
     }
 
-    List<Vip> managed() {
-        return context.entries().stream().filter(AddressEntry::managed).map(it -> it.vip).toList();
+    List<Vip> managedVips() {
+        return context.entries().stream()
+                .filter(AddressEntry::isManaged)
+                .map(it -> it.vip)
+                .toList();
     }
 
-    void drop() {
-        List<Vip> vips = managed();
+    void dropAll() {
+        List<Vip> vips = managedVips();
         if (seconds.isPresent() && !vips.isEmpty()) {
             vips.forEach(vip -> context.find(vip).orElseThrow().enter(State.ABSENT));
             context.emit(new AddressAction.Drop(vips));
@@ -162,7 +165,7 @@ final class LeaseRenewal {
     }
 
     void extend(Moment until) {
-        List<Vip> vips = managed();
+        List<Vip> vips = managedVips();
         if (!vips.isEmpty() && !(context.policy.lease() instanceof AddressLease.Off)) {
             context.emit(new AddressAction.Extend(vips, until));
         }

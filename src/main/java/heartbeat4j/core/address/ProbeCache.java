@@ -42,17 +42,21 @@ final class ProbeCache {
         this.context = context;
     }
 
-    /** Has results for the group ready by that moment. */
-    void prefetch(GroupName group, Moment needed) {
-        if (context.rules.probe().isPresent() && !context.toAdd(group).isEmpty()) {
+    /**
+     * Schedules a probe of the group's addresses so that the results are ready at {@code neededAt}.
+     */
+    void prefetch(GroupName group, Moment neededAt) {
+        if (context.addressPolicy.probe().isPresent() && !context.vipsToAdd(group).isEmpty()) {
             prefetchAt.put(
                     group,
-                    needed.plus(Durations.times(context.rules.probe().get().plus(MARGIN), -1)));
+                    neededAt.plus(
+                            Durations.multiply(
+                                    context.addressPolicy.probe().get().plus(MARGIN), -1)));
         }
     }
 
     /** The group's next probe may be short, because a conflict would have been seen already. */
-    void shorten(Moment now, GroupName group) {
+    void allowShortProbe(Moment now, GroupName group) {
         shortUntil.put(group, now.plus(SHORT_PROBE_WINDOW));
     }
 
@@ -66,7 +70,7 @@ final class ProbeCache {
             if (inFlight.contains(vip.id())) {
                 return Optional.empty();
             }
-            if (valid(now, vip)) {
+            if (hasValidResult(now, vip)) {
                 found.add(results.get(vip.id()).result());
             }
         }
@@ -77,21 +81,21 @@ final class ProbeCache {
         enqueue(
                 now,
                 group,
-                Stream.concat(vips.stream(), context.toAdd(group).stream()).toList(),
+                Stream.concat(vips.stream(), context.vipsToAdd(group).stream()).toList(),
                 time);
         return Optional.empty();
     }
 
-    private boolean valid(Moment now, Vip vip) {
+    private boolean hasValidResult(Moment now, Vip vip) {
         Cached cached = results.get(vip.id());
-        return cached != null && !now.reached(cached.expires());
+        return cached != null && !now.hasReached(cached.expires());
     }
 
     private void enqueue(Moment now, GroupName group, List<Vip> vips, Duration full) {
         Moment until = shortUntil.remove(group);
-        Duration time = until == null || now.reached(until) ? full : SHORT_PROBE;
+        Duration time = until == null || now.hasReached(until) ? full : SHORT_PROBE;
         for (Vip vip : vips) {
-            if (!valid(now, vip) && inFlight.add(vip.id())) {
+            if (!hasValidResult(now, vip) && inFlight.add(vip.id())) {
                 batches.computeIfAbsent(time, _ -> new ArrayList<>()).add(vip);
             }
         }
@@ -100,20 +104,20 @@ final class ProbeCache {
     /** Emits the probes of this step. */
     void flush(Moment now) {
         emit(AddressAction.Purpose.START);
-        if (now.reached(wakeAt())) {
+        if (now.hasReached(wakeAt())) {
             prefetchAt.forEach(
                     (group, at) ->
-                            context.rules
+                            context.addressPolicy
                                     .probe()
-                                    .filter(_ -> now.reached(at))
+                                    .filter(_ -> now.hasReached(at))
                                     .ifPresent(
                                             time ->
                                                     enqueue(
                                                             now,
                                                             group,
-                                                            context.toAdd(group),
+                                                            context.vipsToAdd(group),
                                                             time)));
-            prefetchAt.values().removeIf(now::reached);
+            prefetchAt.values().removeIf(now::hasReached);
             emit(AddressAction.Purpose.PREFETCH);
         }
     }
@@ -134,13 +138,13 @@ final class ProbeCache {
         batches.clear();
     }
 
-    void probed(AddressEvent.Probed event) {
+    void onProbed(AddressEvent.Probed event) {
         for (int i = 0; i < event.results().size(); i++) {
             String id = event.probe().vips().get(i).id();
             ProbeResult result = event.results().get(i);
             inFlight.remove(id);
             // A host that answers a prefetch may release the address before the start.
-            if (result.noHostFound() || event.probe().purpose() == AddressAction.Purpose.START) {
+            if (result.hasFoundNoHost() || event.probe().purpose() == AddressAction.Purpose.START) {
                 results.put(id, new Cached(result, event.at().plus(VALIDITY)));
             }
         }

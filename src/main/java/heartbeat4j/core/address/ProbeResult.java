@@ -38,7 +38,7 @@ public sealed interface ProbeResult {
     }
 
     /** The probe was sent and no host showed itself. */
-    default boolean noHostFound() {
+    default boolean hasFoundNoHost() {
         return this instanceof Free || this instanceof Proxied;
     }
 }

@@ -26,7 +26,7 @@ final class UnavailableAddresses {
 
     private static final int DOUBLINGS_MAX = 3;
 
-    /** With {@code address_probe off}. */
+    /** The duration of a probe when ha.cf has {@code address_probe off}. */
     private static final Duration DEFAULT_PROBE = Duration.ofMillis(200);
 
     private record Blocker(Vip vip, boolean inUse) {}
@@ -66,13 +66,15 @@ final class UnavailableAddresses {
     }
 
     /** The start of this address has failed; returns whether its group continues without it. */
-    boolean skip(Moment now, GroupName group, Vip vip, ScriptResult result) {
-        if (!context.rules.anyFamily()
+    boolean trySkip(Moment now, GroupName group, Vip vip, ScriptResult result) {
+        if (!context.addressPolicy.anyFamily()
                 || result.timedOut()
                 || !context.cluster.wants(group)
                 || context.vips(group).stream()
                         .noneMatch(
-                                it -> it.ipv6() != vip.ipv6() && !skipped.containsKey(it.id()))) {
+                                it ->
+                                        it.isIpv6() != vip.isIpv6()
+                                                && !skipped.containsKey(it.id()))) {
             return false;
         }
         Skipped it = skipped.computeIfAbsent(vip.id(), _ -> new Skipped(vip, group));
@@ -80,7 +82,7 @@ final class UnavailableAddresses {
                 result.errorLine().isEmpty()
                         ? "its script exited with code " + result.exitCode()
                         : result.errorLine();
-        it.nextProbe = now.plus(Durations.times(PAUSE, 1L << it.failures));
+        it.nextProbe = now.plus(Durations.multiply(PAUSE, 1L << it.failures));
         it.failures = Math.min(it.failures + 1, DOUBLINGS_MAX);
         it.available = false;
         String line = "group %s continues without its address %s (ha.cf: dual_stack any): %s";
@@ -92,24 +94,27 @@ final class UnavailableAddresses {
         return Optional.ofNullable(skipped.get(vip.id())).map(it -> it.reason);
     }
 
-    /** Its absence is no failure of its group, until it can be added. */
-    boolean excused(Vip vip) {
+    /**
+     * Whether the address was skipped and still cannot be added, so that its absence does not count
+     * as a failure of its group.
+     */
+    boolean isAbsenceTolerated(Vip vip) {
         Skipped it = skipped.get(vip.id());
         return it != null && !it.available;
     }
 
-    void present(Vip vip) {
+    void onAddressPresent(Vip vip) {
         Skipped it = skipped.remove(vip.id());
         if (it != null) {
             context.log(INFO, "group %s has its address %s again".formatted(it.group, vip));
         }
     }
 
-    void stopping(Vip vip) {
+    void onAddressStopping(Vip vip) {
         skipped.remove(vip.id());
     }
 
-    void released(GroupName group) {
+    void onGroupReleased(GroupName group) {
         skipped.values().removeIf(it -> it.group.equals(group));
     }
 
@@ -123,17 +128,17 @@ final class UnavailableAddresses {
         blockers.forEach(
                 (group, it) -> {
                     if (context.cluster.wants(group)
-                            && context.host.interfaceDown(it.vip()).isEmpty()) {
+                            && context.host.interfaceDownReason(it.vip()).isEmpty()) {
                         (it.inUse() ? inUse : withoutInterface).add(it.vip());
                     }
                 });
         for (Skipped it : skipped.values()) {
-            if (now.reached(it.nextProbe)) {
+            if (now.hasReached(it.nextProbe)) {
                 it.nextProbe = now.plus(PAUSE);
                 inUse.add(it.vip);
             }
         }
-        probe(inUse, context.rules.probe().orElse(DEFAULT_PROBE));
+        probe(inUse, context.addressPolicy.probe().orElse(DEFAULT_PROBE));
         probe(withoutInterface, Duration.ZERO);
     }
 
@@ -145,31 +150,31 @@ final class UnavailableAddresses {
         }
     }
 
-    void probed(AddressEvent.Probed event) {
+    void onProbed(AddressEvent.Probed event) {
         probesInFlight--;
         for (int i = 0; i < event.results().size(); i++) {
-            probed(event.probe().vips().get(i), event.results().get(i));
+            onProbed(event.probe().vips().get(i), event.results().get(i));
         }
     }
 
-    private void probed(Vip vip, ProbeResult result) {
+    private void onProbed(Vip vip, ProbeResult result) {
         blockers.forEach(
                 (group, it) -> {
-                    if (result.noHostFound() && it.vip().id().equals(vip.id())) {
-                        String because =
+                    if (result.hasFoundNoHost() && it.vip().id().equals(vip.id())) {
+                        String reason =
                                 it.inUse()
                                         ? "no other host answers for its address %s any more"
                                                 .formatted(vip)
                                         : "an interface is now available for its address " + vip;
-                        context.report(new Event.StartUnblocked(group, because));
+                        context.report(new Event.StartUnblocked(group, reason));
                     }
                 });
         Skipped it = skipped.get(vip.id());
-        if (it != null && (result.noHostFound() || result instanceof ProbeResult.Failed)) {
+        if (it != null && (result.hasFoundNoHost() || result instanceof ProbeResult.Failed)) {
             it.available = true;
-            String how = "the group started without it, and it can now be added";
+            String cause = "the group started without it, and it can now be added";
             context.report(
-                    new Event.AddressLost(it.group, vip.address(), how, /* expired= */ false));
+                    new Event.AddressLost(it.group, vip.address(), cause, /* expired= */ false));
         }
     }
 }

@@ -13,7 +13,7 @@ public record Vip(String id, Resource resource, String address) {
         return new Vip(resource.key().what() + "/" + resource.key().place(), resource, address);
     }
 
-    boolean ipv6() {
+    boolean isIpv6() {
         return address.contains(":");
     }
 

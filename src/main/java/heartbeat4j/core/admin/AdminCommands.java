@@ -33,9 +33,9 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
      * @param heartbeat3 the other node is, or was last, addressed in Heartbeat 3's protocol
      */
     public Answer run(Moment now, Administer command, boolean heartbeat3) {
-        Optional<SettingKey> key = key(now, command);
+        Optional<SettingKey> key = resolveKey(now, command);
         if (key.isEmpty()) {
-            return new Answer(/* accepted= */ false, unknownTarget(command));
+            return new Answer(/* accepted= */ false, describeUnknownTarget(command));
         }
         Optional<String> refusal =
                 command.on() ? refusal(now, key.get(), heartbeat3) : Optional.empty();
@@ -44,7 +44,7 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         }
         Optional<Group> line = scopes().targets().group(key.get());
         AdminSetting setting =
-                setting(key.get(), command)
+                newSetting(key.get(), command)
                         .withResources(admin.resourcesInUse(key.get()))
                         .withMoreResources(
                                 line.map(it -> scopes().resources(command.kind(), it))
@@ -58,7 +58,7 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
     }
 
     /** {@link Administration#set} assigns the version. */
-    private AdminSetting setting(SettingKey key, Administer command) {
+    private AdminSetting newSetting(SettingKey key, Administer command) {
         return new AdminSetting(
                 key,
                 command.on(),
@@ -70,11 +70,16 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
                 List.of());
     }
 
-    /** Ends the setting, and what other settings cover of that line since a reload. */
+    /**
+     * Ends the setting. After a reload, settings of other lines may cover resources of this line
+     * too; they are reduced to their remaining lines, or ended.
+     */
     private void end(Moment now, AdminSetting off, Optional<Group> line, Administer command) {
-        List<AdminSetting> active = active(now, command.kind());
+        List<AdminSetting> active = activeSettings(now, command.kind());
         List<AdminSetting> covering =
-                active.stream().filter(it -> line.isPresent() && endsWith(it, line.get())).toList();
+                active.stream()
+                        .filter(it -> line.isPresent() && isEndedWithLine(it, line.get()))
+                        .toList();
         // A remainder may replace one of these, so the line's own setting takes over the probes.
         List<String> covered = covering.stream().flatMap(it -> it.resources().stream()).toList();
         // Store "off" even if it is already off here: a node that is down may have it on.
@@ -88,36 +93,46 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
             boolean replaces = covering.stream().anyMatch(it -> it.key().equals(remainder.key()));
             admin.set(
                     now,
-                    replaced.add(remainder.key()) && replaces ? remainder : joined(now, remainder));
+                    replaced.add(remainder.key()) && replaces
+                            ? remainder
+                            : mergeWithExisting(now, remainder));
         }
         for (AdminSetting other : active) {
             // Settings of groups that a reload has removed would otherwise be listed forever.
             boolean orphan =
-                    sameFiles && other.key().ofGroup() && scopes().targets().lines(other).isEmpty();
+                    sameFiles
+                            && other.key().isForGroup()
+                            && scopes().targets().lines(other).isEmpty();
             if ((orphan || covering.contains(other)) && !replaced.contains(other.key())) {
-                admin.set(now, setting(other.key(), command));
+                admin.set(now, newSetting(other.key(), command));
             }
         }
     }
 
     /** Maintenance that was set for a line which shares a resource with this one continues. */
-    private boolean endsWith(AdminSetting setting, Group line) {
-        List<Group> unit = scopes().unit(setting.key().kind(), line);
+    private boolean isEndedWithLine(AdminSetting setting, Group line) {
+        List<Group> unit = scopes().linesInScope(setting.key().kind(), line);
         Optional<Group> named = scopes().targets().group(setting.key());
         return scopes().targets().lines(setting).stream().anyMatch(unit::contains)
                 && named.filter(it -> unit.contains(it) && !it.equals(line)).isEmpty();
     }
 
-    /** If the line of a remainder has a setting already, the two last as long as the longer. */
-    private AdminSetting joined(Moment now, AdminSetting remainder) {
+    /**
+     * If the remainder's line already has a setting, merges the two; the result expires at the
+     * later of their two times.
+     */
+    private AdminSetting mergeWithExisting(Moment now, AdminSetting remainder) {
         Optional<Duration> left = remainder.left();
-        for (AdminSetting other : active(now, remainder.key().kind())) {
+        for (AdminSetting other : activeSettings(now, remainder.key().kind())) {
             if (other.key().equals(remainder.key())) {
                 left = left.flatMap(one -> other.left().map(it -> Durations.longer(one, it)));
             }
         }
         List<String> present =
-                admin.store().on(remainder.key()).map(AdminSetting::resources).orElse(List.of());
+                admin.store()
+                        .findActive(remainder.key())
+                        .map(AdminSetting::resources)
+                        .orElse(List.of());
         return remainder.withLeft(left).withMoreResources(present);
     }
 
@@ -125,7 +140,7 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         return admin.scopes();
     }
 
-    private Optional<SettingKey> key(Moment now, Administer command) {
+    private Optional<SettingKey> resolveKey(Moment now, Administer command) {
         String name = command.target();
         if (command.kind() == Kind.STANDBY) {
             Optional<NodeName> node =
@@ -135,49 +150,51 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
                                     .filter(it -> it.text().equalsIgnoreCase(name))
                                     .findFirst();
             return node.map(it -> new SettingKey(Kind.STANDBY, it.text()))
-                    .or(() -> orphan(now, command));
+                    .or(() -> findOrphanedKey(now, command));
         }
         if (name.isEmpty()) {
             return Optional.of(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER))
                     .filter(it -> it.kind() == command.kind());
         }
-        List<Group> found = GroupFinder.matches(policy.groups(), name);
+        List<Group> found = GroupFinder.findMatches(policy.groups(), name);
         return found.size() == 1
                 ? Optional.of(
                         new SettingKey(
                                 command.kind(), scopes().targets().target(found.getFirst().name())))
-                : orphan(now, command);
+                : findOrphanedKey(now, command);
     }
 
-    private Optional<SettingKey> orphan(Moment now, Administer command) {
-        return active(now, command.kind()).stream()
+    private Optional<SettingKey> findOrphanedKey(Moment now, Administer command) {
+        return activeSettings(now, command.kind()).stream()
                 .map(AdminSetting::key)
-                .filter(it -> !command.on() && admin.name(it).equals(command.target()))
+                .filter(it -> !command.on() && admin.targetName(it).equals(command.target()))
                 .findFirst();
     }
 
-    private List<AdminSetting> active(Moment now, Kind kind) {
-        return admin.store().active(now).stream().filter(it -> it.key().kind() == kind).toList();
+    private List<AdminSetting> activeSettings(Moment now, Kind kind) {
+        return admin.store().activeSettings(now).stream()
+                .filter(it -> it.key().kind() == kind)
+                .toList();
     }
 
-    private String unknownTarget(Administer command) {
+    private String describeUnknownTarget(Administer command) {
         if (command.kind() == Kind.STANDBY) {
             return "unknown node %s; ha.cf lists %s".formatted(command.target(), policy.nodes());
         }
         return command.target().isEmpty()
                 ? "no group specified"
-                : GroupFinder.problem(policy.groups(), command.target());
+                : GroupFinder.errorMessage(policy.groups(), command.target());
     }
 
     private Optional<String> refusal(Moment now, SettingKey key, boolean heartbeat3) {
-        List<NodeName> old = heartbeat3 ? policy.peers() : admin.unsupported();
-        if (!old.isEmpty()) {
+        List<NodeName> unsupportedPeers = heartbeat3 ? policy.peers() : admin.unsupportedPeers();
+        if (!unsupportedPeers.isEmpty()) {
             return Optional.of(
                     "%s runs Heartbeat 3 or an earlier heartbeat4j, which would ignore this"
-                                    .formatted(old.getFirst())
+                                    .formatted(unsupportedPeers.getFirst())
                             + " command; upgrade that node first");
         }
-        boolean full = admin.store().active(now).size() >= SettingStore.ON_MAX;
+        boolean full = admin.store().activeSettings(now).size() >= SettingStore.ON_MAX;
         return full && !admin.store().isOn(key)
                 ? Optional.of(
                         "the limit of %d active settings is reached; end one first"

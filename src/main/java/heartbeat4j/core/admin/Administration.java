@@ -48,7 +48,10 @@ import java.util.stream.Collectors;
 public final class Administration {
     /** The inputs of the restrictions and of the report. */
     private record Inputs(
-            long revision, List<String> owned, List<String> others, SortedSet<String> anywhere) {}
+            long revision,
+            List<String> unprobedOwned,
+            List<String> unprobedOthers,
+            SortedSet<String> unprobedAnywhere) {}
 
     private final ResourceTable resources;
     private final List<Peer> peers;
@@ -59,14 +62,14 @@ public final class Administration {
     private SettingScopes scopes;
 
     /** The resources of haresources when it was last compared with the disabled groups. */
-    private Set<String> known = new TreeSet<>();
+    private Set<String> knownResources = new TreeSet<>();
 
     /** The peers' settings whose end the last heartbeat has reported. */
     private List<AdminSetting> corrected = List.of();
 
     private Inputs inputs = new Inputs(store.revision(), List.of(), List.of(), new TreeSet<>());
     private Restrictions restrictions = Restrictions.NONE;
-    private SortedSet<NodeName> awaited = new TreeSet<>();
+    private SortedSet<NodeName> awaitedNodes = new TreeSet<>();
     private Moment stepAt = Moment.NEVER;
     private boolean reloaded;
     private boolean unsent;
@@ -87,11 +90,11 @@ public final class Administration {
         store.merge(stored.history());
         if (stored.history().equals(SettingHistory.NONE) && !stored.settings().isEmpty()) {
             // Release 4.1.0 does not record whose commands its settings have overridden.
-            long newest = store.history().newest();
+            long newest = store.history().highestVersion();
             policy.nodes().forEach(it -> store.merge(SettingHistory.NONE.withSeen(it, newest)));
         }
-        known = new TreeSet<>(stored.known());
-        store.active(now).stream()
+        knownResources = new TreeSet<>(stored.known());
+        store.activeSettings(now).stream()
                 .filter(it -> it.key().kind() == Kind.MAINTENANCE)
                 .forEach(it -> maintenance.switchOn(id(it)));
     }
@@ -101,19 +104,21 @@ public final class Administration {
         scopes = new SettingScopes(new GroupTargets(changed.groups()), store);
         maintenance.setScopes(scopes);
         reloaded = true;
-        follow(now);
+        extendSettings(now);
     }
 
     /** Extends the settings by the resources that this node's haresources adds to them. */
-    private void follow(Moment now) {
-        List<AdminSetting> active = store.active(now);
+    private void extendSettings(Moment now) {
+        List<AdminSetting> active = store.activeSettings(now);
         boolean disabled = active.stream().anyMatch(it -> it.key().kind() == Kind.DISABLED);
-        Set<String> current = disabled ? scopes.targets().sums() : new TreeSet<>();
+        Set<String> current = disabled ? scopes.targets().checksums() : new TreeSet<>();
         for (AdminSetting setting : active) {
-            Set<String> joining = scopes.joining(setting, known.isEmpty() ? current : known);
+            Set<String> joining =
+                    scopes.resourcesToAdd(
+                            setting, knownResources.isEmpty() ? current : knownResources);
             merge(now, setting.withMoreResources(joining));
         }
-        known = current;
+        knownResources = current;
     }
 
     /** Applies a command given on this node, and gives it the next version. */
@@ -124,7 +129,7 @@ public final class Administration {
     /** The resources of the setting with that key, while it is on or its probes are missing. */
     List<String> resourcesInUse(SettingKey key) {
         return store.find(key)
-                .filter(it -> it.on() || inputs.anywhere().contains(id(it)))
+                .filter(it -> it.on() || inputs.unprobedAnywhere().contains(id(it)))
                 .map(AdminSetting::resources)
                 .orElse(List.of());
     }
@@ -132,16 +137,16 @@ public final class Administration {
     /** Merges the settings from a peer's newest heartbeat. */
     public void receive(Moment now, AdminReport report) {
         if (!report.settings().isEmpty()) {
-            store.corrected(report.settings()).forEach(it -> merge(now, it));
+            store.expireOutdated(report.settings()).forEach(it -> merge(now, it));
             store.merge(report.history());
-            unsent |= !corrected.containsAll(outdated());
+            unsent |= !corrected.containsAll(outdatedPeerSettings());
         }
     }
 
     /** The settings that live peers have on, although they have ended. */
-    private List<AdminSetting> outdated() {
+    private List<AdminSetting> outdatedPeerSettings() {
         return peers.stream()
-                .filter(Peer::alive)
+                .filter(Peer::isAlive)
                 .flatMap(peer -> peer.admin().stream())
                 .flatMap(report -> report.settings().stream())
                 .filter(store::isOutdated)
@@ -152,12 +157,12 @@ public final class Administration {
 
     private void merge(Moment now, AdminSetting setting) {
         SettingKey key = setting.key();
-        Optional<AdminSetting> before = store.on(key);
-        boolean timed = store.expires(key);
+        Optional<AdminSetting> before = store.findActive(key);
+        boolean timed = store.hasExpiry(key);
         if (!store.merge(now, setting)) {
             return;
         }
-        Optional<AdminSetting> after = store.on(key);
+        Optional<AdminSetting> after = store.findActive(key);
         if (key.kind() == Kind.MAINTENANCE) {
             if (after.isPresent()) {
                 maintenance.switchOn(id(setting));
@@ -165,20 +170,23 @@ public final class Administration {
                 maintenance.switchOff(id(setting));
             }
         }
-        if (!before.map(AdminSetting::row).equals(after.map(AdminSetting::row))) {
+        if (!before.map(AdminSetting::formatRow).equals(after.map(AdminSetting::formatRow))) {
             boolean expired =
-                    before.map(it -> it.expired().row()).equals(Optional.of(setting.row()));
-            outbox.decide(
-                    INFO, describe(key, setting.on()), expired ? ending(timed) : origin(setting));
+                    before.map(it -> it.asExpired().formatRow())
+                            .equals(Optional.of(setting.formatRow()));
+            outbox.logDecision(
+                    INFO,
+                    describe(key, setting.on()),
+                    expired ? endReason(timed) : describeOrigin(setting));
         }
     }
 
     /** A peer corrects an outdated setting by sending its expired form. */
-    private static String ending(boolean timed) {
+    private static String endReason(boolean timed) {
         return timed ? "the setting has expired" : "it was ended while this node was away";
     }
 
-    private static String origin(AdminSetting setting) {
+    private static String describeOrigin(AdminSetting setting) {
         String time =
                 setting.left()
                         .map(it -> Duration.ofSeconds(Math.round(it.toMillis() / 1000.0)))
@@ -192,7 +200,7 @@ public final class Administration {
         String subject =
                 key.kind() == Kind.STANDBY
                         ? "Node " + key.target()
-                        : key.ofGroup() ? "Group " + name(key) : "The cluster";
+                        : key.isForGroup() ? "Group " + targetName(key) : "The cluster";
         return subject
                 + switch (key.kind()) {
                     case MAINTENANCE -> on ? " is in maintenance" : " leaves maintenance";
@@ -202,11 +210,11 @@ public final class Administration {
     }
 
     /** The target as operators know it. */
-    String name(SettingKey key) {
+    String targetName(SettingKey key) {
         return scopes.targets()
                 .group(key)
                 .map(it -> it.name().text())
-                .orElse(GroupTargets.spelled(key.target()));
+                .orElse(GroupTargets.displayName(key.target()));
     }
 
     SettingScopes scopes() {
@@ -219,7 +227,7 @@ public final class Administration {
 
     /** All stored settings, including those that are off. */
     public List<AdminSetting> settings(Moment now) {
-        return store.all(now);
+        return store.allSettings(now);
     }
 
     SettingStore store() {
@@ -232,29 +240,29 @@ public final class Administration {
      * @param gone that peer runs nothing any more, so its probes are not waited for
      * @param leaving this node stops everything; its next generation probes
      */
-    public Restrictions settle(Moment now, Predicate<Peer> gone, boolean leaving) {
-        if (now.reached(store.wakeAt())) {
-            store.expired(now).forEach(it -> merge(now, it));
+    public Restrictions evaluate(Moment now, Predicate<Peer> gone, boolean leaving) {
+        if (now.hasReached(store.wakeAt())) {
+            store.expiredSettings(now).forEach(it -> merge(now, it));
         }
-        if (!idle()) {
+        if (!isIdle()) {
             if (inputs.revision() != store.revision()) {
-                follow(now);
-                maintenance.widenForgotten();
+                extendSettings(now);
+                maintenance.widenForgottenToCluster();
             }
-            List<PeerReport> reports = reports(now, gone);
+            List<PeerReport> reports = peerReports(now, gone);
             if (leaving) {
                 maintenance.restartProbes();
             } else {
-                maintenance.settle(reports);
+                maintenance.advanceAll(reports);
             }
-            stepAt = maintenance.due(reports) ? now : Moment.NEVER;
-            awaited = maintenance.awaited(policy.self(), reports);
-            update(now, maintenance.unprobed(reports));
+            stepAt = maintenance.canAdvance(reports) ? now : Moment.NEVER;
+            awaitedNodes = maintenance.awaitedNodes(policy.self(), reports);
+            update(now, maintenance.unprobedTargets(reports));
         }
         return restrictions;
     }
 
-    /** The result of the last {@link #settle}. */
+    /** The result of the last {@link #evaluate}. */
     public Restrictions currentRestrictions() {
         return restrictions;
     }
@@ -264,32 +272,38 @@ public final class Administration {
         resources.setFirstDisabled(applied.firstDisabled());
     }
 
-    /** True in nearly every step. */
-    private boolean idle() {
+    /**
+     * Whether nothing has changed and no maintenance is active or ending, so that evaluation can be
+     * skipped. This is true in nearly every step.
+     */
+    private boolean isIdle() {
         for (Peer peer : peers) {
-            if (peer.admin().filter(AdminReport::unprobed).isPresent()) {
+            if (peer.admin().filter(AdminReport::hasUnprobedTargets).isPresent()) {
                 return false;
             }
         }
         return !reloaded
-                && maintenance.idle()
-                && inputs.anywhere().isEmpty()
+                && maintenance.isIdle()
+                && inputs.unprobedAnywhere().isEmpty()
                 && inputs.revision() == store.revision();
     }
 
-    private List<PeerReport> reports(Moment now, Predicate<Peer> gone) {
-        Duration deaf = policy.timing().keepalives(Peer.RECONNECT_BEATS);
+    private List<PeerReport> peerReports(Moment now, Predicate<Peer> gone) {
+        Duration oneWayTimeout = policy.timing().keepalives(Peer.RECONNECT_BEATS);
         List<PeerReport> reports = new ArrayList<>();
         for (Peer peer : peers) {
             if (peer.admin().isPresent() && !gone.test(peer)) {
-                boolean behind = differs(peer) && peer.alive() && !peer.oneWayFor(now, deaf);
+                boolean behind =
+                        hasDifferentSettings(peer)
+                                && peer.isAlive()
+                                && !peer.isOneWayFor(now, oneWayTimeout);
                 reports.add(new PeerReport(peer.name(), peer.admin().get(), behind));
             }
         }
         return reports;
     }
 
-    private boolean differs(Peer peer) {
+    private boolean hasDifferentSettings(Peer peer) {
         return peer.admin().filter(it -> !store.matches(it)).isPresent();
     }
 
@@ -305,32 +319,38 @@ public final class Administration {
             return;
         }
         boolean changed =
-                !inputs.equals(new Inputs(before.revision, before.owned, before.others, unprobed));
-        if (changed || (reloaded && !known.isEmpty())) {
+                !inputs.equals(
+                        new Inputs(
+                                before.revision,
+                                before.unprobedOwned,
+                                before.unprobedOthers,
+                                unprobed));
+        if (changed || (reloaded && !knownResources.isEmpty())) {
             outbox.addBeforeEnd(
                     new Action.StoreAdminState(
                             new AdminState(
-                                    store.all(now),
-                                    maintenance.unprobed(),
+                                    store.allSettings(now),
+                                    maintenance.unprobedTargets(),
                                     store.history(),
-                                    List.copyOf(known))));
+                                    List.copyOf(knownResources))));
         }
         unsent |= changed;
         reloaded = false;
-        Restrictions next = restrictions(now);
+        Restrictions next = computeRestrictions(now);
         // A reload alone can also change the unmanaged groups, by renaming or removing one.
-        if (!unprobed.containsAll(before.anywhere)
+        if (!unprobed.containsAll(before.unprobedAnywhere)
                 && !next.unmanaged().containsAll(restrictions.unmanaged())) {
-            outbox.decide(INFO, "Maintenance has ended", "all reachable nodes have been probed");
+            outbox.logDecision(
+                    INFO, "Maintenance has ended", "all reachable nodes have been probed");
         }
         restrictions = next;
     }
 
-    private Restrictions restrictions(Moment now) {
+    private Restrictions computeRestrictions(Moment now) {
         SortedSet<NodeName> standby = new TreeSet<>();
         SortedSet<GroupName> disabled = new TreeSet<>();
         Map<GroupName, Resource> firstDisabled = new TreeMap<>();
-        for (AdminSetting setting : store.active(now)) {
+        for (AdminSetting setting : store.activeSettings(now)) {
             SettingKey key = setting.key();
             if (key.kind() == Kind.STANDBY && NodeName.isValid(key.target())) {
                 standby.add(NodeName.of(key.target()));
@@ -343,7 +363,7 @@ public final class Administration {
                 }
             }
         }
-        SortedSet<GroupName> unmanaged = scopes.affected(inputs.anywhere());
+        SortedSet<GroupName> unmanaged = scopes.affectedGroups(inputs.unprobedAnywhere());
         // The probes after maintenance must cover the whole line.
         firstDisabled.keySet().removeAll(unmanaged);
         firstDisabled.keySet().removeAll(disabled);
@@ -352,7 +372,7 @@ public final class Administration {
                 disabled,
                 firstDisabled,
                 unmanaged,
-                scopes.affected(inputs.owned()),
+                scopes.affectedGroups(inputs.unprobedOwned()),
                 store.isOn(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER)));
     }
 
@@ -365,11 +385,11 @@ public final class Administration {
     }
 
     /** What ending maintenance waits for. */
-    public Optional<Wait> waits() {
-        if (awaited.isEmpty()) {
+    public Optional<Wait> currentWait() {
+        if (awaitedNodes.isEmpty()) {
             return Optional.empty();
         }
-        String nodes = awaited.stream().map(NodeName::text).collect(Collectors.joining(", "));
+        String nodes = awaitedNodes.stream().map(NodeName::text).collect(Collectors.joining(", "));
         return Optional.of(
                 Wait.atMostUntil(
                         Moment.NEVER,
@@ -378,7 +398,7 @@ public final class Administration {
     }
 
     /** The report has changed in a way that peers should learn before the next keepalive. */
-    public boolean hasNews() {
+    public boolean hasUnsentChanges() {
         return unsent;
     }
 
@@ -390,12 +410,12 @@ public final class Administration {
                 .sorted(Comparator.comparing(it -> it.getValue() == GroupState.STOPPED))
                 .limit(AdminReport.TRANSITIONS_MAX)
                 .forEach(it -> transitions.put(id(it.getKey()), it.getValue()));
-        boolean confirmed = unconfirmed().isEmpty();
-        corrected = confirmed ? List.of() : outdated();
+        boolean confirmed = unconfirmedPeers().isEmpty();
+        corrected = confirmed ? List.of() : outdatedPeerSettings();
         return new AdminReport(
                 store.digest(),
                 store.detailsDigest(),
-                confirmed ? List.of() : store.advertised(now, corrected),
+                confirmed ? List.of() : store.settingsToAdvertise(now, corrected),
                 confirmed ? SettingHistory.NONE : store.history(),
                 maintenance.unprobedOwned(),
                 maintenance.unprobedOthers(),
@@ -406,18 +426,18 @@ public final class Administration {
         return GroupTargets.id(scopes.targets().target(group));
     }
 
-    private List<NodeName> unconfirmed() {
-        return live(this::differs);
+    private List<NodeName> unconfirmedPeers() {
+        return livePeersMatching(this::hasDifferentSettings);
     }
 
     /** Live peers whose version has no administrative settings. */
-    List<NodeName> unsupported() {
-        return live(it -> it.admin().isEmpty());
+    List<NodeName> unsupportedPeers() {
+        return livePeersMatching(it -> it.admin().isEmpty());
     }
 
-    private List<NodeName> live(Predicate<Peer> rule) {
+    private List<NodeName> livePeersMatching(Predicate<Peer> filter) {
         return peers.stream()
-                .filter(it -> it.alive() && !it.shuttingDown() && rule.test(it))
+                .filter(it -> it.isAlive() && !it.isShuttingDown() && filter.test(it))
                 .map(Peer::name)
                 .toList();
     }
@@ -432,7 +452,7 @@ public final class Administration {
                                         new AdminStatus.Transition(group, policy.self(), state)));
         boolean complete = true;
         for (Peer peer : peers) {
-            if (peer.alive() && !peer.shuttingDown() && peer.admin().isPresent()) {
+            if (peer.isAlive() && !peer.isShuttingDown() && peer.admin().isPresent()) {
                 SortedMap<String, GroupState> reported = peer.admin().get().transitions();
                 complete &=
                         reported.size() < AdminReport.TRANSITIONS_MAX
@@ -443,11 +463,11 @@ public final class Administration {
         }
         return new AdminStatus(
                 views(now),
-                unconfirmed(),
-                unsupported(),
+                unconfirmedPeers(),
+                unsupportedPeers(),
                 List.copyOf(restrictions.unmanaged()),
                 List.copyOf(restrictions.disabled()),
-                !awaited.isEmpty(),
+                !awaitedNodes.isEmpty(),
                 transitions,
                 complete);
     }
@@ -461,9 +481,9 @@ public final class Administration {
     /** A setting whose resources are now in several lines is listed for each of them. */
     private List<AdminStatus.Setting> views(Moment now) {
         Map<List<String>, AdminStatus.Setting> views = new LinkedHashMap<>();
-        for (AdminSetting it : store.active(now)) {
+        for (AdminSetting it : store.activeSettings(now)) {
             List<String> names = scopes.parts(it).stream().map(line -> line.name().text()).toList();
-            for (String name : names.isEmpty() ? List.of(name(it.key())) : names) {
+            for (String name : names.isEmpty() ? List.of(targetName(it.key())) : names) {
                 views.putIfAbsent(
                         List.of(it.key().kind().word(), name),
                         new AdminStatus.Setting(

@@ -31,7 +31,7 @@ final class GroupTargets {
     // Filled on first use, since most clusters have no settings.
     private final Map<GroupName, String> targets = new TreeMap<>();
     private final Map<String, Group> byId = new TreeMap<>();
-    private final Map<Resource, String> sums = new LinkedHashMap<>();
+    private final Map<Resource, String> checksums = new LinkedHashMap<>();
     private final Map<String, Set<Group>> byResource = new TreeMap<>();
     private final Map<String, List<Group>> byExclusiveKey = new TreeMap<>();
 
@@ -47,9 +47,12 @@ final class GroupTargets {
     String target(GroupName group) {
         if (targets.isEmpty()) {
             Map<String, Integer> uses = new TreeMap<>();
-            groups.forEach(it -> uses.merge(first(it), 1, Integer::sum));
+            groups.forEach(it -> uses.merge(firstResourceKey(it), 1, Integer::sum));
             for (Group it : groups) {
-                String target = uses.get(first(it)) == 1 ? first(it) : "=" + it.name();
+                String target =
+                        uses.get(firstResourceKey(it)) == 1
+                                ? firstResourceKey(it)
+                                : "=" + it.name();
                 targets.put(it.name(), ControlCharacters.asciiToQuestionMarks(target));
             }
         }
@@ -61,17 +64,17 @@ final class GroupTargets {
         return ControlCharacters.asciiToQuestionMarks(resource.key().what());
     }
 
-    private static String first(Group group) {
+    private static String firstResourceKey(Group group) {
         return group.resources().getFirst().key().what();
     }
 
     /** The target as written in the group's haresources line. */
-    static String spelled(String target) {
+    static String displayName(String target) {
         return target.replaceAll("^=|::$", "");
     }
 
     static String id(String target) {
-        return ConfigChecksums.sum(target);
+        return ConfigChecksums.checksum(target);
     }
 
     Optional<Group> group(String id) {
@@ -83,16 +86,16 @@ final class GroupTargets {
 
     /** The line that a setting's target names; never one for the cluster or a node. */
     Optional<Group> group(AdminSetting.SettingKey key) {
-        return key.ofGroup() ? group(id(key.target())) : Optional.empty();
+        return key.isForGroup() ? group(id(key.target())) : Optional.empty();
     }
 
     /** See {@link AdminSetting#resources}. */
-    String sum(Resource resource) {
-        return sums.computeIfAbsent(resource, it -> id(ResourceIdentity.of(it).name()));
+    String checksum(Resource resource) {
+        return checksums.computeIfAbsent(resource, it -> id(ResourceIdentity.of(it).name()));
     }
 
     /** The checksums of all resources in the file. */
-    Set<String> sums() {
+    Set<String> checksums() {
         return byResource().keySet();
     }
 
@@ -100,7 +103,7 @@ final class GroupTargets {
         if (byResource.isEmpty()) {
             for (Group line : groups) {
                 for (Resource it : line.resources()) {
-                    byResource.computeIfAbsent(sum(it), _ -> new LinkedHashSet<>()).add(line);
+                    byResource.computeIfAbsent(checksum(it), _ -> new LinkedHashSet<>()).add(line);
                 }
             }
         }
@@ -111,10 +114,10 @@ final class GroupTargets {
      * The resources of a line that a setting follows. Maintenance leaves out a service that runs on
      * several nodes, and a disabled group leaves every shared resource running.
      */
-    SortedSet<String> followed(Kind kind, Group line) {
-        SortedSet<String> followed = new TreeSet<>();
+    SortedSet<String> trackedResources(Kind kind, Group line) {
+        SortedSet<String> tracked = new TreeSet<>();
         for (Resource resource : line.resources()) {
-            Set<Group> users = byResource().get(sum(resource));
+            Set<Group> users = byResource().get(checksum(resource));
             boolean oneNode =
                     users.stream().allMatch(it -> it.preferred().equals(line.preferred()));
             boolean exclusive =
@@ -124,10 +127,10 @@ final class GroupTargets {
                         case STATELESS -> false;
                     };
             if (exclusive && (kind == Kind.MAINTENANCE || users.size() == 1)) {
-                followed.add(sum(resource));
+                tracked.add(checksum(resource));
             }
         }
-        return followed;
+        return tracked;
     }
 
     /** The line of the setting's target first, then the lines that name one of its resources. */
@@ -140,7 +143,7 @@ final class GroupTargets {
     }
 
     /** These lines, and those whose scripts would touch their resources, directly or in a chain. */
-    List<Group> withSharers(Collection<Group> lines) {
+    List<Group> withSharingLines(Collection<Group> lines) {
         if (byExclusiveKey.isEmpty()) {
             for (Group line : groups) {
                 for (String key : ResourceIdentity.exclusiveKeys(line)) {

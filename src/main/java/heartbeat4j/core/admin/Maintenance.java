@@ -32,7 +32,7 @@ final class Maintenance {
         AWAITING_OWNERS,
         PROBING_OTHERS;
 
-        boolean ownedUnprobed() {
+        boolean hasUnprobedOwned() {
             return compareTo(AWAITING_OWNERS) < 0;
         }
     }
@@ -82,25 +82,25 @@ final class Maintenance {
         resources.cancelProbes();
     }
 
-    boolean idle() {
+    boolean isIdle() {
         return stages.isEmpty();
     }
 
     /**
      * The resources of a setting that is no longer stored are unknown, so all groups are probed.
      */
-    void widenForgotten() {
+    void widenForgottenToCluster() {
         if (stages.keySet()
                 .removeIf(
                         id ->
                                 !id.equals(GroupTargets.CLUSTER_ID)
-                                        && scopes.store().maintenance(id).isEmpty())) {
+                                        && scopes.store().findMaintenance(id).isEmpty())) {
             stages.putIfAbsent(GroupTargets.CLUSTER_ID, Stage.ENDED);
             restartProbes();
         }
     }
 
-    void settle(List<PeerReport> peers) {
+    void advanceAll(List<PeerReport> peers) {
         for (String id : List.copyOf(stages.keySet())) {
             if (stages.get(id) != Stage.ON) {
                 advance(id, peers);
@@ -109,28 +109,28 @@ final class Maintenance {
     }
 
     private void advance(String id, List<PeerReport> peers) {
-        SortedSet<GroupName> groups = scopes.affected(List.of(id));
-        groups.removeAll(scopes.affected(ids(it -> it == Stage.ON)));
-        if (stages.get(id) == Stage.ENDED && resources.probed()) {
+        SortedSet<GroupName> groups = scopes.affectedGroups(List.of(id));
+        groups.removeAll(scopes.affectedGroups(ids(it -> it == Stage.ON)));
+        if (stages.get(id) == Stage.ENDED && resources.isInitialProbeDone()) {
             groups.stream()
-                    .filter(it -> resources.holds(it) || resources.receives(it))
+                    .filter(it -> resources.holds(it) || resources.isReceiving(it))
                     .forEach(resources::probe);
             stages.put(id, Stage.PROBING_OWNED);
         }
-        if (stages.get(id) == Stage.PROBING_OWNED && probed(groups)) {
+        if (stages.get(id) == Stage.PROBING_OWNED && areProbed(groups)) {
             // Not further in this step: an owner first releases what it no longer runs.
             stages.put(id, Stage.AWAITING_OWNERS);
         } else if (stages.get(id) == Stage.AWAITING_OWNERS && !awaitsOwners(id, peers)) {
             groups.stream().filter(it -> !resources.holds(it)).forEach(resources::probe);
             stages.put(id, Stage.PROBING_OTHERS);
         }
-        if (stages.get(id) == Stage.PROBING_OTHERS && probed(groups)) {
+        if (stages.get(id) == Stage.PROBING_OTHERS && areProbed(groups)) {
             stages.remove(id);
         }
     }
 
-    private boolean probed(Collection<GroupName> groups) {
-        return groups.stream().noneMatch(resources::probing);
+    private boolean areProbed(Collection<GroupName> groups) {
+        return groups.stream().noneMatch(resources::isProbing);
     }
 
     private static boolean awaitsOwners(String id, List<PeerReport> peers) {
@@ -139,25 +139,25 @@ final class Maintenance {
     }
 
     /** Whether another step would advance a stage, whatever its event. */
-    boolean due(List<PeerReport> peers) {
+    boolean canAdvance(List<PeerReport> peers) {
         return ids(it -> it == Stage.AWAITING_OWNERS).stream()
                 .anyMatch(id -> !awaitsOwners(id, peers));
     }
 
     List<String> unprobedOwned() {
-        return ids(Stage::ownedUnprobed);
+        return ids(Stage::hasUnprobedOwned);
     }
 
     List<String> unprobedOthers() {
-        return ids(it -> !it.ownedUnprobed());
+        return ids(it -> !it.hasUnprobedOwned());
     }
 
-    List<String> unprobed() {
+    List<String> unprobedTargets() {
         return List.copyOf(stages.keySet());
     }
 
     /** The targets that this node or a peer has yet to probe. */
-    SortedSet<String> unprobed(List<PeerReport> peers) {
+    SortedSet<String> unprobedTargets(List<PeerReport> peers) {
         SortedSet<String> ids = new TreeSet<>(stages.keySet());
         for (PeerReport peer : peers) {
             ids.addAll(peer.report().unprobedOwned());
@@ -167,7 +167,7 @@ final class Maintenance {
     }
 
     /** The nodes whose probes are missing for targets that are no longer in maintenance. */
-    SortedSet<NodeName> awaited(NodeName self, List<PeerReport> peers) {
+    SortedSet<NodeName> awaitedNodes(NodeName self, List<PeerReport> peers) {
         Set<String> on = new TreeSet<>(ids(it -> it == Stage.ON));
         boolean ending = on.size() < stages.size();
         SortedSet<NodeName> nodes = new TreeSet<>();
@@ -184,9 +184,9 @@ final class Maintenance {
         return nodes;
     }
 
-    private List<String> ids(Predicate<Stage> rule) {
+    private List<String> ids(Predicate<Stage> filter) {
         return stages.entrySet().stream()
-                .filter(it -> rule.test(it.getValue()))
+                .filter(it -> filter.test(it.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

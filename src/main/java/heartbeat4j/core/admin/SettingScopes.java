@@ -28,17 +28,17 @@ import java.util.TreeSet;
  */
 record SettingScopes(GroupTargets targets, SettingStore store) {
     /** The groups of these maintenance targets, whether their maintenance is on or ending. */
-    SortedSet<GroupName> affected(Collection<String> ids) {
+    SortedSet<GroupName> affectedGroups(Collection<String> ids) {
         List<Group> lines = new ArrayList<>();
         for (String id : ids) {
             targets.group(id).ifPresent(lines::add);
-            store.maintenance(id).ifPresent(it -> lines.addAll(targets.lines(it)));
+            store.findMaintenance(id).ifPresent(it -> lines.addAll(targets.lines(it)));
         }
         SortedSet<GroupName> names = new TreeSet<>();
         if (ids.contains(GroupTargets.CLUSTER_ID)) {
             targets.groups().forEach(it -> names.add(it.name()));
         } else if (!lines.isEmpty()) {
-            targets.withSharers(lines).forEach(it -> names.add(it.name()));
+            targets.withSharingLines(lines).forEach(it -> names.add(it.name()));
         }
         return names;
     }
@@ -48,7 +48,7 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
      *
      * @param known the resources of the previous haresources; a new one is disabled with its line
      */
-    SortedSet<String> joining(AdminSetting setting, Set<String> known) {
+    SortedSet<String> resourcesToAdd(AdminSetting setting, Set<String> known) {
         Kind kind = setting.key().kind();
         SortedSet<String> joining = new TreeSet<>();
         for (Group line : targets.lines(setting)) {
@@ -67,13 +67,14 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
     /** The resources that a command for this line refers to. */
     SortedSet<String> resources(Kind kind, Group line) {
         SortedSet<String> resources = new TreeSet<>();
-        unit(kind, line).forEach(it -> resources.addAll(targets.followed(kind, it)));
+        linesInScope(kind, line)
+                .forEach(it -> resources.addAll(targets.trackedResources(kind, it)));
         return resources;
     }
 
     /** The lines that a command for this line refers to. */
-    List<Group> unit(Kind kind, Group line) {
-        return kind == Kind.MAINTENANCE ? targets.withSharers(List.of(line)) : List.of(line);
+    List<Group> linesInScope(Kind kind, Group line) {
+        return kind == Kind.MAINTENANCE ? targets.withSharingLines(List.of(line)) : List.of(line);
     }
 
     /** One line for each part of the setting that an operator can end separately. */
@@ -83,7 +84,7 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
         for (Group line : targets.lines(setting)) {
             if (!included.contains(line.name())) {
                 parts.add(line);
-                unit(setting.key().kind(), line).forEach(it -> included.add(it.name()));
+                linesInScope(setting.key().kind(), line).forEach(it -> included.add(it.name()));
             }
         }
         return parts;
@@ -98,12 +99,13 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
                 || targets.group(setting.key()).equals(Optional.of(line))) {
             return Optional.empty();
         }
-        List<String> sums = line.resources().stream().map(targets::sum).toList();
+        List<String> sums = line.resources().stream().map(targets::checksum).toList();
         int at = 0;
         while (!setting.resources().contains(sums.get(at))) {
             at++;
         }
-        return Collections.disjoint(sums.subList(0, at), targets.followed(Kind.DISABLED, line))
+        return Collections.disjoint(
+                        sums.subList(0, at), targets.trackedResources(Kind.DISABLED, line))
                 ? Optional.empty()
                 : Optional.of(line.resources().get(at));
     }
@@ -114,9 +116,9 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
      */
     Optional<AdminSetting> remainder(AdminSetting setting, Group ended) {
         Kind kind = setting.key().kind();
-        List<Group> unit = unit(kind, ended);
+        List<Group> unit = linesInScope(kind, ended);
         Set<String> rest = new TreeSet<>(setting.resources());
-        unit.forEach(line -> line.resources().forEach(it -> rest.remove(targets.sum(it))));
+        unit.forEach(line -> line.resources().forEach(it -> rest.remove(targets.checksum(it))));
         AdminSetting reduced = setting.withResources(rest);
         return targets.lines(reduced).stream()
                 .filter(line -> !unit.contains(line))

@@ -40,7 +40,7 @@ final class SettingStore {
     private final Map<SettingKey, Entry> entries = new TreeMap<>();
     private final Map<String, SettingKey> maintenanceKeys = new TreeMap<>();
     private SettingHistory history = SettingHistory.NONE;
-    private String digest = ConfigChecksums.sum("");
+    private String digest = ConfigChecksums.checksum("");
     private Optional<String> detailsDigest = Optional.empty();
     private long revision;
 
@@ -71,16 +71,16 @@ final class SettingStore {
     }
 
     boolean isOn(SettingKey key) {
-        return on(key).isPresent();
+        return findActive(key).isPresent();
     }
 
     /** The setting with that key, if it is on. */
-    Optional<AdminSetting> on(SettingKey key) {
+    Optional<AdminSetting> findActive(SettingKey key) {
         return find(key).filter(AdminSetting::on);
     }
 
     /** Whether the setting with that key is on for a limited time. */
-    boolean expires(SettingKey key) {
+    boolean hasExpiry(SettingKey key) {
         return entries.containsKey(key) && !entries.get(key).end().equals(Moment.NEVER);
     }
 
@@ -90,24 +90,27 @@ final class SettingStore {
     }
 
     /** The maintenance setting whose target has that checksum, whether it is on or off. */
-    Optional<AdminSetting> maintenance(String id) {
+    Optional<AdminSetting> findMaintenance(String id) {
         return Optional.ofNullable(maintenanceKeys.get(id)).flatMap(this::find);
     }
 
     /** Unix time makes the later command win also between nodes that were out of contact. */
     long nextVersion(long unixSeconds) {
-        return Math.max(unixSeconds, history.newest() + 1);
+        return Math.max(unixSeconds, history.highestVersion() + 1);
     }
 
     /**
      * A peer's settings as they must be merged: one that has ended here, and has been dropped
      * since, is switched off.
      */
-    List<AdminSetting> corrected(List<AdminSetting> received) {
-        return received.stream().map(it -> isOutdated(it) ? it.expired() : it).toList();
+    List<AdminSetting> expireOutdated(List<AdminSetting> received) {
+        return received.stream().map(it -> isOutdated(it) ? it.asExpired() : it).toList();
     }
 
-    /** Whether a peer has a setting on whose end only the history still records. */
+    /**
+     * Whether a peer still has this setting on although it has ended, and only the history records
+     * that end.
+     */
     boolean isOutdated(AdminSetting setting) {
         if (!setting.on() || !history.includes(setting)) {
             return false;
@@ -132,14 +135,14 @@ final class SettingStore {
         SettingHistory merged = history.merge(other);
         if (!merged.equals(history)) {
             history = merged;
-            changed();
+            onChanged();
         }
     }
 
     /** Returns false if this setting or a newer one is known already, with all its resources. */
     boolean merge(Moment now, AdminSetting setting) {
         Entry known = entries.get(setting.key());
-        Entry merged = merged(now, known, setting);
+        Entry merged = mergeEntry(now, known, setting);
         if (merged.equals(known)) {
             return false;
         }
@@ -152,12 +155,12 @@ final class SettingStore {
         keepNewest(AdminSetting::on, AdminReport.ENTRIES_MAX - OFF_MAX);
         boolean stored = known != null || entries.containsKey(setting.key());
         if (stored || !history.equals(before)) {
-            changed();
+            onChanged();
         }
         return stored;
     }
 
-    private static Entry merged(Moment now, Entry known, AdminSetting setting) {
+    private static Entry mergeEntry(Moment now, Entry known, AdminSetting setting) {
         Moment end = setting.left().filter(_ -> setting.on()).map(now::plus).orElse(Moment.NEVER);
         Entry offered = new Entry(setting.withLeft(Optional.empty()), end);
         int age = known == null ? 1 : AdminSetting.BY_AGE.compare(setting, known.setting());
@@ -189,42 +192,43 @@ final class SettingStore {
         return dropped;
     }
 
-    private void changed() {
+    private void onChanged() {
         revision++;
         maintenanceKeys.clear();
         entries.keySet().stream()
                 .filter(it -> it.kind() == Kind.MAINTENANCE)
                 .forEach(it -> maintenanceKeys.put(GroupTargets.id(it.target()), it));
         List<AdminSetting> all = entries.values().stream().map(Entry::setting).toList();
-        digest = sum(all.stream().map(AdminSetting::row));
-        Stream<String> resources = all.stream().map(it -> shortened(it).resourcesWord());
-        detailsDigest = Optional.of(sum(Stream.concat(Stream.of(history.row()), resources)));
+        digest = checksum(all.stream().map(AdminSetting::formatRow));
+        Stream<String> resources = all.stream().map(it -> truncateResources(it).formatResources());
+        detailsDigest =
+                Optional.of(checksum(Stream.concat(Stream.of(history.formatRow()), resources)));
     }
 
-    private static String sum(Stream<String> rows) {
-        return ConfigChecksums.sum(rows.collect(Collectors.joining(" ")));
+    private static String checksum(Stream<String> rows) {
+        return ConfigChecksums.checksum(rows.collect(Collectors.joining(" ")));
     }
 
     /** The setting with as many resources as a heartbeat has room for. */
-    private AdminSetting shortened(AdminSetting setting) {
+    private AdminSetting truncateResources(AdminSetting setting) {
         int share = AdminSetting.RESOURCES_MAX / entries.size();
         return setting.withResources(setting.resources().stream().limit(share).toList());
     }
 
     /** The settings for a heartbeat, followed by the end of those that peers have kept too long. */
-    List<AdminSetting> advertised(Moment now, List<AdminSetting> outdated) {
+    List<AdminSetting> settingsToAdvertise(Moment now, List<AdminSetting> outdated) {
         return Stream.concat(
-                        all(now).stream().map(this::shortened),
-                        outdated.stream().map(it -> it.expired().withResources(List.of())))
+                        allSettings(now).stream().map(this::truncateResources),
+                        outdated.stream().map(it -> it.asExpired().withResources(List.of())))
                 .limit(AdminReport.ENTRIES_MAX)
                 .toList();
     }
 
     /** The settings that have expired, switched off. */
-    List<AdminSetting> expired(Moment now) {
+    List<AdminSetting> expiredSettings(Moment now) {
         return entries.values().stream()
-                .filter(it -> now.reached(it.end()))
-                .map(it -> it.setting().expired())
+                .filter(it -> now.hasReached(it.end()))
+                .map(it -> it.setting().asExpired())
                 .toList();
     }
 
@@ -237,19 +241,21 @@ final class SettingStore {
     }
 
     /** All settings, each with its remaining time. */
-    List<AdminSetting> all(Moment now) {
-        return entries.values().stream().map(it -> it.setting().withLeft(left(now, it))).toList();
+    List<AdminSetting> allSettings(Moment now) {
+        return entries.values().stream()
+                .map(it -> it.setting().withLeft(timeLeft(now, it)))
+                .toList();
     }
 
     /** The settings that are on, oldest first. */
-    List<AdminSetting> active(Moment now) {
-        return all(now).stream()
+    List<AdminSetting> activeSettings(Moment now) {
+        return allSettings(now).stream()
                 .filter(AdminSetting::on)
                 .sorted(Comparator.comparingLong(AdminSetting::version))
                 .toList();
     }
 
-    private static Optional<Duration> left(Moment now, Entry entry) {
+    private static Optional<Duration> timeLeft(Moment now, Entry entry) {
         return entry.end().equals(Moment.NEVER)
                 ? Optional.empty()
                 : Optional.of(Durations.longer(Duration.ZERO, entry.end().since(now)));

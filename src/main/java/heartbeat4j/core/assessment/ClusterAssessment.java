@@ -42,7 +42,7 @@ public final class ClusterAssessment {
     private final Administration admin;
     private final ConfigConsistency consistency;
     private final LocalServices services;
-    private final LocalReporter local;
+    private final LocalReporter localReporter;
     private Policy policy;
     private ReportLayout layout;
     private Moment nextSample = Moment.LONG_AGO;
@@ -64,7 +64,7 @@ public final class ClusterAssessment {
         this.admin = context.condition().admin();
         this.consistency = context.consistency();
         this.services = context.resources().services();
-        this.local = new LocalReporter(services, context.condition(), ownership, pings);
+        this.localReporter = new LocalReporter(services, context.condition(), ownership, pings);
         this.policy = policy;
         this.layout = ReportLayout.of(policy);
     }
@@ -86,28 +86,28 @@ public final class ClusterAssessment {
     public void continueFrom(ClusterAssessment previous) {
         differences = previous.differences;
         regroupFrom(previous.layout);
-        local.continueFrom(previous.local);
+        localReporter.continueFrom(previous.localReporter);
     }
 
-    public void hostExamined(Event.HostExamined result) {
-        local.hostExamined(result);
+    public void onHostExamined(Event.HostExamined result) {
+        localReporter.onHostExamined(result);
     }
 
     /** Called after every step. It needs no timer, because each heartbeat causes a step. */
-    public void settle(Moment now) {
+    public void sampleIfDue(Moment now) {
         // A silent node sends no heartbeats, so this may be its last step for a long time.
-        if (!now.reached(nextSample) && !ownership.silent() && !hasPeerAppeared()) {
+        if (!now.hasReached(nextSample) && !ownership.isSilent() && !hasPeerAppeared()) {
             return;
         }
         nextSample = now.plus(SAMPLE_INTERVAL);
-        local.sample(now);
-        if (ownership.active() && !ownership.leaving() && !outbox.ending()) {
+        localReporter.sample(now);
+        if (ownership.hasJoined() && !ownership.isLeaving() && !outbox.isProcessEnding()) {
             services.checkForStrays(now, admin.currentRestrictions().unmanaged());
         }
         sampleDifferences(now);
         sampledPeers.clear();
         for (Peer peer : membership.peers()) {
-            if (peer.alive()) {
+            if (peer.isAlive()) {
                 sampledPeers.put(peer.name(), peer.state());
             }
         }
@@ -121,14 +121,14 @@ public final class ClusterAssessment {
         if (!sameLines) {
             differences.recordChangedLines();
         }
-        Map<NodeName, ServiceReport> reports = reports(now);
+        Map<NodeName, ServiceReport> reports = collectReports(now);
         boolean allAgree = sameLines && reports.keySet().containsAll(policy.nodes());
-        differences.sample(now, groups(reports), this::wasAbsent, allAgree);
+        differences.sample(now, assessGroups(reports), this::wasAbsent, allAgree);
     }
 
     private boolean hasPeerAppeared() {
         for (Peer peer : membership.peers()) {
-            if (peer.alive() && !peer.state().equals(sampledPeers.get(peer.name()))) {
+            if (peer.isAlive() && !peer.state().equals(sampledPeers.get(peer.name()))) {
                 return true;
             }
         }
@@ -141,19 +141,19 @@ public final class ClusterAssessment {
 
     /** This node's report, for a heartbeat. */
     public ServiceReport report(Moment now) {
-        return local.report(now, policy, layout, differences);
+        return localReporter.report(now, policy, layout, differences);
     }
 
     public List<Finding> findings(Moment now) {
-        Map<NodeName, ServiceReport> reports = reports(now);
+        Map<NodeName, ServiceReport> reports = collectReports(now);
         List<Finding> findings = new ArrayList<>();
-        List<GroupAssessment> groups = groups(reports);
+        List<GroupAssessment> groups = assessGroups(reports);
         for (GroupAssessment group : groups) {
             findings.addAll(group.findings(now, differences.since(group.name()), policy));
             services.failureCounts(group.name())
                     .forEach(
                             (resource, count) ->
-                                    findings.add(restarted(group.name(), resource, count)));
+                                    findings.add(restartFinding(group.name(), resource, count)));
         }
         for (Peer peer : peersInContact()) {
             ServiceReport report = reports.get(peer.name());
@@ -167,7 +167,7 @@ public final class ClusterAssessment {
     }
 
     private Optional<String> incompleteReload(Moment now, List<GroupAssessment> groups) {
-        if (local.isReloadOverdue(now)) {
+        if (localReporter.isReloadOverdue(now)) {
             return Optional.of(
                     "resources that were removed, reassigned or disabled still run here");
         }
@@ -183,7 +183,7 @@ public final class ClusterAssessment {
                 .map("group %s does not yet run as the changed haresources requires"::formatted);
     }
 
-    private Map<NodeName, ServiceReport> reports(Moment now) {
+    private Map<NodeName, ServiceReport> collectReports(Moment now) {
         Map<NodeName, ServiceReport> reports = new TreeMap<>();
         reports.put(policy.self(), report(now));
         List<Peer> withoutReport = new ArrayList<>();
@@ -205,14 +205,14 @@ public final class ClusterAssessment {
         List<Peer> peers = new ArrayList<>(membership.peers());
         peers.removeIf(
                 it ->
-                        ownership.silent()
-                                || !it.alive()
-                                || it.shuttingDown()
-                                || !ownership.concerns(it));
+                        ownership.isSilent()
+                                || !it.isAlive()
+                                || it.isShuttingDown()
+                                || !ownership.isMember(it));
         return peers;
     }
 
-    private List<GroupAssessment> groups(Map<NodeName, ServiceReport> reports) {
+    private List<GroupAssessment> assessGroups(Map<NodeName, ServiceReport> reports) {
         List<GroupAssessment> groups = new ArrayList<>();
         for (int i = 0; i < layout.groups().size(); i++) {
             groups.add(new GroupAssessment(layout, i, reports, admin.currentRestrictions()));
@@ -220,7 +220,7 @@ public final class ClusterAssessment {
         return groups;
     }
 
-    private Finding restarted(GroupName group, Resource resource, int count) {
+    private Finding restartFinding(GroupName group, Resource resource, int count) {
         return new Finding(
                 Kind.RESTARTED,
                 group.text(),

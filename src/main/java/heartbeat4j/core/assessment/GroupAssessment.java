@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Compares the wanted state of one group with the reports of the nodes. Only one state is as
- * wanted, so a difference needs no rule of its own to become a finding.
+ * Compares the wanted state of one group with the reports of the nodes. Every state other than the
+ * wanted one becomes a finding, so no kind of deviation needs a rule of its own.
  */
 final class GroupAssessment {
     /** A difference that lasts longer is no longer a transition. */
@@ -32,7 +32,7 @@ final class GroupAssessment {
     private final int index;
     private final Map<NodeName, ServiceReport> reports;
     private final Restrictions restrictions;
-    private final List<NodeName> active = new ArrayList<>();
+    private final List<NodeName> activeNodes = new ArrayList<>();
 
     /**
      * Assesses the group at that index of the layout.
@@ -50,13 +50,13 @@ final class GroupAssessment {
         this.restrictions = restrictions;
         for (Map.Entry<NodeName, ServiceReport> report : reports.entrySet()) {
             if (report.getValue().groups().get(index).isActive()) {
-                active.add(report.getKey());
+                activeNodes.add(report.getKey());
             }
         }
     }
 
     static boolean isOverdue(Moment now, Moment since) {
-        return !since.equals(Moment.NEVER) && now.reached(since.plus(TRANSITION_MAX));
+        return !since.equals(Moment.NEVER) && now.hasReached(since.plus(TRANSITION_MAX));
     }
 
     /** Maintenance postpones the stop of a disabled group. */
@@ -70,13 +70,13 @@ final class GroupAssessment {
 
     boolean isAsWanted() {
         return isDisabled(name(), restrictions)
-                ? active.isEmpty()
+                ? activeNodes.isEmpty()
                 : isOnlyCopy(GroupCondition.RUNNING);
     }
 
     /** Whether it is active on several nodes, one of which matches. */
     boolean hasSecondCopyOn(Predicate<NodeName> node) {
-        return active.size() > 1 && active.stream().anyMatch(node);
+        return activeNodes.size() > 1 && activeNodes.stream().anyMatch(node);
     }
 
     /** Whether a node reports that a resource has failed, or is in doubt, while the group runs. */
@@ -86,7 +86,7 @@ final class GroupAssessment {
     }
 
     private boolean isOnlyCopy(GroupCondition condition) {
-        return active.size() == 1 && conditionOn(active.getFirst()) == condition;
+        return activeNodes.size() == 1 && conditionOn(activeNodes.getFirst()) == condition;
     }
 
     private GroupCondition conditionOn(NodeName node) {
@@ -100,7 +100,7 @@ final class GroupAssessment {
      */
     List<Finding> findings(Moment now, Moment since, Policy policy) {
         List<Finding> findings = new ArrayList<>();
-        List<String> scripts = scripts();
+        List<String> scripts = describeRunningScripts();
         scripts.forEach(it -> findings.add(new Finding(Kind.TRANSITION, name().text(), it)));
         List<NodeName> partial = nodesWith(GroupCondition.PARTIAL);
         partial.addAll(nodesWith(GroupCondition.PARTLY_FAILED));
@@ -117,12 +117,12 @@ final class GroupAssessment {
             findings.add(lastingDifference(scripts));
         }
         if (!isDisabled(name(), restrictions)) {
-            redundancy(policy).ifPresent(findings::add);
+            redundancyFinding(policy).ifPresent(findings::add);
         }
         return findings;
     }
 
-    private List<String> scripts() {
+    private List<String> describeRunningScripts() {
         List<String> texts = new ArrayList<>();
         for (Map.Entry<NodeName, ServiceReport> report : reports.entrySet()) {
             for (ServiceReport.Script script : report.getValue().scripts()) {
@@ -145,12 +145,13 @@ final class GroupAssessment {
     }
 
     private Finding lastingDifference(List<String> scripts) {
-        if (active.isEmpty()) {
+        if (activeNodes.isEmpty()) {
             return finding(Kind.NOT_RUNNING, "runs on no node that is in contact");
         }
         String state =
-                describe(active) + (scripts.isEmpty() ? "" : ": " + String.join("; ", scripts));
-        if (active.size() > 1) {
+                describe(activeNodes)
+                        + (scripts.isEmpty() ? "" : ": " + String.join("; ", scripts));
+        if (activeNodes.size() > 1) {
             return finding(Kind.MULTIPLE_ACTIVE, state);
         }
         return isDisabled(name(), restrictions)
@@ -159,13 +160,13 @@ final class GroupAssessment {
     }
 
     /** Why the failure of the group's node might not be survived. */
-    private Optional<Finding> redundancy(Policy policy) {
+    private Optional<Finding> redundancyFinding(Policy policy) {
         if (restrictions.unmanaged().contains(name())) {
             return Optional.of(
                     finding(Kind.UNMANAGED, "is in maintenance, so it does not fail over"));
         }
         List<NodeName> standbys = new ArrayList<>(policy.candidates(line));
-        standbys.removeAll(active);
+        standbys.removeAll(activeNodes);
         List<NodeName> failed = nodesWith(GroupCondition.FAILED);
         failed.retainAll(standbys);
         if (!failed.isEmpty()) {
@@ -175,7 +176,7 @@ final class GroupAssessment {
         if (standbys.isEmpty() || !isAsWanted()) {
             return Optional.empty();
         }
-        if (policy.majorityDecides() && 2 * (reports.size() - 1) <= policy.nodes().size()) {
+        if (policy.requiresMajority() && 2 * (reports.size() - 1) <= policy.nodes().size()) {
             return Optional.of(
                     finding(
                             Kind.NO_STANDBY,

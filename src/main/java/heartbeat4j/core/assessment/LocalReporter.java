@@ -42,7 +42,7 @@ final class LocalReporter {
         this.ownership = ownership;
     }
 
-    void hostExamined(Event.HostExamined result) {
+    void onHostExamined(Event.HostExamined result) {
         host = result;
     }
 
@@ -64,7 +64,7 @@ final class LocalReporter {
 
     ServiceReport report(
             Moment now, Policy policy, ReportLayout layout, DifferenceTimes differences) {
-        HealthPenalty penalty = condition.checks().directPoints();
+        HealthPenalty penalty = condition.checks().directPenalty();
         GroupCondition readiness = readiness(now, policy);
         List<GroupCondition> groups = new ArrayList<>();
         List<ServiceReport.Script> scripts = new ArrayList<>();
@@ -100,12 +100,13 @@ final class LocalReporter {
         }
         Moment recently = new Moment(now.nanos() - policy.tiebreakWait().toNanos());
         boolean reachesTiebreakers =
-                !policy.tiebreaker().configured()
-                        || condition.tiebreaker().reached(recently) >= policy.tiebreaker().needed();
+                !policy.tiebreaker().isConfigured()
+                        || condition.tiebreaker().countReachedSince(recently)
+                                >= policy.tiebreaker().repliesNeeded();
         boolean eligible =
-                ownership.active()
-                        && !ownership.leaving()
-                        && condition.selfFence().unarmed().isEmpty()
+                ownership.hasJoined()
+                        && !ownership.isLeaving()
+                        && condition.selfFence().unarmedReason().isEmpty()
                         && reachesTiebreakers;
         return eligible ? GroupCondition.READY : GroupCondition.INELIGIBLE;
     }
@@ -122,7 +123,7 @@ final class LocalReporter {
             Moment now, int group, Group line, RunningScript script) {
         int index = 0;
         while (index < line.resources().size()
-                && !line.resources().get(index).same(script.resource())) {
+                && !line.resources().get(index).isSameAs(script.resource())) {
             index++;
         }
         return new ServiceReport.Script(

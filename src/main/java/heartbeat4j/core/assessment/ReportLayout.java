@@ -43,7 +43,7 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
     }
 
     private static String checksum(Stream<String> items) {
-        return ConfigChecksums.sum(items.sorted().toList().toString());
+        return ConfigChecksums.checksum(items.sorted().toList().toString());
     }
 
     private static String text(Resource resource) {

@@ -61,11 +61,11 @@ public final class Fence {
     private final Supplier<FenceId> ids;
     private final Outbox outbox;
     private State state = new State.Idle();
-    private Optional<FenceId> underWay = Optional.empty();
+    private Optional<FenceId> attemptInFlight = Optional.empty();
     private String reason = "";
-    private String waitsFor = "";
+    private String delayReason = "";
     private Trigger trigger = Trigger.SILENCE;
-    private Moment evidenceFrom = Moment.LONG_AGO;
+    private Moment silenceConclusiveAt = Moment.LONG_AGO;
     private long failures;
     private String lastFailure = "";
 
@@ -82,58 +82,58 @@ public final class Fence {
     /**
      * Schedules fencing and resets the failure count.
      *
-     * @param why passed to the fence device, as an argument of a fence script
-     * @param waitsFor why the first attempt is delayed; may be empty
+     * @param fenceReason passed to the fence device, as an argument of a fence script
+     * @param delayReason why the first attempt is delayed; may be empty
      */
-    public void schedule(Moment from, String why, String waitsFor) {
+    public void schedule(Moment from, String fenceReason, String delayReason) {
         failures = 0;
         lastFailure = "";
-        reason = why;
-        this.waitsFor = waitsFor;
+        reason = fenceReason;
+        this.delayReason = delayReason;
         trigger = Trigger.SILENCE;
         enter(new State.Due(from));
     }
 
     /** Fences immediately, even if heartbeats arrive: the victim has requested it. */
-    public void requestByVictim(Moment now, String why) {
-        schedule(now, why, "");
+    public void requestByVictim(Moment now, String fenceReason) {
+        schedule(now, fenceReason, "");
         trigger = Trigger.VICTIM;
     }
 
     /** Fences immediately, even if heartbeats arrive: an operator has requested it. */
     public void requestByOperator(Moment now) {
-        if (!running()) {
+        if (!isRunning()) {
             requestByVictim(now, "an operator asked for it");
         }
         trigger = Trigger.OPERATOR;
     }
 
     /** Whether the next attempt is based only on the victim's silence. */
-    boolean dueForSilence() {
+    boolean isDueForSilence() {
         return state instanceof State.Due && trigger == Trigger.SILENCE;
     }
 
     /** Whether an operator requested this fencing, in which case nothing else cancels it. */
-    public boolean manual() {
+    public boolean isManual() {
         return trigger == Trigger.OPERATOR;
     }
 
-    public boolean running() {
+    public boolean isRunning() {
         return state instanceof State.Running;
     }
 
     /** Cancels fencing and discards any confirmation. */
-    public void end() {
+    public void cancel() {
         enter(new State.Idle());
     }
 
     /** The only place where the state changes; aborts a running attempt. */
     private void enter(State next) {
-        if (running()) {
-            underWay.ifPresent(attempt -> outbox.add(new Action.CancelFence(attempt)));
+        if (isRunning()) {
+            attemptInFlight.ifPresent(attempt -> outbox.add(new Action.CancelFence(attempt)));
         }
         if (next instanceof State.Running(FenceId attempt)) {
-            underWay = Optional.of(attempt);
+            attemptInFlight = Optional.of(attempt);
         }
         state = next;
     }
@@ -144,53 +144,53 @@ public final class Fence {
     }
 
     /** Applies the result of an attempt; returns false if the attempt was obsolete. */
-    public boolean finished(Moment now, FenceId attempt, FenceResult result) {
-        if (underWay.equals(Optional.of(attempt))) {
-            underWay = Optional.empty();
+    public boolean onAttemptEnded(Moment now, FenceId attempt, FenceResult result) {
+        if (attemptInFlight.equals(Optional.of(attempt))) {
+            attemptInFlight = Optional.empty();
         }
         if (!state.equals(new State.Running(attempt))) {
             return false;
         }
         switch (result.verdict()) {
             case OK -> {
-                outbox.decide(INFO, "Fencing of node %s confirmed".formatted(victim), "");
+                outbox.logDecision(INFO, "Fencing of node %s confirmed".formatted(victim), "");
                 enter(new State.Confirmed());
             }
             case BAD, BAD_HOST -> {
-                Duration pause = pauseAfter(failures);
+                Duration retryDelay = retryDelayAfter(failures);
                 failures++;
                 // An operator's request covers one attempt.
                 if (trigger == Trigger.OPERATOR) {
                     trigger = Trigger.SILENCE;
                 }
                 lastFailure = result.reason();
-                waitsFor = "";
-                outbox.decide(
+                delayReason = "";
+                outbox.logDecision(
                         ERROR,
                         "STONITH of %s failed.  Retrying...".formatted(victim),
                         ("%s; next attempt in %s; takeover is blocked; if you are sure"
                                         + " that the node is off, run: ha fence-confirm %s")
-                                .formatted(result.reason(), Formats.seconds(pause), victim));
-                enter(new State.Due(now.plus(pause)));
+                                .formatted(result.reason(), Formats.seconds(retryDelay), victim));
+                enter(new State.Due(now.plus(retryDelay)));
             }
         }
         return true;
     }
 
     /** 5, 10, 20, 40 seconds, then a minute each time. */
-    public static Duration pauseAfter(long failures) {
-        return Durations.shorter(Durations.times(RETRY, 1L << Math.min(failures, 4)), RETRY_MAX);
+    public static Duration retryDelayAfter(long failures) {
+        return Durations.shorter(Durations.multiply(RETRY, 1L << Math.min(failures, 4)), RETRY_MAX);
     }
 
     /**
      * Starts the attempt that is due, once any aborted attempt has ended.
      *
-     * @param evidence when the victim's silence becomes conclusive, because this node has run
+     * @param conclusiveAt when the victim's silence becomes conclusive, because this node has run
      *     without a stall for long enough
      */
-    public void settle(Moment now, Moment evidence, FenceDevice device) {
-        evidenceFrom = evidence;
-        if (!now.reached(nextAt()) || underWay.isPresent()) {
+    public void startIfDue(Moment now, Moment conclusiveAt, FenceDevice device) {
+        silenceConclusiveAt = conclusiveAt;
+        if (!now.hasReached(nextAttemptAt()) || attemptInFlight.isPresent()) {
             return;
         }
         FenceId attempt = ids.get();
@@ -200,33 +200,33 @@ public final class Fence {
     }
 
     /** The time of the next attempt; NEVER if none is due. */
-    private Moment nextAt() {
+    private Moment nextAttemptAt() {
         if (!(state instanceof State.Due(Moment from))) {
             return Moment.NEVER;
         }
-        return trigger == Trigger.SILENCE ? Moment.later(from, evidenceFrom) : from;
+        return trigger == Trigger.SILENCE ? Moment.later(from, silenceConclusiveAt) : from;
     }
 
     public Moment wakeAt() {
-        return underWay.isPresent() ? Moment.NEVER : nextAt();
+        return attemptInFlight.isPresent() ? Moment.NEVER : nextAttemptAt();
     }
 
-    public boolean pending() {
+    public boolean isPending() {
         return state instanceof State.Due || state instanceof State.Running;
     }
 
-    public boolean confirmed() {
+    public boolean isConfirmed() {
         return state instanceof State.Confirmed;
     }
 
     /** The status of a pending fencing operation. */
     public Optional<Status.Fence> view(Moment now, FenceDevice device) {
-        if (!pending()) {
+        if (!isPending()) {
             return Optional.empty();
         }
         Optional<Duration> next =
-                state instanceof State.Due && !now.reached(nextAt())
-                        ? Optional.of(nextAt().since(now))
+                state instanceof State.Due && !now.hasReached(nextAttemptAt())
+                        ? Optional.of(nextAttemptAt().since(now))
                         : Optional.empty();
         return Optional.of(
                 new Status.Fence(
@@ -235,28 +235,28 @@ public final class Fence {
                         failures + 1,
                         lastFailure,
                         next,
-                        next.isPresent() ? waitsFor(now) : ""));
+                        next.isPresent() ? describeDelay(now) : ""));
     }
 
     /** The wait after a stall, during which the victim's silence proves nothing. */
-    public Optional<Wait> waits(Moment now) {
-        return pending() && !running() && stalledRecently(now)
+    public Optional<Wait> stallWait(Moment now) {
+        return isPending() && !isRunning() && hasStalledRecently(now)
                 ? Optional.of(
                         Wait.until(
-                                evidenceFrom,
+                                silenceConclusiveAt,
                                 "Node %s is not fenced".formatted(victim),
                                 "this node stalled and must first listen for a full"
                                         + " deadtime, which ends"))
                 : Optional.empty();
     }
 
-    private boolean stalledRecently(Moment now) {
-        return trigger == Trigger.SILENCE && !now.reached(evidenceFrom);
+    private boolean hasStalledRecently(Moment now) {
+        return trigger == Trigger.SILENCE && !now.hasReached(silenceConclusiveAt);
     }
 
-    private String waitsFor(Moment now) {
-        return stalledRecently(now)
+    private String describeDelay(Moment now) {
+        return hasStalledRecently(now)
                 ? "this node stalled and must first listen for a full deadtime"
-                : waitsFor;
+                : delayReason;
     }
 }

@@ -18,26 +18,20 @@ import java.time.Duration;
  * <p>A delayed node also allows for the time at which the peer declares it dead. That is later if
  * the peer has advertised poor local health, or if this node has requested a longer deadtime, as
  * before a planned restart. Unknown values are assumed to be the worst case.
- *
- * <pre>
- * both know: who holds more groups goes at once, of equals the earlier in ha.cf, the other later
- * who does not know what the other holds, or whether that one knows, goes after that
- * who has a sign since it was heard that the fault is its own goes last
- * </pre>
  */
 final class FenceDelay {
     /** The rank offset for a suspected local fault; healthy nodes have ranks 0 to 3. */
-    private static final int LAST = 4;
+    private static final int LOCAL_FAULT_RANK_OFFSET = 4;
 
     private final boolean first;
     private final LocalHealth health;
-    private Moment since;
-    private Duration asked = Duration.ZERO;
-    private Duration askedBefore = Duration.ZERO;
+    private Moment groupsChangedAt;
+    private Duration advertisedDeadtime = Duration.ZERO;
+    private Duration earlierDeadtimeMax = Duration.ZERO;
     private Moment shortenedAt = Moment.NEVER;
 
     /** Updated while the peer is alive: both nodes have the same haresources. */
-    private boolean sameFiles = true;
+    private boolean sameHaresources = true;
 
     /**
      * Created once per generation.
@@ -47,26 +41,26 @@ final class FenceDelay {
     FenceDelay(boolean first, LocalHealth health, Moment now) {
         this.first = first;
         this.health = health;
-        this.since = now;
+        this.groupsChangedAt = now;
     }
 
     /** Records that this node's heartbeats report different groups from now on. */
-    void groupsChanged(Moment now) {
-        since = now;
+    void onGroupsChanged(Moment now) {
+        groupsChangedAt = now;
     }
 
     /** With different haresources, each node can count more groups for itself than for its peer. */
-    void setSameFiles(boolean same) {
-        sameFiles = same;
+    void setSameHaresources(boolean same) {
+        sameHaresources = same;
     }
 
     /** Records the deadtime that this node's heartbeats advertise from now on. */
-    void deadtimeAdvertised(Moment now, Duration deadtime) {
-        if (deadtime.compareTo(asked) < 0) {
-            askedBefore = Durations.longer(askedBefore, asked);
+    void onDeadtimeAdvertised(Moment now, Duration deadtime) {
+        if (deadtime.compareTo(advertisedDeadtime) < 0) {
+            earlierDeadtimeMax = Durations.longer(earlierDeadtimeMax, advertisedDeadtime);
             shortenedAt = now;
         }
-        asked = deadtime;
+        advertisedDeadtime = deadtime;
     }
 
     /**
@@ -75,39 +69,47 @@ final class FenceDelay {
      * @param ours the number of groups that this node has reported
      * @param theirs the number that the peer has reported
      */
-    Duration wait(FenceDevice device, OnlyPeer other, int ours, int theirs) {
+    Duration compute(FenceDevice device, OnlyPeer other, int ours, int theirs) {
         int rank = rank(other, ours, theirs);
         if (rank == 0 || device.delay().isZero()) {
             return Duration.ZERO;
         }
-        return Durations.times(device.delay(), rank).plus(behind(other, rank));
+        return Durations.multiply(device.delay(), rank).plus(detectionLag(other, rank));
     }
 
     /** With incomplete knowledge, both count from the latest time either could declare a death. */
-    private Duration behind(OnlyPeer other, int rank) {
-        Duration limit = other.peer().deadtime();
-        Duration theirs = peerDeadtime(other);
+    private Duration detectionLag(OnlyPeer other, int rank) {
+        Duration deadtimeHere = other.peer().deadtime();
+        Duration deadtimeOnPeer = peerDeadtime(other);
         return rank == 1
-                ? health.behind(limit, theirs, other.peer().health().health())
-                : health.behind(limit, Durations.longer(limit, theirs), LocalHealth.WORST);
+                ? health.detectionLag(deadtimeHere, deadtimeOnPeer, other.peer().health().health())
+                : health.detectionLag(
+                        deadtimeHere,
+                        Durations.longer(deadtimeHere, deadtimeOnPeer),
+                        LocalHealth.WORST);
     }
 
     /** The deadtime that the peer may apply to this node, before its local health extends it. */
     private Duration peerDeadtime(OnlyPeer other) {
-        return other.acknowledgedSince(shortenedAt) ? asked : Durations.longer(asked, askedBefore);
+        return other.hasAcknowledgedSince(shortenedAt)
+                ? advertisedDeadtime
+                : Durations.longer(advertisedDeadtime, earlierDeadtimeMax);
     }
 
     private int rank(OnlyPeer other, int ours, int theirs) {
-        boolean known = sameFiles && other.hasReported() && other.acknowledgedSince(since);
-        if (!known) {
+        boolean reportsCurrent =
+                sameHaresources
+                        && other.hasReported()
+                        && other.hasAcknowledgedSince(groupsChangedAt);
+        if (!reportsCurrent) {
             return first ? 2 : 3;
         }
-        boolean before = ours == theirs ? first : ours > theirs;
-        return (before ? 0 : 1) + (localFaultSuspected(other) ? LAST : 0);
+        boolean goesFirst = ours == theirs ? first : ours > theirs;
+        return (goesFirst ? 0 : 1) + (isLocalFaultSuspected(other) ? LOCAL_FAULT_RANK_OFFSET : 0);
     }
 
     /** Whether the peer is unaware of this node's latest sign of a local fault. */
-    private boolean localFaultSuspected(OnlyPeer other) {
-        return !other.acknowledgedSince(health.lastFaultAt());
+    private boolean isLocalFaultSuspected(OnlyPeer other) {
+        return !other.hasAcknowledgedSince(health.lastFaultAt());
     }
 }

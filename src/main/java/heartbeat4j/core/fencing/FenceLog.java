@@ -32,23 +32,25 @@ public final class FenceLog {
     /**
      * Logs the decision to fence a node, in Heartbeat's format.
      *
-     * @param later the delay, with a leading comma; may be empty
+     * @param delaySuffix the delay, with a leading comma; may be empty
      */
-    public static void begins(
-            Outbox outbox, FenceDevice device, NodeName node, String later, String why) {
-        outbox.decide(
-                INFO, "Resetting node %s with [%s]%s".formatted(node, device.name(), later), why);
+    public static void logFencing(
+            Outbox outbox, FenceDevice device, NodeName node, String delaySuffix, String reason) {
+        outbox.logDecision(
+                INFO,
+                "Resetting node %s with [%s]%s".formatted(node, device.name(), delaySuffix),
+                reason);
     }
 
     /** Logs the decision to fence a dead node after a delay. */
-    public static void beginsAfter(
+    public static void logDelayedFencing(
             Outbox outbox, FenceDevice device, NodeName node, Duration wait) {
-        String later = wait.isZero() ? "" : ", %s from now".formatted(Formats.seconds(wait));
-        begins(
+        String delaySuffix = wait.isZero() ? "" : ", %s from now".formatted(Formats.seconds(wait));
+        logFencing(
                 outbox,
                 device,
                 node,
-                later,
+                delaySuffix,
                 "it was declared dead and may still be running resources");
     }
 
@@ -65,50 +67,51 @@ public final class FenceLog {
         if (!policy.nodes().contains(node)) {
             return Optional.of("%s is not a node in ha.cf".formatted(node));
         }
-        return policy.fence().isEmpty()
+        return policy.fenceDevice().isEmpty()
                 ? Optional.of(
                         "no fence device is configured; add fence_command or stonith_host to ha.cf")
                 : Optional.empty();
     }
 
     /** Whether the node's heartbeats would trigger automatic fencing, and why. */
-    public static String advice(Moment now, Peer peer, boolean left, Moment evidence) {
-        if (peer.alive() && !left) {
+    public static String explainDecision(
+            Moment now, Peer peer, boolean shutDown, Moment conclusiveAt) {
+        if (peer.isAlive() && !shutDown) {
             return "no: it is alive and has not requested fencing";
         }
-        if (left) {
+        if (shutDown) {
             return "no: it has shut down cleanly";
         }
-        if (!peer.dead()) {
+        if (!peer.isDead()) {
             return "not yet: no heartbeat has been received from it, and initdead has not expired";
         }
-        return now.reached(evidence)
+        return now.hasReached(conclusiveAt)
                 ? "yes, if it may still be running resources"
                 : "not yet: this node stalled and must listen for another %s"
-                        .formatted(Formats.tenths(evidence.since(now)));
+                        .formatted(Formats.tenths(conclusiveAt.since(now)));
     }
 
     /** Warns that a dead node may still be running, because no fence device is configured. */
-    public static void unprotected(Transmitter transmitter, Outbox outbox, NodeName node) {
-        outbox.announce(WARN, "No STONITH device configured.");
-        outbox.announce(WARN, "Shared disks are not protected.");
-        report(transmitter, outbox, node, "n_stnth");
+    public static void warnUnprotected(Transmitter transmitter, Outbox outbox, NodeName node) {
+        outbox.log(WARN, "No STONITH device configured.");
+        outbox.log(WARN, "Shared disks are not protected.");
+        reportResult(transmitter, outbox, node, "n_stnth");
     }
 
     /** Sends a fencing result to all nodes and to the local handlers. */
-    public static void report(
+    public static void reportResult(
             Transmitter transmitter, Outbox outbox, NodeName node, String result) {
         Message sent = transmitter.sendToAll(new Body.FenceReport(node.text(), result));
         outbox.add(new Action.RunHandler("stonith", sent));
     }
 
     /** The refusal of {@code ha fence-confirm} when no fencing is pending. */
-    public static CommandResult notAwaited(NodeName node) {
+    public static CommandResult notAwaitedRefusal(NodeName node) {
         return CommandResult.refused(
                 "this node is not waiting for %s to be fenced".formatted(node));
     }
 
-    public static void announce(Outbox outbox, NodeName node) {
-        outbox.decide(WARN, "Fencing node %s".formatted(node), "requested by an operator");
+    public static void logOperatorRequest(Outbox outbox, NodeName node) {
+        outbox.logDecision(WARN, "Fencing node %s".formatted(node), "requested by an operator");
     }
 }

@@ -53,19 +53,19 @@ public final class Fences {
     private final Outbox outbox;
     private final Map<NodeName, Fence> fences = new TreeMap<>();
     private final Map<NodeName, Generation> fencedGenerations = new TreeMap<>();
-    private final SortedMap<NodeName, Generation> stored = new TreeMap<>();
-    private final Optional<FenceDelay> turn;
-    private List<GroupName> held = List.of();
+    private final SortedMap<NodeName, Generation> storedGenerations = new TreeMap<>();
+    private final Optional<FenceDelay> pairDelay;
+    private List<GroupName> heldGroups = List.of();
 
-    /** Updated together with {@link #held}: this node owns every group. */
-    private boolean holdsAll;
+    /** Updated together with {@link #heldGroups}: this node owns every group. */
+    private boolean ownsAll;
 
     private Policy policy;
     private Moment stallFreeSince = Moment.NEVER;
     private long attempts;
 
     /** Set for the rest of this generation by {@link #stopReporting}. */
-    private boolean silent;
+    private boolean reportingStopped;
 
     public Fences(
             Policy policy,
@@ -78,7 +78,7 @@ public final class Fences {
         this.voting = voting;
         this.electorate = voting.electorate();
         boolean first = policy.nodes().getFirst().equals(policy.self());
-        this.turn = electorate.onlyPeer().map(_ -> new FenceDelay(first, health, now));
+        this.pairDelay = electorate.onlyPeer().map(_ -> new FenceDelay(first, health, now));
         this.policy = policy;
         this.groupsHeldBy = groupsHeldBy;
         this.transmitter = transmitter;
@@ -90,50 +90,51 @@ public final class Fences {
      * still report an earlier one as off, which then proves nothing.
      */
     public void restore(SortedMap<NodeName, Generation> generations) {
-        stored.putAll(generations);
+        storedGenerations.putAll(generations);
         generations.forEach(
-                (node, known) -> electorate.member(node).ifPresent(it -> it.restore(known)));
+                (node, known) ->
+                        electorate.findPeer(node).ifPresent(it -> it.restoreGeneration(known)));
     }
 
     public void setPolicy(Policy changed) {
         policy = changed;
-        if (changed.fence().isEmpty()) {
+        if (changed.fenceDevice().isEmpty()) {
             // Removing the device means that the operator wants to continue without fencing.
             fences.values().stream()
-                    .filter(it -> it.pending() && !silent)
-                    .forEach(it -> FenceLog.unprotected(transmitter, outbox, it.victim()));
-            end();
+                    .filter(it -> it.isPending() && !reportingStopped)
+                    .forEach(it -> FenceLog.warnUnprotected(transmitter, outbox, it.victim()));
+            cancelAll();
         }
     }
 
     /** Handles the death of the only peer; fencing that follows reports its own result. */
-    public void died(PeerOwnershipState member) {
-        if (member.off()) {
+    public void onPeerDied(PeerOwnershipState member) {
+        if (member.isConfirmedOff()) {
             // The peer was fenced while it was alive, so its silence is expected.
             return;
         }
-        if (member.left() || runsNothing(member)) {
-            FenceLog.report(transmitter, outbox, member.name(), "unneeded");
-        } else if (policy.fence().isEmpty()) {
-            FenceLog.unprotected(transmitter, outbox, member.name());
+        if (member.hasShutDown() || runsNothing(member)) {
+            FenceLog.reportResult(transmitter, outbox, member.name(), "unneeded");
+        } else if (policy.fenceDevice().isEmpty()) {
+            FenceLog.warnUnprotected(transmitter, outbox, member.name());
         }
     }
 
     /** Cancels all fencing operations. */
-    public void end() {
-        fences.values().forEach(Fence::end);
+    public void cancelAll() {
+        fences.values().forEach(Fence::cancel);
     }
 
-    public void beginStep(StallDetector pulse) {
-        stallFreeSince = pulse.punctualSince();
+    public void beginStep(StallDetector stallDetector) {
+        stallFreeSince = stallDetector.stallFreeSince();
     }
 
     /** Stops sending reports in this generation, even for attempts that finish later. */
     public void stopReporting() {
-        silent = true;
-        if (turn.isPresent()) {
+        reportingStopped = true;
+        if (pairDelay.isPresent()) {
             // The only peer is about to take over.
-            end();
+            cancelAll();
         }
     }
 
@@ -144,49 +145,50 @@ public final class Fences {
      *
      * @param all this node owns every group
      */
-    public void holds(Moment now, List<GroupName> groups, boolean all) {
-        holdsAll = all;
-        if (!groups.equals(held)) {
-            held = groups;
-            turn.ifPresent(it -> it.groupsChanged(now));
+    public void recordHeldGroups(Moment now, List<GroupName> groups, boolean all) {
+        ownsAll = all;
+        if (!groups.equals(heldGroups)) {
+            heldGroups = groups;
+            pairDelay.ifPresent(it -> it.onGroupsChanged(now));
         }
     }
 
     /** Whether the peer is known to run nothing: it was fenced, or it reported so. */
     public boolean runsNothing(PeerOwnershipState member) {
-        return member.off() || (holdsAll && !delays() && !member.asOnlyPeer().mayHold());
+        return member.isConfirmedOff()
+                || (ownsAll && !hasFenceDelay() && !member.asOnlyPeer().mayHoldResources());
     }
 
     /**
      * Recomputes which peers must be fenced, and starts the attempts that are due.
      *
-     * @param undecided this node may be the isolated one, so it starts no attempt
+     * @param mayBeIsolated this node may be the isolated one, so it starts no attempt
      */
-    public void settle(Moment now, boolean undecided) {
-        for (PeerOwnershipState member : electorate.members()) {
-            learn(member);
-            if (turn.isPresent() && member.peer().alive()) {
-                turn.get().setSameFiles(electorate.sameFiles());
+    public void evaluate(Moment now, boolean mayBeIsolated) {
+        for (PeerOwnershipState member : electorate.peers()) {
+            applyOffReports(member);
+            if (pairDelay.isPresent() && member.peer().isAlive()) {
+                pairDelay.get().setSameHaresources(electorate.hasSameHaresources());
             }
-            boolean fenceable = fenceable(member);
+            boolean fenceable = isFenceable(member);
             member.setFenceable(fenceable);
-            boolean mayBeRunning = fenceable && !settled(member);
+            boolean mayBeRunning = fenceable && !isKnownStopped(member);
             if (mayBeRunning) {
                 // If the peer was off, another node has seen a newer generation of it.
-                member.returned();
+                member.clearConfirmedOff();
             }
             boolean needed = mayBeRunning && needsFence(member);
-            member.awaitFence(needed && member.peer().dead());
+            member.setAwaitsFence(needed && member.peer().isDead());
             reportToMemberChange(now, member);
-            boolean ours =
+            boolean responsible =
                     needed
                             && !voting.admin().defersFencing()
-                            && (needsOwnProof(member)
+                            && (mustFenceLocally(member)
                                     ? mayFence(now, policy.self())
-                                    : fencer(now, member).equals(ours()));
-            settle(now, member, ours, undecided);
-            if (turn.isEmpty() && (fenceable || member.peer().fence().hasDevice())) {
-                store(member);
+                                    : responsibleNode(now, member).equals(thisNode()));
+            advanceFence(now, member, responsible, mayBeIsolated);
+            if (pairDelay.isEmpty() && (fenceable || member.peer().fencingState().hasDevice())) {
+                storeGeneration(member);
             }
         }
     }
@@ -194,18 +196,19 @@ public final class Fences {
     /** A later change of the members need not wait for a node that is known to run nothing. */
     private void reportToMemberChange(Moment now, PeerOwnershipState member) {
         MemberChange change = electorate.memberChange();
-        if (settled(member)) {
-            change.memberStopped(
-                    member.name(), member.off() ? member.offUpTo() : member.generation());
-        } else if (member.gone(now)
-                && !electorate.reachableElsewhere(member)
+        if (isKnownStopped(member)) {
+            change.onMemberStopped(
+                    member.name(),
+                    member.isConfirmedOff() ? member.offUpTo() : member.generation());
+        } else if (member.isGone(now)
+                && !electorate.isReachableElsewhere(member)
                 && !voting.watchdog().awaitsOperator(member)) {
-            change.memberReleased(member.name());
+            change.onMemberReleased(member.name());
         }
     }
 
     /** The first node in ha.cf that is ready and has quorum and a fence device. */
-    private Optional<NodeName> fencer(Moment now, PeerOwnershipState victim) {
+    private Optional<NodeName> responsibleNode(Moment now, PeerOwnershipState victim) {
         return policy.nodes().stream()
                 .filter(node -> !node.equals(victim.name()) && mayFence(now, node))
                 // A node that does not receive the victim's request does not act on it.
@@ -213,8 +216,8 @@ public final class Fences {
                         node ->
                                 !victim.requestsFencing()
                                         || electorate
-                                                .member(node)
-                                                .filter(it -> it.misses(victim.name()))
+                                                .findPeer(node)
+                                                .filter(it -> it.missesHeartbeatsOf(victim.name()))
                                                 .isEmpty())
                 .findFirst();
     }
@@ -224,17 +227,21 @@ public final class Fences {
             return false;
         }
         if (node.equals(policy.self())) {
-            return electorate.willing() && electorate.quorate(now) && policy.fence().isPresent();
+            return electorate.isWilling()
+                    && electorate.hasQuorum(now)
+                    && policy.fenceDevice().isPresent();
         }
-        PeerOwnershipState member = electorate.member(node).orElseThrow();
-        return member.ready() && member.peer().fence().hasDevice() && !member.requestsFencing();
+        PeerOwnershipState member = electorate.findPeer(node).orElseThrow();
+        return member.isReady()
+                && member.peer().fencingState().hasDevice()
+                && !member.requestsFencing();
     }
 
-    private void store(PeerOwnershipState member) {
+    private void storeGeneration(PeerOwnershipState member) {
         Generation known = member.generation();
-        if (!known.equals(stored.getOrDefault(member.name(), Generation.UNKNOWN))) {
-            stored.put(member.name(), known);
-            outbox.addBeforeEnd(new Action.StorePeerGenerations(new TreeMap<>(stored)));
+        if (!known.equals(storedGenerations.getOrDefault(member.name(), Generation.UNKNOWN))) {
+            storedGenerations.put(member.name(), known);
+            outbox.addBeforeEnd(new Action.StorePeerGenerations(new TreeMap<>(storedGenerations)));
         }
     }
 
@@ -242,14 +249,14 @@ public final class Fences {
      * A witness is fenced only while it may still run groups from before it became one. A node
      * without a device waits for the peers that have one.
      */
-    private boolean fenceable(PeerOwnershipState member) {
+    private boolean isFenceable(PeerOwnershipState member) {
         return (!policy.quorum().witnesses().contains(member.name()) || isUnaccounted(member))
-                && (policy.fence().isPresent()
-                        || electorate.any(
+                && (policy.fenceDevice().isPresent()
+                        || electorate.anyPeerMatches(
                                 each ->
                                         each != member
-                                                && each.present()
-                                                && each.peer().fence().hasDevice()));
+                                                && each.isPresent()
+                                                && each.peer().fencingState().hasDevice()));
     }
 
     private boolean isUnaccounted(PeerOwnershipState member) {
@@ -257,34 +264,35 @@ public final class Fences {
     }
 
     /**
-     * Without quorum, only fencing that is newer than this generation counts. Otherwise two nodes
-     * that have restarted behind a cut could each trust a report that the other is off.
+     * Whether this node must fence the peer itself instead of trusting a report, because no
+     * majority is required and this generation has never received the peer. Otherwise two nodes
+     * that have restarted during a partition could each trust a report that the other is off.
      */
-    private boolean needsOwnProof(PeerOwnershipState member) {
-        return electorate.reliesOnFences() && !member.peer().heard();
+    private boolean mustFenceLocally(PeerOwnershipState member) {
+        return electorate.reliesOnFencing() && !member.peer().hasBeenSeen();
     }
 
-    private Optional<NodeName> ours() {
+    private Optional<NodeName> thisNode() {
         return Optional.of(policy.self());
     }
 
     /** Accepts a peer's report that the node is off, for that generation and earlier ones. */
-    private void learn(PeerOwnershipState member) {
-        if (electorate.backElsewhere(member)) {
-            member.returnedElsewhere();
+    private void applyOffReports(PeerOwnershipState member) {
+        if (electorate.hasRestartedElsewhere(member)) {
+            member.onRestartedElsewhere();
             return;
         }
-        if (member.off()
-                || needsOwnProof(member)
-                || !(member.peer().dead() || member.requestsFencing())) {
+        if (member.isConfirmedOff()
+                || mustFenceLocally(member)
+                || !(member.peer().isDead() || member.requestsFencing())) {
             return;
         }
-        Optional<Generation> known = reportedOff(member);
-        if (known.filter(generation -> !newer(member.generation(), generation)).isPresent()) {
+        Optional<Generation> known = generationReportedOff(member);
+        if (known.filter(generation -> !isNewer(member.generation(), generation)).isPresent()) {
             member.confirmOff(known.get());
-            outbox.decide(
+            outbox.logDecision(
                     INFO, "Node %s is off".formatted(member.name()), "another node has fenced it");
-            if (!member.peer().departed()) {
+            if (!member.peer().hasDeparted()) {
                 outbox.record(
                         new StateChange.FenceConfirmed(member.name(), /* byOperator= */ false));
             }
@@ -292,15 +300,15 @@ public final class Fences {
     }
 
     /** The newest generation of it that another node reports as fenced or shut down. */
-    private Optional<Generation> reportedOff(PeerOwnershipState member) {
-        return electorate.members().stream()
-                .flatMap(reporter -> reporter.silent(member.name()).stream())
+    private Optional<Generation> generationReportedOff(PeerOwnershipState member) {
+        return electorate.peers().stream()
+                .flatMap(reporter -> reporter.fencingEntryFor(member.name()).stream())
                 .filter(FencingState.Silent::off)
                 .map(FencingState.Silent::generation)
                 .max(Comparator.naturalOrder());
     }
 
-    private static boolean newer(Generation one, Generation other) {
+    private static boolean isNewer(Generation one, Generation other) {
         return one.compareTo(other) > 0;
     }
 
@@ -309,84 +317,90 @@ public final class Fences {
         if (member.requestsFencing()) {
             return true;
         }
-        boolean lost = member.peer().dead() && !electorate.reachableElsewhere(member);
-        // Without majority voting, the peer may have taken groups since its last report; and a peer
-        // that holds nothing may be about to fence this node.
-        // Only a pair inherits that; in a larger cluster, another node has relayed the report.
-        boolean inheritedIdle = turn.isPresent() && member.believed() && !member.peer().heard();
-        boolean open =
-                !electorate.majority().decides() && (!(holdsAll || inheritedIdle) || delays());
-        return lost
-                && (open
-                        || member.asOnlyPeer().mayHold()
+        boolean unreachable = member.peer().isDead() && !electorate.isReachableElsewhere(member);
+        // Without majority voting, the peer may have taken groups since its last report, and a peer
+        // that holds nothing may be about to fence this node. In a pair, a current report without
+        // any heartbeat means that the previous daemon knew the peer to be idle. In a larger
+        // cluster it may have been relayed, so it does not count.
+        boolean inheritedIdle =
+                pairDelay.isPresent() && member.isReportCurrent() && !member.peer().hasBeenSeen();
+        boolean mayActUnnoticed =
+                !electorate.majority().isRequired()
+                        && (!(ownsAll || inheritedIdle) || hasFenceDelay());
+        return unreachable
+                && (mayActUnnoticed
+                        || member.asOnlyPeer().mayHoldResources()
                         || isUnaccounted(member)
-                        || wantedElsewhere(member));
+                        || isFenceAwaitedByPeer(member));
     }
 
-    private boolean delays() {
-        return policy.fence().filter(device -> device.delay().isPositive()).isPresent();
+    private boolean hasFenceDelay() {
+        return policy.fenceDevice().filter(device -> device.delay().isPositive()).isPresent();
     }
 
     /** Whether the peer was fenced or has shut down, and no newer generation is known. */
-    public boolean settled(PeerOwnershipState member) {
-        Generation generation = member.off() ? member.offUpTo() : member.peer().generation();
-        return (member.off() || member.left()) && !newer(lastGeneration(member), generation);
+    public boolean isKnownStopped(PeerOwnershipState member) {
+        Generation generation =
+                member.isConfirmedOff() ? member.offUpTo() : member.peer().generation();
+        return (member.isConfirmedOff() || member.hasShutDown())
+                && !isNewer(newestGeneration(member), generation);
     }
 
     /** The peer's newest generation, seen here or reported by another node. */
-    private Generation lastGeneration(PeerOwnershipState member) {
-        Stream<Generation> told =
-                electorate.members().stream()
-                        .flatMap(reporter -> reporter.silent(member.name()).stream())
+    private Generation newestGeneration(PeerOwnershipState member) {
+        Stream<Generation> reported =
+                electorate.peers().stream()
+                        .flatMap(reporter -> reporter.fencingEntryFor(member.name()).stream())
                         .map(FencingState.Silent::generation);
-        return Stream.concat(Stream.of(member.generation()), told)
+        return Stream.concat(Stream.of(member.generation()), reported)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }
 
     /** Whether a node waits for the peer to be fenced, whichever generation that node knows. */
-    private boolean wantedElsewhere(PeerOwnershipState member) {
-        return electorate.members().stream()
-                .flatMap(reporter -> reporter.silent(member.name()).stream())
-                .anyMatch(word -> !word.off());
+    private boolean isFenceAwaitedByPeer(PeerOwnershipState member) {
+        return electorate.peers().stream()
+                .flatMap(reporter -> reporter.fencingEntryFor(member.name()).stream())
+                .anyMatch(entry -> !entry.off());
     }
 
-    private void settle(Moment now, PeerOwnershipState member, boolean ours, boolean undecided) {
+    private void advanceFence(
+            Moment now, PeerOwnershipState member, boolean responsible, boolean mayBeIsolated) {
         Fence fence = fences.get(member.name());
-        boolean pending = fence != null && fence.pending();
+        boolean pending = fence != null && fence.isPending();
         // A node that returns and asks to be fenced is fenced for that reason, without a delay.
-        if (ours && (!pending || (member.requestsFencing() && fence.dueForSilence()))) {
-            fence = of(member.name());
-            begin(now, member, fence);
+        if (responsible && (!pending || (member.requestsFencing() && fence.isDueForSilence()))) {
+            fence = fenceOf(member.name());
+            scheduleFence(now, member, fence);
             pending = true;
-        } else if (!ours && pending && !continues(member, fence)) {
-            outbox.decide(
+        } else if (!responsible && pending && !shouldContinue(member, fence)) {
+            outbox.logDecision(
                     INFO,
                     "Fencing of node %s cancelled".formatted(member.name()),
-                    member.peer().alive()
+                    member.peer().isAlive()
                             ? "its heartbeats are being received"
-                            : deferral()
+                            : deferralReason()
                                     .orElse("this node is no longer responsible for fencing it"));
-            fence.end();
+            fence.cancel();
             pending = false;
         }
-        if (pending && !undecided && policy.fence().isPresent()) {
-            if (!fence.running()) {
-                fencedGenerations.put(member.name(), lastGeneration(member));
+        if (pending && !mayBeIsolated && policy.fenceDevice().isPresent()) {
+            if (!fence.isRunning()) {
+                fencedGenerations.put(member.name(), newestGeneration(member));
             }
-            fence.settle(now, evidence(member), policy.fence().get());
+            fence.startIfDue(now, silenceConclusiveAt(member), policy.fenceDevice().get());
         }
     }
 
     /** A manual or running attempt continues even if another node becomes responsible. */
-    private static boolean continues(PeerOwnershipState member, Fence fence) {
-        return fence.manual() || (fence.running() && !member.peer().alive());
+    private static boolean shouldContinue(PeerOwnershipState member, Fence fence) {
+        return fence.isManual() || (fence.isRunning() && !member.peer().isAlive());
     }
 
-    private void begin(Moment now, PeerOwnershipState member, Fence fence) {
-        FenceDevice device = policy.fence().orElseThrow();
-        if (!member.peer().dead()) {
-            FenceLog.begins(
+    private void scheduleFence(Moment now, PeerOwnershipState member, Fence fence) {
+        FenceDevice device = policy.fenceDevice().orElseThrow();
+        if (!member.peer().isDead()) {
+            FenceLog.logFencing(
                     outbox,
                     device,
                     member.name(),
@@ -395,41 +409,48 @@ public final class Fences {
             fence.requestByVictim(now, FenceLog.REASON_REQUESTED);
             return;
         }
-        int theirs = groupsHeldBy.applyAsInt(member);
+        int peerGroupCount = groupsHeldBy.applyAsInt(member);
         Duration wait =
-                turn.map(it -> it.wait(device, member.asOnlyPeer(), held.size(), theirs))
+                pairDelay
+                        .map(
+                                it ->
+                                        it.compute(
+                                                device,
+                                                member.asOnlyPeer(),
+                                                heldGroups.size(),
+                                                peerGroupCount))
                         .orElse(Duration.ZERO);
-        FenceLog.beginsAfter(outbox, device, member.name(), wait);
+        FenceLog.logDelayedFencing(outbox, device, member.name(), wait);
         fence.schedule(now.plus(wait), FenceLog.REASON_DEAD, FenceLog.delayReason(wait));
     }
 
     /** When the peer's silence is conclusive: one deadtime after this node's last stall. */
-    private Moment evidence(PeerOwnershipState member) {
+    private Moment silenceConclusiveAt(PeerOwnershipState member) {
         return stallFreeSince.plus(member.peer().deadtime());
     }
 
-    private Fence of(NodeName node) {
-        return fences.computeIfAbsent(node, name -> new Fence(name, this::nextNumber, outbox));
+    private Fence fenceOf(NodeName node) {
+        return fences.computeIfAbsent(node, name -> new Fence(name, this::nextFenceId, outbox));
     }
 
-    private FenceId nextNumber() {
+    private FenceId nextFenceId() {
         return new FenceId(transmitter.generation(), ++attempts);
     }
 
     // ---- events ----
 
     /** Records the advertised deadtime. Only a pair needs it; larger clusters choose one fencer. */
-    public void deadtimeAdvertised(Moment now, Duration deadtime) {
-        turn.ifPresent(it -> it.deadtimeAdvertised(now, deadtime));
+    public void onDeadtimeAdvertised(Moment now, Duration deadtime) {
+        pairDelay.ifPresent(it -> it.onDeadtimeAdvertised(now, deadtime));
     }
 
     /** Applies the result of a fencing attempt. */
-    public void finished(Moment now, FenceId attempt, FenceResult result) {
+    public void onAttemptEnded(Moment now, FenceId attempt, FenceResult result) {
         for (Fence fence : fences.values()) {
-            if (fence.finished(now, attempt, result)) {
-                report(fence.victim(), result.verdict());
-                if (fence.confirmed()) {
-                    applyConfirmation(electorate.member(fence.victim()).orElseThrow());
+            if (fence.onAttemptEnded(now, attempt, result)) {
+                reportResult(fence.victim(), result.verdict());
+                if (fence.isConfirmed()) {
+                    applyConfirmation(electorate.findPeer(fence.victim()).orElseThrow());
                 }
             }
         }
@@ -440,14 +461,14 @@ public final class Fences {
      */
     private void applyConfirmation(PeerOwnershipState victim) {
         Generation fenced = fencedGenerations.get(victim.name());
-        if (!newer(victim.peer().generation(), fenced)) {
+        if (!isNewer(victim.peer().generation(), fenced)) {
             victim.confirmOff(fenced);
         }
     }
 
-    private void report(NodeName node, FenceResult.Verdict verdict) {
-        if (!silent) {
-            FenceLog.report(transmitter, outbox, node, verdict.word());
+    private void reportResult(NodeName node, FenceResult.Verdict verdict) {
+        if (!reportingStopped) {
+            FenceLog.reportResult(transmitter, outbox, node, verdict.word());
         }
     }
 
@@ -455,19 +476,19 @@ public final class Fences {
     public CommandResult confirm(NodeName node) {
         Optional<PeerOwnershipState> member =
                 electorate
-                        .member(node)
+                        .findPeer(node)
                         .filter(
                                 it ->
                                         it.awaitsFence()
                                                 || voting.watchdog().awaitsOperator(it)
-                                                || (it.peer().dead() && isUnaccounted(it)));
+                                                || (it.peer().isDead() && isUnaccounted(it)));
         if (member.isEmpty()) {
-            return FenceLog.notAwaited(node);
+            return FenceLog.notAwaitedRefusal(node);
         }
         ManualConfirmation.log(outbox, node);
-        report(node, FenceResult.Verdict.OK);
+        reportResult(node, FenceResult.Verdict.OK);
         Optional.ofNullable(fences.get(node)).ifPresent(Fence::confirm);
-        member.get().confirmOff(lastGeneration(member.get()));
+        member.get().confirmOff(newestGeneration(member.get()));
         return CommandResult.accepted();
     }
 
@@ -477,44 +498,45 @@ public final class Fences {
         if (refusal.isPresent()) {
             return CommandResult.refused(refusal.get());
         }
-        FenceLog.announce(outbox, node);
-        of(node).requestByOperator(now);
+        FenceLog.logOperatorRequest(outbox, node);
+        fenceOf(node).requestByOperator(now);
         return CommandResult.accepted();
     }
 
     /** Whether the node would be fenced automatically now, with the reason. */
-    public String advice(Moment now, NodeName node) {
-        PeerOwnershipState member = electorate.member(node).orElseThrow();
-        if (member.off()) {
+    public String explainDecision(Moment now, NodeName node) {
+        PeerOwnershipState member = electorate.findPeer(node).orElseThrow();
+        if (member.isConfirmedOff()) {
             return "no: it has been fenced and has sent no heartbeat since";
         }
-        if (member.peer().dead() && turn.isPresent() && runsNothing(member)) {
+        if (member.peer().isDead() && pairDelay.isPresent() && runsNothing(member)) {
             return "no: it is known to run no resources";
         }
-        if (member.peer().dead() && electorate.reachableElsewhere(member)) {
+        if (member.peer().isDead() && electorate.isReachableElsewhere(member)) {
             return "no: another node still receives its heartbeats";
         }
-        if (!electorate.quorate(now)) {
+        if (!electorate.hasQuorum(now)) {
             return "no: this node has no quorum";
         }
-        if (deferral().isPresent()) {
-            return "no: " + deferral().get();
+        if (deferralReason().isPresent()) {
+            return "no: " + deferralReason().get();
         }
-        Optional<NodeName> by = fencer(now, member);
-        if (!by.equals(ours())) {
-            return by.map(other -> "no: %s is responsible for fencing it".formatted(other))
+        Optional<NodeName> fencer = responsibleNode(now, member);
+        if (!fencer.equals(thisNode())) {
+            return fencer.map(other -> "no: %s is responsible for fencing it".formatted(other))
                     .orElse("no: no node with a fence device is ready");
         }
         return member.requestsFencing()
                 ? "yes: it has requested fencing"
-                : FenceLog.advice(now, member.peer(), member.left(), evidence(member));
+                : FenceLog.explainDecision(
+                        now, member.peer(), member.hasShutDown(), silenceConclusiveAt(member));
     }
 
     /** The attempts that are delayed because this node has stalled. */
     public List<Wait> waits(Moment now) {
         List<Wait> waits = new ArrayList<>();
         for (Fence fence : fences.values()) {
-            fence.waits(now).ifPresent(waits::add);
+            fence.stallWait(now).ifPresent(waits::add);
         }
         return waits;
     }
@@ -532,11 +554,12 @@ public final class Fences {
     /** The fencing state of the peers that await fencing, are fenced or have shut down. */
     public List<FencingState.Silent> reportEntries() {
         List<FencingState.Silent> reportEntries = new ArrayList<>();
-        for (PeerOwnershipState member : electorate.members()) {
-            boolean nothing = member.off() || member.left();
-            if (nothing || member.awaitsFence()) {
-                Generation generation = member.off() ? member.offUpTo() : member.generation();
-                reportEntries.add(new FencingState.Silent(member.name(), generation, nothing));
+        for (PeerOwnershipState member : electorate.peers()) {
+            boolean stopped = member.isConfirmedOff() || member.hasShutDown();
+            if (stopped || member.awaitsFence()) {
+                Generation generation =
+                        member.isConfirmedOff() ? member.offUpTo() : member.generation();
+                reportEntries.add(new FencingState.Silent(member.name(), generation, stopped));
             }
         }
         return reportEntries;
@@ -549,14 +572,14 @@ public final class Fences {
      */
     public List<OwnershipReport.Echo> usedGenerations() {
         List<OwnershipReport.Echo> used = new ArrayList<>();
-        for (PeerOwnershipState member : electorate.members()) {
-            if (turn.isEmpty() && member.present()) {
+        for (PeerOwnershipState member : electorate.peers()) {
+            if (pairDelay.isEmpty() && member.isPresent()) {
                 Generation current = member.peer().generation();
-                if (newer(member.generation(), current)) {
+                if (isNewer(member.generation(), current)) {
                     used.add(new OwnershipReport.Echo(member.name(), member.generation(), 0));
                 }
-                reportedOff(member)
-                        .filter(off -> !newer(current, off))
+                generationReportedOff(member)
+                        .filter(off -> !isNewer(current, off))
                         .ifPresent(
                                 off ->
                                         used.add(
@@ -570,33 +593,35 @@ public final class Fences {
     /** The status of all pending fencing operations. */
     public List<Status.Fence> view(Moment now) {
         List<Status.Fence> views = new ArrayList<>();
-        for (PeerOwnershipState member : electorate.members()) {
-            Optional<Fence> own = Optional.ofNullable(fences.get(member.name()));
-            if (own.filter(Fence::pending).isPresent()) {
-                policy.fence().flatMap(by -> own.get().view(now, by)).ifPresent(views::add);
+        for (PeerOwnershipState member : electorate.peers()) {
+            Optional<Fence> fence = Optional.ofNullable(fences.get(member.name()));
+            if (fence.filter(Fence::isPending).isPresent()) {
+                policy.fenceDevice()
+                        .flatMap(device -> fence.get().view(now, device))
+                        .ifPresent(views::add);
             } else if (member.awaitsFence()) {
-                views.add(waiting(now, member));
+                views.add(awaitedFenceView(now, member));
             }
         }
         return views;
     }
 
-    private Status.Fence waiting(Moment now, PeerOwnershipState member) {
-        Optional<NodeName> by = fencer(now, member);
+    private Status.Fence awaitedFenceView(Moment now, PeerOwnershipState member) {
+        Optional<NodeName> fencer = responsibleNode(now, member);
         return new Status.Fence(
                 member.name(),
-                by.map(NodeName::text).orElse("nobody"),
+                fencer.map(NodeName::text).orElse("nobody"),
                 1,
                 "",
                 Optional.empty(),
-                deferral()
+                deferralReason()
                         .orElse(
-                                by.isPresent()
+                                fencer.isPresent()
                                         ? "that node is responsible for fencing"
                                         : "no node with a fence device has quorum"));
     }
 
-    private Optional<String> deferral() {
+    private Optional<String> deferralReason() {
         return Optional.of("the cluster is in maintenance")
                 .filter(_ -> voting.admin().defersFencing());
     }

@@ -20,7 +20,7 @@ import java.util.Map;
  */
 final class HeldGroups {
     private final ResourceTable resources;
-    private final Map<GroupName, Moment> renewed = new LinkedHashMap<>();
+    private final Map<GroupName, Moment> renewals = new LinkedHashMap<>();
 
     HeldGroups(ResourceTable resources) {
         this.resources = resources;
@@ -28,57 +28,57 @@ final class HeldGroups {
 
     /** Adds the groups that a previous daemon or generation left running. */
     void inherit(List<Group> leftRunning) {
-        leftRunning.forEach(group -> renewed.put(group.name(), Moment.LONG_AGO));
+        leftRunning.forEach(group -> renewals.put(group.name(), Moment.LONG_AGO));
     }
 
     /** Adds every group that runs here. */
     void adoptRunning() {
-        Moment oldest = any() ? renewedAt() : Moment.LONG_AGO;
+        Moment oldest = holdsAny() ? oldestRenewal() : Moment.LONG_AGO;
         resources.views().stream()
                 .filter(view -> resources.holds(view.name()))
-                .forEach(view -> renewed.putIfAbsent(view.name(), oldest));
+                .forEach(view -> renewals.putIfAbsent(view.name(), oldest));
     }
 
-    boolean any() {
-        return !renewed.isEmpty();
+    boolean holdsAny() {
+        return !renewals.isEmpty();
     }
 
-    /** Follows acquisitions and stops. */
+    /** Adds the groups that this node has acquired, and removes those that have stopped. */
     void update(Electorate electorate, Collection<ClaimState> claims) {
-        boolean found = claims.stream().anyMatch(each -> each.stance() == Stance.FOUND);
-        if (renewed.keySet().stream().anyMatch(group -> found || stopped(group))) {
+        boolean anyFound = claims.stream().anyMatch(each -> each.stance() == Stance.FOUND);
+        if (renewals.keySet().stream().anyMatch(group -> anyFound || isStopped(group))) {
             // A reload may have moved running resources into a group of another name.
             adoptRunning();
         }
-        renewed.keySet().removeIf(this::stopped);
+        renewals.keySet().removeIf(this::isStopped);
         for (ClaimState each : claims) {
             if (each.stance() == Stance.OWNING) {
                 for (Group group : each.bundle().groups()) {
-                    renewed.computeIfAbsent(group.name(), _ -> votedAt(electorate, each));
+                    renewals.computeIfAbsent(group.name(), _ -> votedAt(electorate, each));
                 }
             }
         }
     }
 
-    private boolean stopped(GroupName group) {
-        return resources.released(group) && !resources.holds(group);
+    private boolean isStopped(GroupName group) {
+        return resources.isReleased(group) && !resources.holds(group);
     }
 
     /** Counts the votes again. */
     void renew(Electorate electorate, Collection<ClaimState> claims) {
         for (ClaimState each : claims) {
-            if (each.bundle().any(renewed::containsKey)) {
+            if (each.bundle().anyGroupMatches(renewals::containsKey)) {
                 Moment at = votedAt(electorate, each);
                 for (Group group : each.bundle().groups()) {
-                    renewed.computeIfPresent(group.name(), (_, old) -> Moment.later(old, at));
+                    renewals.computeIfPresent(group.name(), (_, old) -> Moment.later(old, at));
                 }
             }
         }
     }
 
     /** The oldest renewal; {@link Moment#NEVER} when nothing is held. */
-    Moment renewedAt() {
-        return renewed.values().stream().reduce(Moment.NEVER, Moment::earlier);
+    Moment oldestRenewal() {
+        return renewals.values().stream().reduce(Moment.NEVER, Moment::earlier);
     }
 
     /**

@@ -28,85 +28,89 @@ import java.util.TreeSet;
  */
 final class PeerWatchdogs {
     /** A generation of a peer that lacks the directive, and when that was noticed. */
-    private record Unconfigured(long generation, Moment since) {}
+    private record Unconfigured(long incarnation, Moment since) {}
 
     private final Outbox outbox;
-    private final Moment started;
+    private final Moment startedAt;
     private final Map<NodeName, Unconfigured> unconfigured = new TreeMap<>();
 
     /** The peers whose vote timeout is advertised, not just assumed. */
-    private final Set<NodeName> reported = new TreeSet<>();
+    private final Set<NodeName> peersWithReport = new TreeSet<>();
 
-    private Duration inherited = Duration.ZERO;
-    private Duration stored = Duration.ZERO;
+    private Duration inheritedWait = Duration.ZERO;
+    private Duration lastStoredWait = Duration.ZERO;
 
-    PeerWatchdogs(Moment started, Outbox outbox) {
-        this.started = started;
+    PeerWatchdogs(Moment startedAt, Outbox outbox) {
+        this.startedAt = startedAt;
         this.outbox = outbox;
     }
 
     void inherit(Duration storedWait) {
-        inherited = storedWait;
-        stored = storedWait;
+        inheritedWait = storedWait;
+        lastStoredWait = storedWait;
     }
 
     /** The longest wait that the former daemon or generation had promised, or asked for. */
-    Duration inherited() {
-        return inherited;
+    Duration inheritedWait() {
+        return inheritedWait;
     }
 
-    Duration stored() {
-        return stored;
+    Duration storedWait() {
+        return lastStoredWait;
     }
 
     /** The wait for a peer that has sent no heartbeat: it may still rely on a forgotten vote. */
     Duration initialWait(Policy policy) {
         return policy.quorum().selfFence()
-                ? Durations.longer(inherited, WatchdogTiming.of(policy.timing()).takeoverWait())
-                : inherited;
+                ? Durations.longer(inheritedWait, WatchdogTiming.of(policy.timing()).takeoverWait())
+                : inheritedWait;
     }
 
     /** Stores a changed wait before the heartbeat that promises it is sent. */
-    void settle(Moment now, Policy policy, Electorate electorate, Duration ownWait) {
+    void update(Moment now, Policy policy, Electorate electorate, Duration ownWait) {
         Duration longest = ownWait;
-        for (PeerOwnershipState member : electorate.members()) {
-            if (state(member) != SelfFenceState.OFF) {
+        for (PeerOwnershipState member : electorate.peers()) {
+            if (selfFenceState(member) != SelfFenceState.OFF) {
                 unconfigured.remove(member.name());
-            } else if (policy.quorum().selfFence() && member.peer().heard()) {
-                noteUnconfigured(now, member);
+            } else if (policy.quorum().selfFence() && member.peer().hasBeenSeen()) {
+                recordUnconfigured(now, member);
             }
-            member.ownershipReport().ifPresent(_ -> reported.add(member.name()));
+            member.ownershipReport().ifPresent(_ -> peersWithReport.add(member.name()));
             boolean promised =
-                    state(member) != SelfFenceState.OFF
-                            || (policy.majorityDecides()
+                    selfFenceState(member) != SelfFenceState.OFF
+                            || (policy.requiresMajority()
                                     && outlastsOwnTimeout(now, electorate, member));
             // A peer that has never reported has received no vote, so nothing was promised to it.
-            if (promised && reported.contains(member.name())) {
+            if (promised && peersWithReport.contains(member.name())) {
                 longest = Durations.longer(longest, member.voteTimeout());
             }
         }
-        if (!now.reached(started.plus(inherited))) {
-            longest = Durations.longer(longest, inherited);
+        if (!now.hasReached(startedAt.plus(inheritedWait))) {
+            longest = Durations.longer(longest, inheritedWait);
         }
-        if (!longest.equals(stored)) {
-            stored = longest;
+        if (!longest.equals(lastStoredWait)) {
+            lastStoredWait = longest;
             outbox.addBeforeEnd(new Action.StoreTakeoverWait(longest));
         }
     }
 
-    /** As in the peer's planned restart; the startup wait relies on finding this wait. */
+    /**
+     * Whether the peer has requested a longer vote timeout than this node's, as it does for a
+     * planned restart. That timeout must be stored, because the next daemon's startup wait relies
+     * on it.
+     */
     private static boolean outlastsOwnTimeout(
             Moment now, Electorate electorate, PeerOwnershipState member) {
-        return member.peer().heard()
-                && !member.gone(now)
+        return member.peer().hasBeenSeen()
+                && !member.isGone(now)
                 && member.voteTimeout().compareTo(electorate.voteTimeout()) > 0;
     }
 
-    private void noteUnconfigured(Moment now, PeerOwnershipState member) {
+    private void recordUnconfigured(Moment now, PeerOwnershipState member) {
         Unconfigured known = unconfigured.get(member.name());
-        if (known == null || known.generation() != member.incarnation()) {
+        if (known == null || known.incarnation() != member.incarnation()) {
             unconfigured.put(member.name(), new Unconfigured(member.incarnation(), now));
-            outbox.announce(
+            outbox.log(
                     WARN,
                     "%s runs without self_fence watchdog; add the directive to its ha.cf"
                             .formatted(member.name()));
@@ -114,43 +118,49 @@ final class PeerWatchdogs {
     }
 
     /** Why the votes of a majority do not prove that the group has stopped everywhere. */
-    Optional<String> objection(Moment now, Electorate electorate, ClaimState claim) {
-        boolean doubt = false;
-        for (PeerOwnershipState member : electorate.members()) {
+    Optional<String> acquisitionObstacle(Moment now, Electorate electorate, ClaimState claim) {
+        boolean ownerMayBeSilent = false;
+        for (PeerOwnershipState member : electorate.peers()) {
             if (claim.mayBeOwnedBy(member.name())) {
-                if (unguarded(member)) {
+                if (isUnguarded(member)) {
                     return Optional.of(
                             ("%s is silent and had no armed watchdog; once it is off, run"
                                             + " \"ha fence-confirm %s\" on this node")
                                     .formatted(member.name(), member.name()));
                 }
-                doubt |= !member.informed() && !member.left() && !member.off();
+                ownerMayBeSilent |=
+                        !member.isInContact() && !member.hasShutDown() && !member.isConfirmedOff();
             }
         }
-        return doubt ? forgetfulVoter(now, electorate.longestVoteTimeout()) : Optional.empty();
+        return ownerMayBeSilent
+                ? forgottenVoteObstacle(now, electorate.longestVoteTimeout())
+                : Optional.empty();
     }
 
     /** An earlier release does not store the wait that it has promised. */
-    private Optional<String> forgetfulVoter(Moment now, Duration wait) {
+    private Optional<String> forgottenVoteObstacle(Moment now, Duration wait) {
         return unconfigured.entrySet().stream()
-                .filter(each -> !now.reached(each.getValue().since().plus(wait)))
+                .filter(each -> !now.hasReached(each.getValue().since().plus(wait)))
                 .map(each -> each.getKey() + " lacks self_fence and may have forgotten a vote")
                 .findFirst();
     }
 
     /** Whether the peer is silent, may run resources, and has no watchdog that will reset it. */
-    static boolean unguarded(PeerOwnershipState member) {
-        if (!member.peer().heard() || !member.peer().dead() || member.left() || member.off()) {
+    static boolean isUnguarded(PeerOwnershipState member) {
+        if (!member.peer().hasBeenSeen()
+                || !member.peer().isDead()
+                || member.hasShutDown()
+                || member.isConfirmedOff()) {
             return false;
         }
-        return switch (state(member)) {
+        return switch (selfFenceState(member)) {
             case OFF -> true;
-            case UNARMED -> !member.occupied().isEmpty();
+            case UNARMED -> !member.heldBundles().isEmpty();
             case ARMED -> false;
         };
     }
 
-    private static SelfFenceState state(PeerOwnershipState member) {
-        return member.peer().fence().selfFence();
+    private static SelfFenceState selfFenceState(PeerOwnershipState member) {
+        return member.peer().fencingState().selfFence();
     }
 }

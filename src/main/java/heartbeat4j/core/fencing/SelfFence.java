@@ -44,16 +44,16 @@ public final class SelfFence implements WatchdogGuard {
     private static final int FEEDS_PER_TIMEOUT = 8;
 
     /**
-     * A term, and the time after which all heartbeats have advertised it.
+     * A watchdog timing, and the time after which all heartbeats have advertised it.
      *
      * @param enabled false once the directive has been removed
      */
-    private record Advertised(WatchdogTiming term, boolean enabled, Moment since) {}
+    private record Advertised(WatchdogTiming timing, boolean enabled, Moment since) {}
 
     private final ResourceTable resources;
     private final Outbox outbox;
-    private final HeldGroups held;
-    private final PeerWatchdogs peers;
+    private final HeldGroups heldGroups;
+    private final PeerWatchdogs peerWatchdogs;
     private Policy policy;
 
     /** Set by the directive; cleared once the voters know that it was removed. */
@@ -67,11 +67,11 @@ public final class SelfFence implements WatchdogGuard {
     private Optional<Advertised> applied = Optional.empty();
 
     /** The timeout that the device reported last; 0 before it has been opened. */
-    private int deviceSeconds;
+    private int deviceTimeoutSeconds;
 
     private Optional<String> fault = Optional.empty();
     private Moment fedAt = Moment.LONG_AGO;
-    private Moment starvedSince = Moment.NEVER;
+    private Moment feedWithheldSince = Moment.NEVER;
 
     /** Set for good when this class requests a reboot, so that it does so only once. */
     private boolean rebooting;
@@ -80,218 +80,243 @@ public final class SelfFence implements WatchdogGuard {
         this.policy = policy;
         this.resources = resources;
         this.outbox = outbox;
-        this.held = new HeldGroups(resources);
-        this.peers = new PeerWatchdogs(now, outbox);
-        this.active = enabled();
+        this.heldGroups = new HeldGroups(resources);
+        this.peerWatchdogs = new PeerWatchdogs(now, outbox);
+        this.active = isEnabled();
     }
 
     /** Takes over from the former daemon or generation; called before the rules are built. */
     public void inherit(List<Group> leftRunning, Duration storedWait) {
-        held.inherit(leftRunning);
-        peers.inherit(storedWait);
+        heldGroups.inherit(leftRunning);
+        peerWatchdogs.inherit(storedWait);
     }
 
     public void setPolicy(Policy changed) {
         policy = changed;
-        if (enabled() && !active) {
+        if (isEnabled() && !active) {
             active = true;
             arming = true;
-            held.adoptRunning();
+            heldGroups.adoptRunning();
         }
     }
 
-    private boolean enabled() {
+    private boolean isEnabled() {
         return policy.quorum().selfFence() && !policy.quorum().witnesses().contains(policy.self());
     }
 
     // ---- the device ----
 
     /** Applies the result of a feed. */
-    public void reported(Event.WatchdogReport report) {
+    public void onWatchdogReport(Event.WatchdogReport report) {
         Optional<String> before = fault;
-        boolean wasArmed = armed();
+        boolean wasArmed = isArmed();
         arming = false;
         switch (report) {
             case Event.WatchdogFailed(String reason) -> fault = Optional.of(reason);
             case Event.WatchdogFed(int requested, int actual) -> {
                 // A device that cannot follow a reload keeps a timeout that the voters wait for.
-                boolean covered = actual <= requested || (wasArmed && actual <= deviceSeconds);
-                fault = covered ? Optional.empty() : Optional.of(tooLong(requested, actual));
-                deviceSeconds = actual;
+                boolean covered =
+                        actual <= requested || (wasArmed && actual <= deviceTimeoutSeconds);
+                fault =
+                        covered
+                                ? Optional.empty()
+                                : Optional.of(describeExcessTimeout(requested, actual));
+                deviceTimeoutSeconds = actual;
             }
         }
         if (fault.isPresent() && before.isEmpty()) {
-            outbox.decide(ERROR, "No armed watchdog: this node cannot own groups", fault.get());
-        } else if (armed() && !wasArmed) {
-            outbox.announce(INFO, "The watchdog is armed for self-fencing.");
+            outbox.logDecision(
+                    ERROR, "No armed watchdog: this node cannot own groups", fault.get());
+        } else if (isArmed() && !wasArmed) {
+            outbox.log(INFO, "The watchdog is armed for self-fencing.");
         }
     }
 
-    private static String tooLong(int requested, int actual) {
+    private static String describeExcessTimeout(int requested, int actual) {
         return "the device keeps a timeout of %d s instead of %d s; set deadtime to %d"
                 .formatted(actual, requested, actual);
     }
 
-    private boolean armed() {
-        return deviceSeconds > 0 && fault.isEmpty();
+    private boolean isArmed() {
+        return deviceTimeoutSeconds > 0 && fault.isEmpty();
     }
 
     /** Feeds the device when that is due and permitted; called after the scripts were started. */
-    public void settle(Moment now, Electorate electorate, Collection<ClaimState> claims) {
+    public void evaluate(Moment now, Electorate electorate, Collection<ClaimState> claims) {
         if (active) {
-            held.update(electorate, claims);
+            heldGroups.update(electorate, claims);
             advertise(now);
-            if (now.reached(nextFeed()) || !wanted.equals(applied)) {
-                held.renew(electorate, claims);
-                feed(now);
+            if (now.hasReached(nextFeedAt()) || !wanted.equals(applied)) {
+                heldGroups.renew(electorate, claims);
+                feedIfPermitted(now);
             }
         }
-        peers.settle(now, policy, electorate, advertisedWait());
+        peerWatchdogs.update(now, policy, electorate, advertisedWait());
     }
 
-    private WatchdogTiming wantedTerm() {
-        WatchdogTiming term = WatchdogTiming.of(policy.timing());
-        return held.any() ? term.atLeast(term.timeoutSeconds() + restartSeconds) : term;
+    private WatchdogTiming wantedTiming() {
+        WatchdogTiming timing = WatchdogTiming.of(policy.timing());
+        return heldGroups.holdsAny()
+                ? timing.withTimeoutAtLeast(timing.timeoutSeconds() + restartSeconds)
+                : timing;
     }
 
     private void advertise(Moment now) {
-        WatchdogTiming term = wantedTerm();
+        WatchdogTiming timing = wantedTiming();
         boolean same =
-                wanted.filter(it -> it.term().equals(term) && it.enabled() == enabled())
+                wanted.filter(it -> it.timing().equals(timing) && it.enabled() == isEnabled())
                         .isPresent();
         // Until the first probes have ended, heartbeats carry no vote timeout.
-        if (!same && (wanted.isPresent() || resources.probed())) {
-            wanted = Optional.of(new Advertised(term, enabled(), now));
+        if (!same && (wanted.isPresent() || resources.isInitialProbeDone())) {
+            wanted = Optional.of(new Advertised(timing, isEnabled(), now));
         }
     }
 
-    private void feed(Moment now) {
-        Moment renewed = held.renewedAt();
-        if (wanted.filter(it -> permits(it, now, renewed)).isPresent() && !wanted.equals(applied)) {
+    private void feedIfPermitted(Moment now) {
+        Moment renewedAt = heldGroups.oldestRenewal();
+        if (wanted.filter(it -> permitsFeed(it, now, renewedAt)).isPresent()
+                && !wanted.equals(applied)) {
             applied = wanted;
-        } else if (!now.reached(nextFeed())) {
+        } else if (!now.hasReached(nextFeedAt())) {
             return;
         }
-        if (held.any() && applied.filter(it -> permits(it, now, renewed)).isEmpty()) {
-            starve(now);
+        if (heldGroups.holdsAny()
+                && applied.filter(it -> permitsFeed(it, now, renewedAt)).isEmpty()) {
+            withholdFeed(now);
             return;
         }
-        if (starved() && deviceSeconds > 0) {
-            outbox.decide(
+        if (isFeedWithheld() && deviceTimeoutSeconds > 0) {
+            outbox.logDecision(
                     INFO,
                     "Feeding the watchdog again",
-                    held.any() ? "a majority votes for this node" : "its groups have stopped");
+                    heldGroups.holdsAny()
+                            ? "a majority votes for this node"
+                            : "its groups have stopped");
         }
-        starvedSince = Moment.NEVER;
+        feedWithheldSince = Moment.NEVER;
         if (applied.filter(it -> !it.enabled()).isPresent()) {
             deactivate();
             return;
         }
-        WatchdogTiming term = applied.map(Advertised::term).orElseGet(this::wantedTerm);
+        WatchdogTiming timing = applied.map(Advertised::timing).orElseGet(this::wantedTiming);
         fedAt = now;
         outbox.addBeforeEnd(
-                new Action.FeedWatchdog(term.timeoutSeconds(), renewed.plus(term.feedWindow())));
+                new Action.FeedWatchdog(
+                        timing.timeoutSeconds(), renewedAt.plus(timing.feedWindow())));
     }
 
-    private static boolean permits(Advertised advertised, Moment now, Moment renewed) {
-        return renewed.compareTo(advertised.since()) > 0
-                && !now.reached(renewed.plus(advertised.term().feedWindow()));
+    private static boolean permitsFeed(Advertised advertised, Moment now, Moment renewedAt) {
+        return renewedAt.compareTo(advertised.since()) > 0
+                && !now.hasReached(renewedAt.plus(advertised.timing().feedWindow()));
     }
 
-    private void starve(Moment now) {
-        if (!starved()) {
-            starvedSince = now;
-            if (deviceSeconds > 0) {
-                outbox.decide(
+    private void withholdFeed(Moment now) {
+        if (!isFeedWithheld()) {
+            feedWithheldSince = now;
+            if (deviceTimeoutSeconds > 0) {
+                outbox.logDecision(
                         CRIT,
                         "Not feeding the watchdog: it will reset this node unless its groups stop",
                         "no majority has renewed its votes");
             }
         }
-        if (now.reached(rebootAt())) {
+        if (now.hasReached(rebootAt())) {
             rebooting = true;
-            String why = "groups run without a majority, and the watchdog has failed";
-            outbox.decide(CRIT, "Rebooting this node", why);
-            outbox.addBeforeEnd(new Action.Reboot(why));
+            String reason = "groups run without a majority, and the watchdog has failed";
+            outbox.logDecision(CRIT, "Rebooting this node", reason);
+            outbox.addBeforeEnd(new Action.Reboot(reason));
         }
     }
 
-    /** The daemon stands in for a device that failed while groups were running. */
+    /**
+     * When the daemon reboots the machine itself, because the device has failed and cannot reset
+     * it.
+     */
     private Moment rebootAt() {
         return fault.isEmpty() || rebooting
                 ? Moment.NEVER
-                : starvedSince.plus(Duration.ofSeconds(appliedSeconds()));
+                : feedWithheldSince.plus(Duration.ofSeconds(appliedTimeoutSeconds()));
     }
 
-    private int appliedSeconds() {
-        return applied.map(Advertised::term).orElseGet(this::wantedTerm).timeoutSeconds();
+    private int appliedTimeoutSeconds() {
+        return applied.map(Advertised::timing).orElseGet(this::wantedTiming).timeoutSeconds();
     }
 
     private void deactivate() {
         active = false;
         wanted = Optional.empty();
         applied = Optional.empty();
-        deviceSeconds = 0;
+        deviceTimeoutSeconds = 0;
         fault = Optional.empty();
         outbox.addBeforeEnd(new Action.EndSelfFence());
     }
 
-    private boolean starved() {
-        return !starvedSince.equals(Moment.NEVER);
+    private boolean isFeedWithheld() {
+        return !feedWithheldSince.equals(Moment.NEVER);
     }
 
-    private Moment nextFeed() {
-        if (starved()) {
+    private Moment nextFeedAt() {
+        if (isFeedWithheld()) {
             return Moment.LONG_AGO;
         }
-        int usual = WatchdogTiming.of(policy.timing()).timeoutSeconds();
-        int seconds = deviceSeconds > 0 ? Math.min(deviceSeconds, usual) : usual;
-        return fedAt.plus(Durations.part(Duration.ofSeconds(seconds), FEEDS_PER_TIMEOUT));
+        int configuredSeconds = WatchdogTiming.of(policy.timing()).timeoutSeconds();
+        int seconds =
+                deviceTimeoutSeconds > 0
+                        ? Math.min(deviceTimeoutSeconds, configuredSeconds)
+                        : configuredSeconds;
+        return fedAt.plus(Durations.divide(Duration.ofSeconds(seconds), FEEDS_PER_TIMEOUT));
     }
 
     public Moment wakeAt() {
         if (!active) {
             return Moment.NEVER;
         }
-        return starved() ? rebootAt() : nextFeed();
+        return isFeedWithheld() ? rebootAt() : nextFeedAt();
     }
 
     /** Groups may be running, so the device must stay armed if the daemon ends now. */
     public boolean guardsGroups() {
-        return active && held.any();
+        return active && heldGroups.holdsAny();
     }
 
     // ---- ownership ----
 
     @Override
-    public Optional<String> unarmed() {
-        return fault.filter(_ -> enabled()).map(why -> "this node has no armed watchdog: " + why);
+    public Optional<String> unarmedReason() {
+        return fault.filter(_ -> isEnabled())
+                .map(reason -> "this node has no armed watchdog: " + reason);
     }
 
     @Override
-    public Optional<String> objection(Moment now, Electorate electorate, ClaimState claim) {
-        if (!enabled()) {
+    public Optional<String> acquisitionObstacle(
+            Moment now, Electorate electorate, ClaimState claim) {
+        if (!isEnabled()) {
             return Optional.empty();
         }
-        if (!armed() || starved() || !backs(now, electorate, claim)) {
+        if (!isArmed() || isFeedWithheld() || !isCoveredByVotes(now, electorate, claim)) {
             return Optional.of("waiting for watchdog protection");
         }
         boolean accountedFor =
-                claim.stance() == Stance.FOUND || electorate.handedToUs(claim.name()).isPresent();
-        return accountedFor ? Optional.empty() : peers.objection(now, electorate, claim);
+                claim.stance() == Stance.FOUND
+                        || electorate.incomingHandover(claim.name()).isPresent();
+        return accountedFor
+                ? Optional.empty()
+                : peerWatchdogs.acquisitionObstacle(now, electorate, claim);
     }
 
-    /** A majority keeps the group for this node until its watchdog would have reset it. */
-    private boolean backs(Moment now, Electorate electorate, ClaimState claim) {
-        return applied.filter(it -> permits(it, now, HeldGroups.votedAt(electorate, claim)))
+    /**
+     * Whether a majority reserves the group for this node until its watchdog would have reset it.
+     */
+    private boolean isCoveredByVotes(Moment now, Electorate electorate, ClaimState claim) {
+        return applied.filter(it -> permitsFeed(it, now, HeldGroups.votedAt(electorate, claim)))
                 .isPresent();
     }
 
     @Override
     public boolean awaitsOwnVote(
-            Moment now, Moment found, Electorate electorate, ClaimState claim) {
-        return backs(now, electorate, claim)
-                && !now.reached(found.plus(electorate.longestVoteTimeout()));
+            Moment now, Moment foundAt, Electorate electorate, ClaimState claim) {
+        return isCoveredByVotes(now, electorate, claim)
+                && !now.hasReached(foundAt.plus(electorate.longestVoteTimeout()));
     }
 
     @Override
@@ -299,13 +324,13 @@ public final class SelfFence implements WatchdogGuard {
         if (member.isEmpty()) {
             return state() == SelfFenceState.UNARMED;
         }
-        return member.get().informed()
-                && member.get().peer().fence().selfFence() == SelfFenceState.UNARMED;
+        return member.get().isInContact()
+                && member.get().peer().fencingState().selfFence() == SelfFenceState.UNARMED;
     }
 
     @Override
     public boolean awaitsOperator(PeerOwnershipState member) {
-        return enabled() && PeerWatchdogs.unguarded(member);
+        return isEnabled() && PeerWatchdogs.isUnguarded(member);
     }
 
     // ---- planned restarts ----
@@ -315,10 +340,15 @@ public final class SelfFence implements WatchdogGuard {
         restartSeconds = Math.toIntExact(within.toSeconds());
     }
 
-    /** The device would not expire before the next daemon has its votes. */
+    /**
+     * Whether the device's timeout is long enough for the next daemon to start and collect its
+     * votes.
+     */
     public boolean coversRestart() {
         return !guardsGroups()
-                || (armed() && !starved() && deviceSeconds >= wantedTerm().timeoutSeconds());
+                || (isArmed()
+                        && !isFeedWithheld()
+                        && deviceTimeoutSeconds >= wantedTiming().timeoutSeconds());
     }
 
     // ---- what peers and the next daemon learn ----
@@ -327,7 +357,7 @@ public final class SelfFence implements WatchdogGuard {
         if (!policy.quorum().selfFence() || arming) {
             return SelfFenceState.OFF;
         }
-        return enabled() && fault.isEmpty() ? SelfFenceState.ARMED : SelfFenceState.UNARMED;
+        return isEnabled() && fault.isEmpty() ? SelfFenceState.ARMED : SelfFenceState.UNARMED;
     }
 
     @Override
@@ -335,22 +365,26 @@ public final class SelfFence implements WatchdogGuard {
         if (!active) {
             return Duration.ZERO;
         }
-        int actual = armed() || held.any() ? deviceSeconds : 0;
-        Duration wait = wantedTerm().atLeast(actual).takeoverWait();
+        int actual = isArmed() || heldGroups.holdsAny() ? deviceTimeoutSeconds : 0;
+        Duration wait = wantedTiming().withTimeoutAtLeast(actual).takeoverWait();
         if (applied.isPresent()) {
-            wait = Durations.longer(wait, applied.get().term().atLeast(actual).takeoverWait());
+            wait =
+                    Durations.longer(
+                            wait, applied.get().timing().withTimeoutAtLeast(actual).takeoverWait());
         }
         // The device still runs with the timeout that the former daemon set.
-        return deviceSeconds == 0 && held.any() ? Durations.longer(wait, peers.inherited()) : wait;
+        return deviceTimeoutSeconds == 0 && heldGroups.holdsAny()
+                ? Durations.longer(wait, peerWatchdogs.inheritedWait())
+                : wait;
     }
 
     @Override
     public Duration initialWait() {
-        return peers.initialWait(policy);
+        return peerWatchdogs.initialWait(policy);
     }
 
     /** The value of the last {@link Action.StoreTakeoverWait}. */
     public Duration storedWait() {
-        return peers.stored();
+        return peerWatchdogs.storedWait();
     }
 }

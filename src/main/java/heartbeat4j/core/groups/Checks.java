@@ -36,16 +36,16 @@ public final class Checks {
     private final ResourceTable resources;
     private final Outbox outbox;
     private final Map<CheckName, CheckState> states = new LinkedHashMap<>();
-    private List<Check> ordered = List.of();
-    private List<Check> interfaces = List.of();
-    private final Map<CheckName, Check> builtIn = new TreeMap<>();
+    private List<Check> configuredChecks = List.of();
+    private List<Check> interfaceChecks = List.of();
+    private final Map<CheckName, Check> builtInChecks = new TreeMap<>();
     private Colocation colocation = Colocation.NONE;
     private List<GroupName> failedStarts = List.of();
 
     /** The state of one check; before its first result it carries no penalty. */
     private static final class CheckState {
         Check check;
-        Optional<Boolean> good = Optional.empty();
+        Optional<Boolean> passing = Optional.empty();
         int streak;
         String detail = "";
         Moment at = Moment.NEVER;
@@ -56,12 +56,12 @@ public final class Checks {
             this.since = since;
         }
 
-        boolean failing() {
-            return good.equals(Optional.of(false));
+        boolean isFailing() {
+            return passing.equals(Optional.of(false));
         }
 
-        boolean failingFor(GroupName group) {
-            return failing() && check.concerns(group);
+        boolean isFailingFor(GroupName group) {
+            return isFailing() && check.concerns(group);
         }
     }
 
@@ -73,33 +73,33 @@ public final class Checks {
 
     /** Applies a reload; a check that keeps its name keeps its state. */
     public void setRules(Moment now, HealthRules rules) {
-        ordered = rules.checks();
-        arrange(now);
+        configuredChecks = rules.checks();
+        rebuildStates(now);
     }
 
     /** Sets the implicit interface checks; a check of the same name in ha.cf overrides one. */
-    public void watch(Moment now, Event.AddressInterfaces known) {
-        interfaces = known.checks();
-        arrange(now);
+    public void setInterfaceChecks(Moment now, Event.AddressInterfaces event) {
+        interfaceChecks = event.checks();
+        rebuildStates(now);
     }
 
     /** Adds a failing built-in check, or removes one that has recovered. */
-    public void builtIn(Moment now, Event.BuiltInCheck result) {
+    public void onBuiltInCheck(Moment now, Event.BuiltInCheck result) {
         CheckName name = result.check().name();
-        builtIn.put(name, result.check());
-        arrange(now);
+        builtInChecks.put(name, result.check());
+        rebuildStates(now);
         record(now, new Event.CheckFinished(name, result.good(), result.reason()));
         if (result.good()) {
-            builtIn.remove(name);
-            arrange(now);
+            builtInChecks.remove(name);
+            rebuildStates(now);
         }
     }
 
-    private void arrange(Moment now) {
+    private void rebuildStates(Moment now) {
         Map<CheckName, CheckState> before = new TreeMap<>(states);
         states.clear();
         for (Check check :
-                Stream.of(ordered, interfaces, builtIn.values())
+                Stream.of(configuredChecks, interfaceChecks, builtInChecks.values())
                         .flatMap(Collection::stream)
                         .toList()) {
             if (!states.containsKey(check.name())) {
@@ -111,56 +111,57 @@ public final class Checks {
     }
 
     /** Records a result. The first sets the state; later changes need fall or rise in a row. */
-    public void record(Moment now, Event.CheckFinished answer) {
-        CheckState state = states.get(answer.name());
+    public void record(Moment now, Event.CheckFinished result) {
+        CheckState state = states.get(result.name());
         if (state == null) {
             // A reload removed the check while it was running.
             return;
         }
-        state.detail = answer.words();
+        state.detail = result.words();
         state.at = now;
-        if (state.good.equals(Optional.of(answer.good()))) {
+        if (state.passing.equals(Optional.of(result.good()))) {
             state.streak = 0;
             return;
         }
         state.streak++;
-        int needed = answer.good() ? state.check.rise() : state.check.fall();
-        boolean first = state.good.isEmpty();
+        int needed = result.good() ? state.check.rise() : state.check.fall();
+        boolean first = state.passing.isEmpty();
         if (first || state.streak >= needed) {
-            logChange(state, answer, first);
-            state.good = Optional.of(answer.good());
+            logChange(state, result, first);
+            state.passing = Optional.of(result.good());
             state.since = now;
             state.streak = 0;
         }
     }
 
-    private void logChange(CheckState state, Event.CheckFinished answer, boolean first) {
-        if (first && answer.good()) {
+    private void logChange(CheckState state, Event.CheckFinished result, boolean first) {
+        if (first && result.good()) {
             return;
         }
-        outbox.record(new StateChange.CheckChanged(answer.name(), answer.good(), answer.words()));
+        outbox.record(new StateChange.CheckChanged(result.name(), result.good(), result.words()));
         String times =
                 first
                         ? "on its first run"
                         : state.streak == 1 ? "" : state.streak + " times in a row";
-        outbox.decide(
-                answer.good() ? INFO : WARN,
+        outbox.logDecision(
+                result.good() ? INFO : WARN,
                 "Health check %s %s"
-                        .formatted(answer.name(), answer.good() ? "has recovered" : "is failing"),
-                answer.words().isEmpty() || times.isEmpty()
-                        ? answer.words() + times
-                        : answer.words() + ", " + times);
+                        .formatted(result.name(), result.good() ? "has recovered" : "is failing"),
+                result.words().isEmpty() || times.isEmpty()
+                        ? result.words() + times
+                        : result.words() + ", " + times);
     }
 
     /**
      * Whether a check has no result yet, or has begun to fail. One node notices a cluster-wide
      * fault slightly before the others, so no group is moved to a node that is still undecided.
      */
-    public boolean undecided(Moment now) {
+    public boolean isUndecided(Moment now) {
         for (CheckState state : states.values()) {
             boolean due =
-                    state.good.isEmpty() && !now.reached(state.since.plus(FIRST_RESULT_TIMEOUT));
-            if (due || (state.good.equals(Optional.of(true)) && state.streak > 0)) {
+                    state.passing.isEmpty()
+                            && !now.hasReached(state.since.plus(FIRST_RESULT_TIMEOUT));
+            if (due || (state.passing.equals(Optional.of(true)) && state.streak > 0)) {
                 return true;
             }
         }
@@ -169,7 +170,7 @@ public final class Checks {
 
     public boolean isAnyFailing() {
         for (CheckState state : states.values()) {
-            if (state.failing()) {
+            if (state.isFailing()) {
                 return true;
             }
         }
@@ -177,13 +178,15 @@ public final class Checks {
     }
 
     /** Whether the group has virtual IPs and the checks of all their interfaces fail. */
-    boolean unreachable(GroupName group) {
-        List<Check> its = interfaces.stream().filter(check -> check.concerns(group)).toList();
-        return !its.isEmpty() && its.stream().allMatch(check -> states.get(check.name()).failing());
+    boolean isUnreachable(GroupName group) {
+        List<Check> groupChecks =
+                interfaceChecks.stream().filter(check -> check.concerns(group)).toList();
+        return !groupChecks.isEmpty()
+                && groupChecks.stream().allMatch(check -> states.get(check.name()).isFailing());
     }
 
     /** Sets which groups fail over together. */
-    public void colocate(Policy policy) {
+    public void updateColocation(Policy policy) {
         colocation = Colocation.of(policy);
     }
 
@@ -196,10 +199,10 @@ public final class Checks {
     private Map<GroupName, GroupName> colocatedFailures(Set<GroupName> failedGroups) {
         List<GroupName> failed = new ArrayList<>(failedGroups);
         failed.addAll(failedStarts);
-        for (Check link : interfaces) {
+        for (Check link : interfaceChecks) {
             CheckState state = states.get(link.name());
             // With a track_interface line the operator has chosen the groups and the weight.
-            if (state.failing() && !ordered.contains(state.check)) {
+            if (state.isFailing() && !configuredChecks.contains(state.check)) {
                 failed.addAll(link.groups());
             }
         }
@@ -207,71 +210,74 @@ public final class Checks {
     }
 
     /** This node's penalty from the checks and monitors that are failing now. */
-    public HealthPenalty points() {
+    public HealthPenalty penalty() {
         Set<GroupName> unhealthy = new TreeSet<>(resources.monitorFailures().keySet());
         unhealthy.addAll(colocatedFailures(unhealthy).keySet());
-        return points(unhealthy);
+        return penalty(unhealthy);
     }
 
     /** The penalty without the failures that a group only shares with colocated groups. */
-    public HealthPenalty directPoints() {
-        return points(resources.monitorFailures().keySet());
+    public HealthPenalty directPenalty() {
+        return penalty(resources.monitorFailures().keySet());
     }
 
-    private HealthPenalty points(Set<GroupName> unhealthy) {
-        TreeSet<GroupName> apart = new TreeSet<>(unhealthy);
-        int others = 0;
+    private HealthPenalty penalty(Set<GroupName> unhealthy) {
+        TreeSet<GroupName> affectedGroups = new TreeSet<>(unhealthy);
+        int defaultPenalty = 0;
         for (CheckState state : states.values()) {
-            if (state.failing()) {
-                apart.addAll(state.check.groups());
-                others = state.check.groups().isEmpty() ? with(others, state.check) : others;
+            if (state.isFailing()) {
+                affectedGroups.addAll(state.check.groups());
+                defaultPenalty =
+                        state.check.groups().isEmpty()
+                                ? addWeight(defaultPenalty, state.check)
+                                : defaultPenalty;
             }
         }
-        if (others == 0 && apart.isEmpty()) {
+        if (defaultPenalty == 0 && affectedGroups.isEmpty()) {
             return HealthPenalty.NONE;
         }
         TreeMap<GroupName, Integer> named = new TreeMap<>();
-        for (GroupName group : apart) {
-            int points = unhealthy.contains(group) ? HealthPenalty.UNHEALTHY : ofChecks(group);
-            if (points > others && named.size() < HealthPenalty.NAMED_MAX) {
+        for (GroupName group : affectedGroups) {
+            int points = unhealthy.contains(group) ? HealthPenalty.UNHEALTHY : checkPenalty(group);
+            if (points > defaultPenalty && named.size() < HealthPenalty.NAMED_MAX) {
                 named.put(group, points);
             }
         }
-        return new HealthPenalty(others, named);
+        return new HealthPenalty(defaultPenalty, named);
     }
 
-    private int ofChecks(GroupName group) {
+    private int checkPenalty(GroupName group) {
         int points = 0;
         for (CheckState state : states.values()) {
-            points = state.failingFor(group) ? with(points, state.check) : points;
+            points = state.isFailingFor(group) ? addWeight(points, state.check) : points;
         }
         return points;
     }
 
-    private static int with(int points, Check check) {
+    private static int addWeight(int points, Check check) {
         return check.weight().isEmpty()
                 ? HealthPenalty.UNHEALTHY
                 : HealthPenalty.sum(points, check.weight().getAsInt());
     }
 
     /** For each group, why this node is currently unhealthy for it, as a clause. */
-    public Function<GroupName, Optional<String>> unhealthy() {
-        HealthPenalty now = directPoints();
+    public Function<GroupName, Optional<String>> unhealthyReasons() {
+        HealthPenalty penalty = directPenalty();
         return group ->
-                now.of(group) == HealthPenalty.UNHEALTHY
-                        ? Optional.of(failures(group))
+                penalty.of(group) == HealthPenalty.UNHEALTHY
+                        ? Optional.of(describeFailures(group))
                         : Optional.empty();
     }
 
     /** The failures that count against this node for a group, as a clause; empty if none. */
-    public String failures(GroupName group) {
+    public String describeFailures(GroupName group) {
         List<String> reasons = new ArrayList<>();
         for (CheckState state : states.values()) {
-            if (state.failingFor(group)) {
+            if (state.isFailingFor(group)) {
                 reasons.add("health check %s is failing".formatted(state.check.name()));
             }
         }
-        resources.monitorFailures(group).ifPresent(reasons::add);
+        resources.monitorFailure(group).ifPresent(reasons::add);
         if (reasons.isEmpty() && colocation.includes(group)) {
             GroupName cause = colocatedFailures(resources.monitorFailures().keySet()).get(group);
             if (cause != null) {
@@ -288,10 +294,10 @@ public final class Checks {
     private static Status.CheckView view(Moment now, CheckState state) {
         return new Status.CheckView(
                 state.check,
-                state.good,
-                state.good.map(_ -> now.since(state.since)),
+                state.passing,
+                state.passing.map(_ -> now.since(state.since)),
                 state.streak,
                 state.detail,
-                state.good.map(_ -> now.since(state.at)));
+                state.passing.map(_ -> now.since(state.at)));
     }
 }

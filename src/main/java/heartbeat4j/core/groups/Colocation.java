@@ -27,9 +27,9 @@ final class Colocation {
     }
 
     static Colocation of(Policy policy) {
-        if (policy.pair()
+        if (policy.isPair()
                 || policy.moves() == GroupMoves.ALONE
-                || GroupMoves.onlyAddresses(policy.groups())) {
+                || GroupMoves.haveOnlyAddresses(policy.groups())) {
             return NONE;
         }
         Map<GroupName, List<GroupName>> sets = new TreeMap<>();

@@ -32,12 +32,13 @@ public final class ConfigChecksums {
     private ConfigChecksums() {}
 
     static SortedMap<String, String> of(Policy policy) {
-        SortedMap<String, String> sums = new TreeMap<>();
-        sums.put(ConfigDigest.GROUPS, sum(new TreeSet<>(lines(policy)).toString()));
+        SortedMap<String, String> checksums = new TreeMap<>();
+        checksums.put(
+                ConfigDigest.GROUPS, checksum(new TreeSet<>(lineChecksums(policy)).toString()));
         Timing timing = policy.timing();
-        sums.put(
+        checksums.put(
                 "times",
-                sum(
+                checksum(
                         "%s %s %s"
                                 .formatted(
                                         timing.keepalive(), timing.deadtime(), timing.initdead())));
@@ -46,36 +47,37 @@ public final class ConfigChecksums {
                 policy.nodes().size() > 2
                         ? policy.nodes()
                         : policy.nodes().stream().sorted().toList();
-        sums.put("nodes", sum(nodes.toString()));
-        sums.put("auto_failback", sum(policy.failback().name()));
+        checksums.put("nodes", checksum(nodes.toString()));
+        checksums.put("auto_failback", checksum(policy.failback().name()));
         if (policy.nodes().size() > 2) {
-            sums.put("quorum", sum(text(policy.quorum())));
+            checksums.put("quorum", checksum(text(policy.quorum())));
         } else {
-            sums.put("tiebreaker", sum(policy.tiebreaker().toString()));
+            checksums.put("tiebreaker", checksum(policy.tiebreaker().toString()));
         }
         if (policy.moves() != GroupMoves.AS_HEARTBEAT) {
-            sums.put(ConfigDigest.MOVES, sum(policy.moves().advertised().name()));
+            checksums.put(ConfigDigest.MOVES, checksum(policy.moves().advertised().name()));
         }
         if (policy.nodes().size() > 2 && limitsSpreading(policy)) {
             // Nodes spread groups only while all checksums match. This one stops an earlier release
             // that would spread every line, and is not reported there as a mismatch.
-            sums.put("colocation", sum(policy.moves().name()));
+            checksums.put("colocation", checksum(policy.moves().name()));
         }
-        return sums;
+        return checksums;
     }
 
     /**
      * Whether a peer's checksums show this node's members in the same order; true if it has none.
      */
-    public static boolean haveSameMembers(Policy policy, ConfigDigest files) {
+    public static boolean haveSameMembers(Policy policy, ConfigDigest configDigest) {
         SortedMap<String, String> own = of(policy);
-        return files.sums().isEmpty()
+        return configDigest.sums().isEmpty()
                 || Stream.of("nodes", "quorum")
-                        .allMatch(it -> Objects.equals(own.get(it), files.sums().get(it)));
+                        .allMatch(it -> Objects.equals(own.get(it), configDigest.sums().get(it)));
     }
 
     /** Whether only one of the nodes is configured as a pair, whose lines have other checksums. */
-    static boolean differInSize(SortedMap<String, String> one, SortedMap<String, String> other) {
+    static boolean differInClusterSize(
+            SortedMap<String, String> one, SortedMap<String, String> other) {
         return one.containsKey("quorum") != other.containsKey("quorum");
     }
 
@@ -95,19 +97,19 @@ public final class ConfigChecksums {
                 || (policy.moves() == GroupMoves.ALONE && shared);
     }
 
-    private static List<String> lines(Policy policy) {
-        return policy.groups().stream().map(group -> line(policy, group)).toList();
+    private static List<String> lineChecksums(Policy policy) {
+        return policy.groups().stream().map(group -> lineChecksum(policy, group)).toList();
     }
 
     /** With more than two nodes, votes name a group as written, so its spelling counts. */
-    static String line(Policy policy, Group group) {
+    static String lineChecksum(Policy policy, Group group) {
         String nodes = group.order().stream().map(NodeName::text).collect(Collectors.joining(","));
         String name = policy.nodes().size() > 2 ? group.name().text() : "";
-        return sum(
+        return checksum(
                 nodes + " " + name + " " + group.resources().stream().map(Resource::key).toList());
     }
 
-    public static String sum(String text) {
+    public static String checksum(String text) {
         byte[] bytes = new byte[2 * text.length()];
         for (int i = 0; i < text.length(); i++) {
             bytes[2 * i] = (byte) (text.charAt(i) >> Byte.SIZE);

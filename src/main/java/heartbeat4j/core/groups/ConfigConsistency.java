@@ -49,11 +49,16 @@ public final class ConfigConsistency {
     private record PeerDigest(
             Generation generation,
             ConfigDigest files,
-            long ourBeat,
+            long acknowledgedSequence,
             Optional<OwnershipReport> report,
             boolean identical) {
-        PeerDigest comparedWith(SortedMap<String, String> sums) {
-            return new PeerDigest(generation, files, ourBeat, report, files.sums().equals(sums));
+        PeerDigest comparedWith(SortedMap<String, String> checksums) {
+            return new PeerDigest(
+                    generation,
+                    files,
+                    acknowledgedSequence,
+                    report,
+                    files.sums().equals(checksums));
         }
     }
 
@@ -62,7 +67,7 @@ public final class ConfigConsistency {
             "%s; this is expected only while a change is being rolled out";
 
     /** The modes by checksum; precomputed, because every step needs them. */
-    private static final NavigableMap<String, GroupMoves> MOVES = movesBySum();
+    private static final NavigableMap<String, GroupMoves> MOVES = movesByChecksum();
 
     /** How many groups a warning names; the rest are counted. */
     private static final int NAMED_MAX = 3;
@@ -70,26 +75,28 @@ public final class ConfigConsistency {
     private final Collection<Peer> peers;
     private List<Peer> members = List.of();
     private final Generation ownGeneration;
-    private final Map<NodeName, PeerDigest> received = new LinkedHashMap<>();
-    private final Map<NodeName, Generation> before = new TreeMap<>();
+    private final Map<NodeName, PeerDigest> peerDigests = new LinkedHashMap<>();
+    private final Map<NodeName, Generation> generationsAtReload = new TreeMap<>();
     private final Set<String> formerlyForeign = new TreeSet<>();
     private final Map<String, Long> advertisedSince = new LinkedHashMap<>();
-    private final Map<GroupName, String> lines = new LinkedHashMap<>();
-    private final Map<String, List<String>> known = new LinkedHashMap<>();
-    private List<String> logged = List.of();
-    private long lastBeat;
-    private long changedAfter;
+    private final Map<GroupName, String> lineChecksums = new LinkedHashMap<>();
+    private final Map<String, List<String>> checksumCache = new LinkedHashMap<>();
+    private List<String> loggedMismatches = List.of();
+    private long lastSequence;
+    private long sequenceAtReload;
     private Policy policy;
-    private SortedMap<String, String> sums;
+    private SortedMap<String, String> checksums;
 
-    /** The digest of {@link #sums} alone; cached, because nearly every step reports it. */
+    /**
+     * The digest of {@link #resourceChecksums} alone; cached, because nearly every step reports it.
+     */
     private ConfigDigest plainDigest;
 
     public ConfigConsistency(Policy policy, Collection<Peer> peers, Generation ownGeneration) {
         this.policy = policy;
         this.peers = peers;
         this.ownGeneration = ownGeneration;
-        read(policy);
+        computeChecksums(policy);
     }
 
     /** Applies a reload. A peer without checksums may still run resources that were its own. */
@@ -97,36 +104,39 @@ public final class ConfigConsistency {
         Set<String> ownNow = localChecksums(changed);
         formerlyForeign.retainAll(ownNow);
         foreignChecksums(policy).stream()
-                .filter(sum -> changed.nodes().size() <= 2 && ownNow.contains(sum))
+                .filter(checksum -> changed.nodes().size() <= 2 && ownNow.contains(checksum))
                 .forEach(formerlyForeign::add);
-        changedAfter = lastBeat;
-        before.clear();
-        peers.forEach(peer -> before.put(peer.name(), peer.generation()));
+        sequenceAtReload = lastSequence;
+        generationsAtReload.clear();
+        peers.forEach(peer -> generationsAtReload.put(peer.name(), peer.generation()));
         policy = changed;
-        known.clear();
-        read(changed);
+        checksumCache.clear();
+        computeChecksums(changed);
     }
 
-    private void read(Policy changed) {
+    private void computeChecksums(Policy changed) {
         members = peers.stream().filter(peer -> changed.nodes().contains(peer.name())).toList();
-        sums = ConfigChecksums.of(changed);
-        plainDigest = new ConfigDigest(sums, Optional.empty());
-        received.replaceAll((_, digest) -> digest.comparedWith(sums));
-        lines.clear();
+        checksums = ConfigChecksums.of(changed);
+        plainDigest = new ConfigDigest(checksums, Optional.empty());
+        peerDigests.replaceAll((_, digest) -> digest.comparedWith(checksums));
+        lineChecksums.clear();
         changed.groups()
-                .forEach(line -> lines.put(line.name(), ConfigChecksums.line(changed, line)));
+                .forEach(
+                        line ->
+                                lineChecksums.put(
+                                        line.name(), ConfigChecksums.lineChecksum(changed, line)));
     }
 
     private SortedSet<String> localChecksums(Policy policy) {
-        return sums(policy, group -> group.preferred().equals(policy.self()));
+        return resourceChecksums(policy, group -> group.preferred().equals(policy.self()));
     }
 
     private SortedSet<String> foreignChecksums(Policy policy) {
-        return sums(policy, group -> !group.preferred().equals(policy.self()));
+        return resourceChecksums(policy, group -> !group.preferred().equals(policy.self()));
     }
 
-    private SortedSet<String> sums(Policy policy, Predicate<Group> selected) {
-        return sums(
+    private SortedSet<String> resourceChecksums(Policy policy, Predicate<Group> selected) {
+        return resourceChecksums(
                 policy.groups().stream()
                         .filter(selected)
                         .flatMap(group -> group.resources().stream())
@@ -136,22 +146,22 @@ public final class ConfigConsistency {
     // ---- peers' reports ----
 
     /** Records a message if it is the peer's newest heartbeat. */
-    public void received(Peer peer, Message message) {
+    public void onMessage(Peer peer, Message message) {
         if (message.body() instanceof Body.Status status
-                && message.header().sequence() == peer.lastStatusSequence()) {
-            received.put(
+                && message.header().sequence() == peer.lastHeartbeatSequence()) {
+            peerDigests.put(
                     peer.name(),
                     new PeerDigest(
                                     peer.generation(),
                                     status.files(),
-                                    echo(status),
+                                    acknowledgedSequence(status),
                                     status.ownership(),
                                     /* identical= */ false)
-                            .comparedWith(sums));
+                            .comparedWith(checksums));
         }
     }
 
-    private long echo(Body.Status status) {
+    private long acknowledgedSequence(Body.Status status) {
         return status.claim()
                 .filter(claim -> claim.heard().equals(ownGeneration))
                 .map(Body.Claim::acknowledged)
@@ -164,16 +174,16 @@ public final class ConfigConsistency {
                 .orElse(0L);
     }
 
-    private List<Peer> others() {
+    private List<Peer> livePeers() {
         List<Peer> others = new ArrayList<>(members);
-        others.removeIf(peer -> peer.dead() || peer.shuttingDown());
+        others.removeIf(peer -> peer.isDead() || peer.isShuttingDown());
         return others;
     }
 
     /** Whether any live peer matches; called several times per step. */
-    private boolean any(Predicate<Peer> rule) {
+    private boolean anyLivePeerMatches(Predicate<Peer> filter) {
         for (Peer peer : members) {
-            if (!peer.dead() && !peer.shuttingDown() && rule.test(peer)) {
+            if (!peer.isDead() && !peer.isShuttingDown() && filter.test(peer)) {
                 return true;
             }
         }
@@ -181,34 +191,34 @@ public final class ConfigConsistency {
     }
 
     private Optional<PeerDigest> lastDigest(Peer peer) {
-        PeerDigest digest = received.get(peer.name());
+        PeerDigest digest = peerDigests.get(peer.name());
         return digest != null && digest.generation().equals(peer.generation())
                 ? Optional.of(digest)
                 : Optional.empty();
     }
 
     /** Whether the peer's last heartbeat reports a different haresources. */
-    public boolean differs(Peer peer) {
+    public boolean hasDifferentHaresources(Peer peer) {
         return lastDigest(peer)
                 .filter(digest -> !digest.identical())
                 .map(digest -> digest.files().sums())
-                .filter(lastDigest -> !lastDigest.isEmpty())
+                .filter(peerChecksums -> !peerChecksums.isEmpty())
                 .filter(
-                        lastDigest ->
-                                !lastDigest
+                        peerChecksums ->
+                                !peerChecksums
                                         .get(ConfigDigest.GROUPS)
-                                        .equals(sums.get(ConfigDigest.GROUPS)))
+                                        .equals(checksums.get(ConfigDigest.GROUPS)))
                 .isPresent();
     }
 
-    private boolean differs(Map<String, String> lastDigest, String kind) {
-        return lastDigest.containsKey(kind)
-                && sums.containsKey(kind)
-                && !lastDigest.get(kind).equals(sums.get(kind));
+    private boolean checksumDiffers(Map<String, String> peerChecksums, String kind) {
+        return peerChecksums.containsKey(kind)
+                && checksums.containsKey(kind)
+                && !peerChecksums.get(kind).equals(checksums.get(kind));
     }
 
     /** The peer's mode of moving groups; absent before the first heartbeat of its generation. */
-    public Optional<GroupMoves> moves(Peer peer) {
+    public Optional<GroupMoves> groupMovesOf(Peer peer) {
         return lastDigest(peer)
                 .map(
                         digest ->
@@ -217,57 +227,58 @@ public final class ConfigConsistency {
                                         .orElse(GroupMoves.AS_HEARTBEAT));
     }
 
-    private static NavigableMap<String, GroupMoves> movesBySum() {
+    private static NavigableMap<String, GroupMoves> movesByChecksum() {
         NavigableMap<String, GroupMoves> moves = new TreeMap<>();
         for (GroupMoves each : GroupMoves.values()) {
-            moves.put(ConfigChecksums.sum(each.name()), each);
+            moves.put(ConfigChecksums.checksum(each.name()), each);
         }
         return moves;
     }
 
     /** Whether the peer advertises no checksums and has not restarted since the last reload. */
     private boolean lacksChecksums(Peer peer) {
-        return peer.generation().equals(before.get(peer.name()))
+        return peer.generation().equals(generationsAtReload.get(peer.name()))
                 && lastDigest(peer).filter(digest -> !digest.files().sums().isEmpty()).isEmpty();
     }
 
     /** Whether any live peer advertises no checksums and has not restarted since the reload. */
     boolean anyLacksChecksums() {
-        return any(this::lacksChecksums);
+        return anyLivePeerMatches(this::lacksChecksums);
     }
 
     /** Whether a live peer reports that it may run the group. */
-    boolean occupied(GroupName group) {
-        return any(
+    boolean mayRunOnPeer(GroupName group) {
+        return anyLivePeerMatches(
                 peer ->
                         lastDigest(peer)
                                 .flatMap(PeerDigest::report)
                                 .flatMap(report -> report.entry(group))
-                                .filter(entry -> entry.stance().occupies())
+                                .filter(entry -> entry.stance().mayRun())
                                 .isPresent());
     }
 
     /** The checksum of this node's haresources. */
-    public String haresources() {
-        return sums.get(ConfigDigest.GROUPS);
+    public String haresourcesChecksum() {
+        return checksums.get(ConfigDigest.GROUPS);
     }
 
     /** Whether all live peers have read the same haresources. */
-    public boolean agreed() {
-        return !any(peer -> differs(peer) || lacksChecksums(peer));
+    public boolean isAgreed() {
+        return !anyLivePeerMatches(peer -> hasDifferentHaresources(peer) || lacksChecksums(peer));
     }
 
     /** Whether there are live peers, and all are heartbeat4j nodes with identical checksums. */
-    public boolean identical() {
-        return sums.containsKey(ConfigDigest.MOVES)
-                && any(_ -> true)
-                && !any(peer -> lastDigest(peer).filter(PeerDigest::identical).isEmpty());
+    public boolean isIdenticalOnAllPeers() {
+        return checksums.containsKey(ConfigDigest.MOVES)
+                && anyLivePeerMatches(_ -> true)
+                && !anyLivePeerMatches(
+                        peer -> lastDigest(peer).filter(PeerDigest::identical).isEmpty());
     }
 
     /** Whether all nodes have read and applied the same haresources, so that no start must wait. */
-    boolean complete() {
-        return agreed()
-                && !any(
+    boolean isAppliedEverywhere() {
+        return isAgreed()
+                && !anyLivePeerMatches(
                         peer ->
                                 lastDigest(peer)
                                         .flatMap(digest -> digest.files().held())
@@ -275,10 +286,11 @@ public final class ConfigConsistency {
     }
 
     /**
-     * Storage has a second checksum, of its device alone: other mount options make no other disk.
+     * Storage has a second checksum of its device alone, so that the same disk is recognised even
+     * with different mount options.
      */
     private List<String> checksums(Resource resource) {
-        return known.computeIfAbsent(
+        return checksumCache.computeIfAbsent(
                 resource.key().what(),
                 what -> {
                     ResourceIdentity identity = ResourceIdentity.of(resource);
@@ -286,26 +298,29 @@ public final class ConfigConsistency {
                             identity.kind() == ResourceIdentity.Kind.STORAGE
                                     ? identity.name()
                                     : what;
-                    return Stream.of(what, device).distinct().map(ConfigChecksums::sum).toList();
+                    return Stream.of(what, device)
+                            .distinct()
+                            .map(ConfigChecksums::checksum)
+                            .toList();
                 });
     }
 
     /** Why the resource must not be started here now, as a clause. */
-    Optional<String> elsewhere(Resource resource) {
-        for (Peer peer : others()) {
-            for (String sum : checksums(resource)) {
-                Optional<String> why = elsewhere(peer, sum);
-                if (why.isPresent()) {
-                    return why;
+    Optional<String> startObstacle(Resource resource) {
+        for (Peer peer : livePeers()) {
+            for (String checksum : checksums(resource)) {
+                Optional<String> reason = startObstacle(peer, checksum);
+                if (reason.isPresent()) {
+                    return reason;
                 }
             }
         }
         return Optional.empty();
     }
 
-    private Optional<String> elsewhere(Peer peer, String sum) {
+    private Optional<String> startObstacle(Peer peer, String checksum) {
         if (lacksChecksums(peer)) {
-            return formerlyForeign.contains(sum)
+            return formerlyForeign.contains(checksum)
                     ? Optional.of(
                             "it belonged to %s before the reload; restart heartbeat there"
                                     .formatted(peer.name()))
@@ -317,91 +332,103 @@ public final class ConfigConsistency {
             return Optional.empty();
         }
         PeerDigest digest = last.get();
-        if (digest.ourBeat() == 0 && digest.report().isPresent()) {
+        if (digest.acknowledgedSequence() == 0 && digest.report().isPresent()) {
             // The peer receives nothing from this node, so it cannot acknowledge. The ownership
             // rules hold back all starts while such a peer may run anything under another file.
             return Optional.empty();
         }
-        if (digest.ourBeat() <= changedAfter && changedAfter > 0) {
+        if (digest.acknowledgedSequence() <= sequenceAtReload && sequenceAtReload > 0) {
             return Optional.of(peer.name() + " has not yet acknowledged the changed haresources");
         }
-        if (!differs(peer)) {
+        if (!hasDifferentHaresources(peer)) {
             // The peer may still have to stop a resource that the new file has taken from it.
-            return digest.files().held().filter(held -> Held.names(held.runs(), sum)).isPresent()
+            return digest.files()
+                            .held()
+                            .filter(held -> Held.mayContain(held.runs(), checksum))
+                            .isPresent()
                     ? Optional.of(peer.name() + " must stop it first")
                     : Optional.empty();
         }
         if (digest.files().held().isEmpty()
-                || digest.ourBeat() < advertisedSince.getOrDefault(sum, Long.MAX_VALUE)) {
+                || digest.acknowledgedSequence()
+                        < advertisedSince.getOrDefault(checksum, Long.MAX_VALUE)) {
             return Optional.of(
                     "%s has a different haresources and has not yet acknowledged the start"
                             .formatted(peer.name()));
         }
         Held held = digest.files().held().get();
-        boolean theirTurn = peer.name().compareTo(policy.self()) < 0;
-        boolean busy = Held.names(held.runs(), sum) || (theirTurn && Held.names(held.wants(), sum));
+        boolean peerHasPriority = peer.name().compareTo(policy.self()) < 0;
+        boolean busy =
+                Held.mayContain(held.runs(), checksum)
+                        || (peerHasPriority && Held.mayContain(held.wants(), checksum));
         return busy
                 ? Optional.of("%s claims it under a different haresources".formatted(peer.name()))
                 : Optional.empty();
     }
 
     /** Whether the peer's haresources differs and it has not yet listed its resources. */
-    public boolean owesResources(Peer peer) {
-        return differs(peer) && lastDigest(peer).orElseThrow().files().held().isEmpty();
+    public boolean isResourceListPending(Peer peer) {
+        return hasDifferentHaresources(peer)
+                && lastDigest(peer).orElseThrow().files().held().isEmpty();
     }
 
     /** Selects the resources that are meant for one node and that the peer runs and keeps. */
-    public List<Resource> alsoActiveOn(Peer peer, List<Resource> resources) {
+    public List<Resource> resourcesAlsoActiveOn(Peer peer, List<Resource> resources) {
         Optional<Held> held = lastDigest(peer).flatMap(digest -> digest.files().held());
         return resources.stream()
-                .filter(it -> held.isPresent() && keeps(held.get(), it) && exclusive(it))
+                .filter(it -> held.isPresent() && keeps(held.get(), it) && isExclusive(it))
                 .toList();
     }
 
     /**
-     * The live peers that run the line under another name, as one of a pair does for one of three.
+     * The live peers that run this line's resources under another group name. This happens while
+     * one node is configured as a pair and the other for more nodes.
      */
-    public List<NodeName> runningUnderAnotherName(Group line) {
-        return others().stream()
+    public List<NodeName> peersRunningUnderAnotherName(Group line) {
+        return livePeers().stream()
                 .filter(
                         peer ->
                                 lastDigest(peer)
                                         .filter(
                                                 it ->
-                                                        ConfigChecksums.differInSize(
-                                                                sums, it.files().sums()))
+                                                        ConfigChecksums.differInClusterSize(
+                                                                checksums, it.files().sums()))
                                         .isPresent())
-                .filter(peer -> !alsoActiveOn(peer, line.resources()).isEmpty())
+                .filter(peer -> !resourcesAlsoActiveOn(peer, line.resources()).isEmpty())
                 .map(Peer::name)
                 .toList();
     }
 
     /** The resource is meant for one node, and a live peer reports that it may run it. */
-    boolean activeOnPeer(Resource resource) {
+    boolean isActiveOnPeer(Resource resource) {
         Predicate<Held> runs =
-                held -> checksums(resource).stream().anyMatch(sum -> Held.names(held.runs(), sum));
-        return any(
+                held ->
+                        checksums(resource).stream()
+                                .anyMatch(checksum -> Held.mayContain(held.runs(), checksum));
+        return anyLivePeerMatches(
                         peer ->
                                 lastDigest(peer)
                                         .flatMap(it -> it.files().held())
                                         .filter(runs)
                                         .isPresent())
-                && exclusive(resource);
+                && isExclusive(resource);
     }
 
     /** A resource that is only being probed or stopped is not wanted. */
     private boolean keeps(Held held, Resource resource) {
         return checksums(resource).stream()
-                .anyMatch(sum -> held.runs().contains(sum) && held.wants().contains(sum));
+                .anyMatch(
+                        checksum ->
+                                held.runs().contains(checksum) && held.wants().contains(checksum));
     }
 
-    private boolean exclusive(Resource resource) {
+    private boolean isExclusive(Resource resource) {
         return switch (ResourceIdentity.of(resource).kind()) {
             case ADDRESS -> true;
             case STATELESS -> false;
             case STORAGE, SERVICE ->
                     policy.groups().stream()
-                                    .filter(line -> GroupLine.names(line, resource))
+                                    .filter(line -> GroupLine.contains(line, resource))
                                     .map(Group::preferred)
                                     .distinct()
                                     .count()
@@ -412,63 +439,67 @@ public final class ConfigConsistency {
     // ---- this node's report ----
 
     public ConfigDigest report(ResourceTable resources) {
-        if (resources.changing() || any(this::differs)) {
+        if (resources.isChanging() || anyLivePeerMatches(this::hasDifferentHaresources)) {
             return reportWithResources(resources);
         }
-        List<Resource> unconfirmed = resources.unconfirmed();
-        return unconfirmed.isEmpty() ? plainDigest : files(unconfirmed, List.of());
+        List<Resource> unconfirmed = resources.unconfirmedResources();
+        return unconfirmed.isEmpty() ? plainDigest : buildDigest(unconfirmed, List.of());
     }
 
     /** The digest for a receiver that may know the resources under other group names. */
     public ConfigDigest reportWithResources(ResourceTable resources) {
-        return files(resources.running(), resources.wanted());
+        return buildDigest(resources.possiblyRunningResources(), resources.wantedResources());
     }
 
-    private ConfigDigest files(List<Resource> active, List<Resource> wanted) {
-        Held held = new Held(sums(active), sums(wanted), new TreeSet<>(lines.values()));
-        return new ConfigDigest(sums, Optional.of(held));
+    private ConfigDigest buildDigest(List<Resource> active, List<Resource> wanted) {
+        Held held =
+                new Held(
+                        resourceChecksums(active),
+                        resourceChecksums(wanted),
+                        new TreeSet<>(lineChecksums.values()));
+        return new ConfigDigest(checksums, Optional.of(held));
     }
 
-    private SortedSet<String> sums(List<Resource> resources) {
-        SortedSet<String> sums = new TreeSet<>();
-        resources.forEach(resource -> sums.addAll(checksums(resource)));
-        return sums;
+    private SortedSet<String> resourceChecksums(List<Resource> resources) {
+        SortedSet<String> checksums = new TreeSet<>();
+        resources.forEach(resource -> checksums.addAll(checksums(resource)));
+        return checksums;
     }
 
     /** Records that a heartbeat with this digest was sent. */
-    public void sent(ConfigDigest files, long beat) {
-        lastBeat = beat;
-        SortedSet<String> logged = new TreeSet<>();
-        files.held().ifPresent(held -> logged.addAll(held.runs()));
-        files.held().ifPresent(held -> logged.addAll(held.wants()));
-        advertisedSince.keySet().retainAll(logged);
-        logged.forEach(sum -> advertisedSince.putIfAbsent(sum, beat));
+    public void onHeartbeatSent(ConfigDigest files, long sequence) {
+        lastSequence = sequence;
+        SortedSet<String> advertised = new TreeSet<>();
+        files.held().ifPresent(held -> advertised.addAll(held.runs()));
+        files.held().ifPresent(held -> advertised.addAll(held.wants()));
+        advertisedSince.keySet().retainAll(advertised);
+        advertised.forEach(checksum -> advertisedSince.putIfAbsent(checksum, sequence));
     }
 
     // ---- messages for operators ----
 
     /** Logs each mismatch once, and logs when none is left. */
     public void logMismatches(Outbox outbox) {
-        List<String> now = differences();
-        if (now.equals(logged)) {
+        List<String> current = differences();
+        if (current.equals(loggedMismatches)) {
             return;
         }
-        now.stream()
-                .filter(line -> !logged.contains(line))
-                .forEach(line -> outbox.announce(WARN, line));
-        if (now.isEmpty()) {
-            outbox.announce(INFO, "The configuration now matches on all live nodes.");
+        current.stream()
+                .filter(line -> !loggedMismatches.contains(line))
+                .forEach(line -> outbox.log(WARN, line));
+        if (current.isEmpty()) {
+            outbox.log(INFO, "The configuration now matches on all live nodes.");
         }
-        logged = now;
+        loggedMismatches = current;
     }
 
     /** The mismatches with peers' files, one sentence each. */
     public List<String> differences() {
         List<String> all = new ArrayList<>();
-        for (Peer peer : others()) {
+        for (Peer peer : livePeers()) {
             lastDigest(peer)
                     .filter(digest -> !digest.identical())
-                    .ifPresent(digest -> compare(peer.name(), digest.files(), all));
+                    .ifPresent(digest -> addDifferences(peer.name(), digest.files(), all));
         }
         return all;
     }
@@ -476,7 +507,7 @@ public final class ConfigConsistency {
     /** The files that differ from those of the peer: haresources, ha.cf or both. */
     public List<String> differingFiles(Peer peer) {
         SortedMap<String, String> theirs =
-                lastDigest(peer).map(it -> it.files().sums()).orElse(sums);
+                lastDigest(peer).map(it -> it.files().sums()).orElse(checksums);
         List<String> kinds = differingKinds(theirs);
         List<String> files = new ArrayList<>();
         if (kinds.remove(ConfigDigest.GROUPS)) {
@@ -490,8 +521,8 @@ public final class ConfigConsistency {
 
     private List<String> differingKinds(SortedMap<String, String> theirs) {
         List<String> kinds = new ArrayList<>();
-        theirs.keySet().stream().filter(kind -> differs(theirs, kind)).forEach(kinds::add);
-        if (ConfigChecksums.differInSize(sums, theirs)) {
+        theirs.keySet().stream().filter(kind -> checksumDiffers(theirs, kind)).forEach(kinds::add);
+        if (ConfigChecksums.differInClusterSize(checksums, theirs)) {
             // The lines cannot be compared until the node lists match.
             kinds.removeAll(List.of(ConfigDigest.GROUPS, ConfigDigest.MOVES));
         }
@@ -502,11 +533,11 @@ public final class ConfigConsistency {
         return kinds;
     }
 
-    private void compare(NodeName node, ConfigDigest files, List<String> all) {
+    private void addDifferences(NodeName node, ConfigDigest files, List<String> all) {
         List<String> kinds = differingKinds(files.sums());
         // The peer lists its lines only with its next heartbeat.
         if (kinds.remove(ConfigDigest.GROUPS) && files.held().isPresent()) {
-            String lines = lines(files.held().get());
+            String lines = describeDifferingLines(files.held().get());
             all.add(
                     MISMATCH.formatted(
                             "haresources differs from that of %s: %s".formatted(node, lines)));
@@ -520,10 +551,10 @@ public final class ConfigConsistency {
     }
 
     /** Names the lines that only this node has; the peer logs its own. */
-    private String lines(Held held) {
+    private String describeDifferingLines(Held held) {
         List<String> names =
-                lines.entrySet().stream()
-                        .filter(line -> !Held.names(held.lines(), line.getValue()))
+                lineChecksums.entrySet().stream()
+                        .filter(line -> !Held.mayContain(held.lines(), line.getValue()))
                         .map(line -> line.getKey().text())
                         .toList();
         String first = String.join(", ", names.subList(0, Math.min(NAMED_MAX, names.size())));

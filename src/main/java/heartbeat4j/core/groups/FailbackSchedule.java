@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public final class FailbackSchedule {
     private HealthRules rules;
-    private boolean open;
+    private boolean windowOpen;
 
     public FailbackSchedule(HealthRules rules) {
         this.rules = rules;
@@ -21,13 +21,13 @@ public final class FailbackSchedule {
 
     public void setRules(HealthRules changed) {
         // A new window is closed until an event reports it open.
-        open &= rules.failbackHours().isPresent();
+        windowOpen &= rules.failbackHours().isPresent();
         rules = changed;
     }
 
     /** Records that the failback window has opened or closed. */
-    public void window(boolean isOpen) {
-        open = isOpen;
+    public void setWindowOpen(boolean isOpen) {
+        windowOpen = isOpen;
     }
 
     /**
@@ -35,15 +35,15 @@ public final class FailbackSchedule {
      *
      * @param healthySince since when the preferred node has been at least as healthy as the owner
      */
-    public Optional<String> held(Moment now, NodeName preferred, Moment healthySince) {
-        if (rules.failbackHours().isPresent() && !open) {
+    public Optional<String> deferralReason(Moment now, NodeName preferred, Moment healthySince) {
+        if (rules.failbackHours().isPresent() && !windowOpen) {
             return rules.failbackHours().map(hours -> "failback is allowed only between " + hours);
         }
-        Moment from = healthySince.plus(rules.preemptDelay());
-        if (now.reached(from)) {
+        Moment allowedFrom = healthySince.plus(rules.preemptDelay());
+        if (now.hasReached(allowedFrom)) {
             return Optional.empty();
         }
-        Duration left = from.since(now).plusMillis(999);
+        Duration left = allowedFrom.since(now).plusMillis(999);
         return Optional.of(
                 "failback is delayed for another %d s, until %s has been healthy for %s"
                         .formatted(
@@ -53,7 +53,7 @@ public final class FailbackSchedule {
     }
 
     public Moment wakeAt(Moment now, Moment healthySince) {
-        Moment from = healthySince.plus(rules.preemptDelay());
-        return now.reached(from) ? Moment.NEVER : from;
+        Moment allowedFrom = healthySince.plus(rules.preemptDelay());
+        return now.hasReached(allowedFrom) ? Moment.NEVER : allowedFrom;
     }
 }

@@ -25,7 +25,7 @@ final class FailedStarts {
         } else if (call.verb() == Verb.START
                 || (call.verb() == Verb.STATUS
                         && !failed.isEmpty()
-                        && StatusText.running(result))) {
+                        && StatusText.reportsRunning(result))) {
             failed.remove(call.resource().key());
         }
     }

@@ -14,33 +14,33 @@ import java.util.Deque;
  * group is held until the penalty has decayed to one.
  */
 public final class FlapDamping {
-    private static final double REUSE = 1;
+    private static final double REUSE_THRESHOLD = 1;
 
     private final Deque<Moment> moves = new ArrayDeque<>();
     private double penalty;
     private Moment penaltyAt = Moment.LONG_AGO;
-    private Moment heldUntil = Moment.LONG_AGO;
-    private int counted;
+    private Moment suppressedUntil = Moment.LONG_AGO;
+    private int moveCount;
 
     /** Records a move of the group to or from this node, whatever its cause. */
-    public void moved(Moment now, FlapLimit limit) {
-        if (limit.off()) {
+    public void recordMove(Moment now, FlapLimit limit) {
+        if (limit.isOff()) {
             return;
         }
         moves.addLast(now);
-        moves.removeIf(move -> now.reached(move.plus(limit.period())));
+        moves.removeIf(move -> now.hasReached(move.plus(limit.period())));
         if (moves.size() > FlapLimit.MOVES_MAX) {
             moves.removeFirst();
         }
-        penalty = Math.min(decayed(now, limit) + 1, FlapLimit.MOVES_MAX);
+        penalty = Math.min(decayedPenalty(now, limit) + 1, FlapLimit.MOVES_MAX);
         penaltyAt = now;
-        if (moves.size() >= limit.moves() || held(now, limit)) {
-            counted = moves.size();
-            heldUntil = now.plus(untilReuse(limit));
+        if (moves.size() >= limit.moves() || isSuppressed(now, limit)) {
+            moveCount = moves.size();
+            suppressedUntil = now.plus(timeUntilReuse(limit));
         }
     }
 
-    private double decayed(Moment now, FlapLimit limit) {
+    private double decayedPenalty(Moment now, FlapLimit limit) {
         if (penalty == 0) {
             return 0;
         }
@@ -49,26 +49,27 @@ public final class FlapDamping {
         return penalty * StrictMath.pow(0.5, halfLives);
     }
 
-    private Duration untilReuse(FlapLimit limit) {
-        double halfLives = StrictMath.log(Math.max(penalty / REUSE, 1)) / StrictMath.log(2);
+    private Duration timeUntilReuse(FlapLimit limit) {
+        double halfLives =
+                StrictMath.log(Math.max(penalty / REUSE_THRESHOLD, 1)) / StrictMath.log(2);
         return Duration.ofNanos((long) (limit.halfLife().toNanos() * halfLives));
     }
 
-    public boolean held(Moment now, FlapLimit limit) {
-        return !limit.off() && !now.reached(heldUntil);
+    public boolean isSuppressed(Moment now, FlapLimit limit) {
+        return !limit.isOff() && !now.hasReached(suppressedUntil);
     }
 
     public Moment wakeAt(Moment now, FlapLimit limit) {
-        return held(now, limit) ? heldUntil : Moment.NEVER;
+        return isSuppressed(now, limit) ? suppressedUntil : Moment.NEVER;
     }
 
     /** The explanation for operators; empty while the group is not held. */
     public String describe(Moment now, FlapLimit limit) {
-        if (!held(now, limit)) {
+        if (!isSuppressed(now, limit)) {
             return "";
         }
-        long seconds = heldUntil.since(now).plusMillis(999).toSeconds();
+        long seconds = suppressedUntil.since(now).plusMillis(999).toSeconds();
         return "flap damping holds it for another %d s, after %d moves in %s"
-                .formatted(seconds, counted, Formats.minutesOrSeconds(limit.period()));
+                .formatted(seconds, moveCount, Formats.minutesOrSeconds(limit.period()));
     }
 }

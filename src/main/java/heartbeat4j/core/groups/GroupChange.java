@@ -16,7 +16,7 @@ final class GroupChange {
     private final GroupLine line;
     private final GroupRunState runState;
     private final GroupScripts scripts;
-    private final ResourceMonitors services;
+    private final ResourceMonitors resourceMonitors;
     private final Outbox outbox;
     private List<Monitor> monitors = List.of();
 
@@ -25,24 +25,24 @@ final class GroupChange {
             GroupLine line,
             GroupRunState runState,
             GroupScripts scripts,
-            ResourceMonitors services,
+            ResourceMonitors resourceMonitors,
             Outbox outbox) {
         this.leftRunning = leftRunning;
         this.line = line;
         this.runState = runState;
         this.scripts = scripts;
-        this.services = services;
+        this.resourceMonitors = resourceMonitors;
         this.outbox = outbox;
     }
 
     /** Sets the new line. It applies at once to a stopped, idle group; otherwise when idle. */
-    void want(Group changed, List<Monitor> changedMonitors) {
+    void setWantedLine(Group changed, List<Monitor> changedMonitors) {
         monitors = changedMonitors;
         if (!changed.equals(line.wanted())) {
             runState.retryNow();
         }
-        if (holds() || scripts.busy()) {
-            line.want(changed);
+        if (mayHoldResources() || scripts.isBusy()) {
+            line.setWanted(changed);
         } else {
             line.replace(changed);
         }
@@ -51,60 +51,60 @@ final class GroupChange {
 
     /** Updates the monitors' indexes, which change when the group adopts its wanted line. */
     void alignMonitors() {
-        services.setRules(line.current().resources(), monitors);
+        resourceMonitors.setRules(line.current().resources(), monitors);
     }
 
     /** Adopts the wanted line if that is due; returns whether a resource has to be started. */
-    boolean grow(Moment now) {
+    boolean beginAddition(Moment now) {
         List<Resource> before = line.current().resources();
-        boolean more = line.grow(now, scripts.states().unproven());
+        boolean needsStart = line.beginAddition(now, scripts.states().unprovenResources());
         if (!line.current().resources().equals(before)) {
             alignMonitors();
         }
-        return more;
+        return needsStart;
     }
 
     /** Whether a resource may be running here; before the first probe, the marker decides. */
-    boolean holds() {
+    boolean mayHoldResources() {
         return runState.mayRun() || (leftRunning && runState.is(GroupState.UNKNOWN));
     }
 
     /** Whether no operation is in progress, so that a resource may move to another group. */
-    boolean idle() {
+    boolean isIdle() {
         return switch (runState.state()) {
-            case RUNNING, STOPPED, FAILED, BLOCKED -> !scripts.busy();
-            case UNKNOWN -> !scripts.busy() && !leftRunning;
+            case RUNNING, STOPPED, FAILED, BLOCKED -> !scripts.isBusy();
+            case UNKNOWN -> !scripts.isBusy() && !leftRunning;
             case STARTING, STOPPING -> false;
         };
     }
 
     /** Whether the group is fully started, or is in a state other than running. */
-    boolean sure() {
-        return runState.complete() || !runState.is(GroupState.RUNNING);
+    boolean isStateCertain() {
+        return runState.isComplete() || !runState.is(GroupState.RUNNING);
     }
 
     /** Removes running resources that now belong to another group. */
-    void give(List<Resource> moved) {
+    void removeMoved(List<Resource> moved) {
         drop(moved, List.of(), "its resources now belong to another group");
     }
 
     /** Records which resources have stopped and which have failed to. */
-    void stopped(List<Resource> stopped, List<Resource> stuck) {
+    void onPartStopped(List<Resource> stopped, List<Resource> stuck) {
         drop(stopped, stuck, "none of its running resources remains in its haresources line");
     }
 
     /** Adopts a running resource from another group. */
     void receive(Resource resource, GroupChange from) {
-        boolean alone = !runState.mayRun();
+        boolean onlyResource = !runState.mayRun();
         scripts.states().assumeActive(resource);
-        if (alone) {
+        if (onlyResource) {
             line.receiveAsOnlyMember(resource, from.line.current().order());
         } else {
             line.receive(resource);
         }
-        boolean started = from.runState.complete() && !from.line.unstarted(resource);
-        runState.complete(started && (runState.complete() || alone));
-        if (alone) {
+        boolean started = from.runState.isComplete() && !from.line.isUnstarted(resource);
+        runState.setComplete(started && (runState.isComplete() || onlyResource));
+        if (onlyResource) {
             runState.enter(
                     GroupState.RUNNING, "its resources were already running here in another group");
         }
@@ -115,7 +115,7 @@ final class GroupChange {
     void adopt(Resource resource) {
         scripts.states().assumeActive(resource);
         line.receive(resource);
-        runState.complete(false);
+        runState.setComplete(false);
         recordHeld();
     }
 
@@ -134,7 +134,7 @@ final class GroupChange {
     }
 
     private void alignWithLine() {
-        scripts.keep(line.current().resources());
+        scripts.retain(line.current().resources());
         alignMonitors();
     }
 }

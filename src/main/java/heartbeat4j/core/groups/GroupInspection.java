@@ -32,8 +32,8 @@ record GroupInspection(
                         || (target == TargetState.UNMANAGED && runState.mayRun()),
                 runState.state(),
                 target == TargetState.ISOLATED
-                        ? GroupRunner.CUT_OFF
-                        : monitors.unhealthy()
+                        ? GroupRunner.ISOLATED_REASON
+                        : monitors.unhealthyReason()
                                 .filter(_ -> runState.mayRun())
                                 .orElse(runState.reason()),
                 Optional.empty(),
@@ -44,7 +44,7 @@ record GroupInspection(
     /** The script for which a start or a stop is waiting. */
     Optional<RunningScript> transitionScript() {
         return runState.is(GroupState.STARTING) || runState.is(GroupState.STOPPING)
-                ? scripts.running()
+                ? scripts.runningScript()
                 : Optional.empty();
     }
 
@@ -57,7 +57,9 @@ record GroupInspection(
         return switch (runState.state()) {
             case UNKNOWN -> GroupCondition.INELIGIBLE;
             case STOPPED ->
-                    monitors.unhealthy().isPresent() ? GroupCondition.FAILED : GroupCondition.READY;
+                    monitors.unhealthyReason().isPresent()
+                            ? GroupCondition.FAILED
+                            : GroupCondition.READY;
             case FAILED -> GroupCondition.FAILED;
             case BLOCKED -> GroupCondition.BLOCKED;
             case STARTING -> isInGrace(now) ? GroupCondition.IN_GRACE : GroupCondition.STARTING;
@@ -68,19 +70,20 @@ record GroupInspection(
 
     /** The resources to the right of a slow one start late, so its grace also covers them. */
     private boolean isInGrace(Moment now) {
-        Optional<RunningScript> script = scripts.running();
+        Optional<RunningScript> script = scripts.runningScript();
         if (script.isEmpty()) {
             return false;
         }
         Duration grace =
                 monitors.longestGraceUpTo(
                         line.current().resources().indexOf(script.get().resource()));
-        return !now.reached(runState.enteredAt().plus(grace));
+        return !now.hasReached(runState.enteredAt().plus(grace));
     }
 
     private GroupCondition runningCondition(List<Resource> wanted) {
         // The comparison of the lists saves a quadratic search in nearly every call.
-        boolean allStarted = runState.complete() && line.started(List.of()).equals(wanted);
+        boolean allStarted =
+                runState.isComplete() && line.startedResources(List.of()).equals(wanted);
         if (!allStarted && !wanted.stream().allMatch(this::wasStarted)) {
             return GroupCondition.PARTIAL;
         }
@@ -91,15 +94,15 @@ record GroupInspection(
         if (lost) {
             return GroupCondition.PARTIAL;
         }
-        boolean confirmed = runState.complete() && scripts.states().unproven().isEmpty();
+        boolean confirmed = runState.isComplete() && scripts.states().unprovenResources().isEmpty();
         return confirmed ? monitors.condition() : GroupCondition.UNCONFIRMED;
     }
 
     private boolean wasStarted(Resource wanted) {
         for (Resource resource : line.current().resources()) {
-            if (resource.same(wanted)) {
-                return !line.unstarted(resource)
-                        && (runState.complete() || scripts.states().possiblyActive(resource));
+            if (resource.isSameAs(wanted)) {
+                return !line.isUnstarted(resource)
+                        && (runState.isComplete() || scripts.states().isPossiblyActive(resource));
             }
         }
         return false;

@@ -34,8 +34,8 @@ final class GroupLine {
     /** Running resources may have lost an address, and with it their routes. */
     private boolean addressRemoved;
 
-    private Moment stopFrom = Moment.LONG_AGO;
-    private Moment startFrom = Moment.LONG_AGO;
+    private Moment stopNotBefore = Moment.LONG_AGO;
+    private Moment startNotBefore = Moment.LONG_AGO;
 
     GroupLine(Group line) {
         current = line;
@@ -53,13 +53,13 @@ final class GroupLine {
     }
 
     /** Sets the wanted line while resources of the current one may run here. */
-    void want(Group line) {
+    void setWanted(Group line) {
         recordWanted(line);
         if (!current.order().equals(line.order())) {
             // The group's nodes may change while it runs.
             current = new Group(current.name(), line.order(), current.resources());
         }
-        compare();
+        updateChanged();
     }
 
     /** Applies the line immediately; none of the group's resources runs here. */
@@ -68,68 +68,74 @@ final class GroupLine {
         current = line;
         added = List.of();
         unstarted.clear();
-        compare();
+        updateChanged();
     }
 
     private void recordWanted(Group line) {
         if (!line.equals(wanted)) {
-            stopFrom = Moment.LONG_AGO;
-            startFrom = Moment.LONG_AGO;
+            stopNotBefore = Moment.LONG_AGO;
+            startNotBefore = Moment.LONG_AGO;
         }
         wanted = line;
     }
 
-    private void compare() {
-        List<Resource> now = current.resources();
-        List<Resource> then = wanted.resources();
-        boolean same = now.equals(then) || now.size() == then.size();
-        for (int i = 0; same && i < now.size(); i++) {
-            same = now.get(i).same(then.get(i));
+    private void updateChanged() {
+        List<Resource> currentResources = current.resources();
+        List<Resource> wantedResources = wanted.resources();
+        boolean same =
+                currentResources.equals(wantedResources)
+                        || currentResources.size() == wantedResources.size();
+        for (int i = 0; same && i < currentResources.size(); i++) {
+            same = currentResources.get(i).isSameAs(wantedResources.get(i));
         }
         changed = !same || !unstarted.isEmpty();
     }
 
-    static boolean names(Group line, Resource resource) {
-        return line.resources().stream().anyMatch(resource::same);
+    static boolean contains(Group line, Resource resource) {
+        return line.resources().stream().anyMatch(resource::isSameAs);
     }
 
     /** Whether a stop or start is pending, not counting retries after a failure. */
-    boolean pending() {
+    boolean hasPendingChange() {
         return changed
-                && ((stopFrom.equals(Moment.LONG_AGO) && !surplus().isEmpty())
-                        || (startFrom.equals(Moment.LONG_AGO) && !missing().isEmpty()));
+                && ((stopNotBefore.equals(Moment.LONG_AGO) && !surplusIndexes().isEmpty())
+                        || (startNotBefore.equals(Moment.LONG_AGO)
+                                && !missingResources().isEmpty()));
     }
 
     /** The indexes of the resources to stop now, right to left. */
-    List<Integer> toStop(Moment now) {
-        return changed && now.reached(stopFrom) ? surplus() : List.of();
+    List<Integer> indexesToStop(Moment now) {
+        return changed && now.hasReached(stopNotBefore) ? surplusIndexes() : List.of();
     }
 
-    void stopAgain(Moment from) {
-        stopFrom = from;
+    void retryStopAt(Moment from) {
+        stopNotBefore = from;
     }
 
-    void startAgain(Moment from) {
-        startFrom = from;
+    void retryStartAt(Moment from) {
+        startNotBefore = from;
     }
 
-    /** Makes the next {@link #grow} start the resource as if it had been added. */
-    void notStarted(Resource resource) {
+    /** Makes the next {@link #beginAddition} start the resource as if it had been added. */
+    void markUnstarted(Resource resource) {
         unstarted.add(resource);
-        compare();
+        updateChanged();
     }
 
-    /** Defers the current additions to the next {@link #grow}; returns false if there are none. */
-    boolean postpone() {
-        boolean wasGrowing = growing();
+    /**
+     * Defers the current additions to the next {@link #beginAddition}; returns false if there are
+     * none.
+     */
+    boolean postponeAddition() {
+        boolean wasAdding = isAdding();
         unstarted.addAll(added);
         added = List.of();
-        compare();
-        return wasGrowing;
+        updateChanged();
+        return wasAdding;
     }
 
     /** The members that have been started, now or before. */
-    List<Resource> started(List<Resource> before) {
+    List<Resource> startedResources(List<Resource> before) {
         return unstarted.isEmpty()
                 ? current.resources()
                 : current.resources().stream()
@@ -138,36 +144,42 @@ final class GroupLine {
     }
 
     /** Whether the resource is a member that may not have been started. */
-    boolean unstarted(Resource resource) {
+    boolean isUnstarted(Resource resource) {
         return unstarted.contains(resource);
     }
 
     /** When a failed change is to be retried. */
     Moment wakeAt() {
-        Moment stop = changed && !surplus().isEmpty() ? stopFrom : Moment.NEVER;
-        return changed && !missing().isEmpty() ? Moment.earlier(stop, startFrom) : stop;
+        Moment stop = changed && !surplusIndexes().isEmpty() ? stopNotBefore : Moment.NEVER;
+        return changed && !missingResources().isEmpty()
+                ? Moment.earlier(stop, startNotBefore)
+                : stop;
     }
 
     /** The indexes from the last resource down to the given one. */
-    List<Integer> downTo(int at) {
+    List<Integer> indexesDownTo(int index) {
         int last = current.resources().size() - 1;
-        return IntStream.rangeClosed(at, last).mapToObj(i -> last - (i - at)).toList();
+        return IntStream.rangeClosed(index, last).mapToObj(i -> last - (i - index)).toList();
     }
 
     /** The indexes of the addresses, right to left. */
-    List<Integer> addresses() {
-        return downTo(0).stream().filter(i -> isAddress(current.resources().get(i))).toList();
+    List<Integer> addressIndexes() {
+        return indexesDownTo(0).stream()
+                .filter(i -> isAddress(current.resources().get(i)))
+                .toList();
     }
 
     /** The indexes of the resources that the wanted line no longer has, right to left. */
-    private List<Integer> surplus() {
-        return downTo(0).stream().filter(i -> !names(wanted, current.resources().get(i))).toList();
+    private List<Integer> surplusIndexes() {
+        return indexesDownTo(0).stream()
+                .filter(i -> !contains(wanted, current.resources().get(i)))
+                .toList();
     }
 
-    private List<Resource> missing() {
+    private List<Resource> missingResources() {
         return Stream.concat(
-                        wanted.resources().stream().filter(it -> !names(current, it)),
-                        unstarted.stream().filter(it -> names(wanted, it)))
+                        wanted.resources().stream().filter(it -> !contains(current, it)),
+                        unstarted.stream().filter(it -> contains(wanted, it)))
                 .toList();
     }
 
@@ -176,11 +188,11 @@ final class GroupLine {
      *
      * @param unproven members that may never have been started: nothing is added on top of them
      */
-    boolean grow(Moment now, List<Resource> unproven) {
-        if (!changed || !now.reached(startFrom)) {
+    boolean beginAddition(Moment now, List<Resource> unproven) {
+        if (!changed || !now.hasReached(startNotBefore)) {
             return false;
         }
-        List<Resource> missing = missing();
+        List<Resource> missing = missingResources();
         added =
                 missing.isEmpty()
                         ? missing
@@ -190,46 +202,48 @@ final class GroupLine {
         for (Resource resource : wanted.resources()) {
             next.add(
                     current.resources().stream()
-                            .filter(resource::same)
+                            .filter(resource::isSameAs)
                             .findFirst()
                             .orElse(resource));
         }
         // A resource that failed to stop stays in the line.
-        current.resources().stream().filter(r -> !names(wanted, r)).forEach(next::add);
+        current.resources().stream().filter(r -> !contains(wanted, r)).forEach(next::add);
         current = new Group(current.name(), current.order(), next);
-        compare();
-        return growing();
+        updateChanged();
+        return isAdding();
     }
 
     /** Whether resources are being added, so that only those are checked and started. */
-    boolean growing() {
+    boolean isAdding() {
         return !added.isEmpty();
     }
 
     /** Ends the addition: later checks and starts cover the whole line. */
-    void whole() {
+    void finishAddition() {
         addressRemoved = false;
         added = List.of();
     }
 
     /** The next index to check, starting at the given one; the line's size if there is none. */
-    int next(int from) {
-        int at = from;
-        while (at < current.resources().size() && unchanged(at) && !followsReplacedAddress(at)) {
-            at++;
+    int nextIndex(int from) {
+        int index = from;
+        while (index < current.resources().size()
+                && isUnchanged(index)
+                && !followsReplacedAddress(index)) {
+            index++;
         }
-        return at;
+        return index;
     }
 
     /** Resources are being added to the running group, and this is not one of them. */
-    boolean unchanged(int at) {
-        return growing() && !added.contains(current.resources().get(at));
+    boolean isUnchanged(int index) {
+        return isAdding() && !added.contains(current.resources().get(index));
     }
 
-    private boolean followsReplacedAddress(int at) {
+    private boolean followsReplacedAddress(int index) {
         return addressRemoved
-                && !isAddress(current.resources().get(at))
-                && current.resources().subList(0, at).stream()
+                && !isAddress(current.resources().get(index))
+                && current.resources().subList(0, index).stream()
                         .anyMatch(it -> added.contains(it) && isAddress(it));
     }
 
@@ -238,9 +252,9 @@ final class GroupLine {
     }
 
     /** The indexes of the added resources, from the given one leftwards. */
-    List<Integer> addedDownFrom(int at) {
-        return IntStream.rangeClosed(0, at)
-                .map(i -> at - i)
+    List<Integer> addedIndexesDownFrom(int index) {
+        return IntStream.rangeClosed(0, index)
+                .map(i -> index - i)
                 .filter(i -> added.contains(current.resources().get(i)))
                 .boxed()
                 .toList();
@@ -261,14 +275,14 @@ final class GroupLine {
         unstarted.retainAll(rest);
         added = List.of();
         current = rest.isEmpty() ? wanted : new Group(current.name(), current.order(), rest);
-        compare();
+        updateChanged();
         return !rest.isEmpty();
     }
 
     /** Adopts a running resource from another line, as a further member. */
     void receive(Resource resource) {
         List<Resource> all = new ArrayList<>(current.resources());
-        if (all.stream().noneMatch(resource::same)) {
+        if (all.stream().noneMatch(resource::isSameAs)) {
             all.add(resource);
         }
         applyReceived(all, current.order());
@@ -280,9 +294,10 @@ final class GroupLine {
     }
 
     private void applyReceived(List<Resource> all, List<NodeName> order) {
-        // A changed address in first position renames the group, and stops with the old one.
+        // Changing the first address of a line renames the group. The old address is stopped with
+        // the old group, so the resources that move here may have lost it.
         addressRemoved = true;
         current = new Group(current.name(), order, all);
-        compare();
+        updateChanged();
     }
 }

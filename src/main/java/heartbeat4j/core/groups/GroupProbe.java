@@ -42,7 +42,7 @@ final class GroupProbe {
     void request(List<Resource> line, Predicate<Resource> included, Consumer<Resource> additional) {
         configured = line;
         adopt = additional;
-        requested = Optional.of(included.and(it -> !is(it, ResourceIdentity.Kind.STATELESS)));
+        requested = Optional.of(included.and(it -> !isOfKind(it, ResourceIdentity.Kind.STATELESS)));
         begun = false;
     }
 
@@ -51,104 +51,104 @@ final class GroupProbe {
         begun = false;
     }
 
-    boolean pending() {
+    boolean isPending() {
         return requested.isPresent();
     }
 
     /** Whether the calls so far belong to the current request. */
-    boolean begun() {
+    boolean hasBegun() {
         return begun;
     }
 
     /** Whether the request includes resources that this line lacks. */
-    boolean exceeds(Group line) {
+    boolean hasResourcesBeyond(Group line) {
         return withConfigured(line).resources().size() > line.resources().size();
     }
 
     /** Returns false if there is nothing to call. */
-    boolean begin(Group line, Duration limit) {
+    boolean begin(Group line, Duration timeout) {
         begun = true;
         found = false;
         inconclusive = false;
         results.clear();
         doubtful.clear();
-        return call(withConfigured(line), 0, limit);
+        return runNextStatus(withConfigured(line), 0, timeout);
     }
 
     private Group withConfigured(Group line) {
         List<Resource> all = new ArrayList<>(line.resources());
-        configured.stream().filter(it -> !GroupLine.names(line, it)).forEach(all::add);
+        configured.stream().filter(it -> !GroupLine.contains(line, it)).forEach(all::add);
         return new Group(line.name(), line.order(), all);
     }
 
     /** Records the call that has ended; returns false if it was the last. */
-    boolean next(Group current, Duration limit) {
+    boolean advance(Group current, Duration timeout) {
         Group line = withConfigured(current);
-        int at = scripts.results().firstKey();
-        ScriptResult result = scripts.results().get(at);
-        Resource resource = line.resources().get(at);
-        boolean absent = scripts.status(at) == ResourceStatus.STOPPED || result.setupError();
-        if (GroupLine.names(current, resource) || !absent) {
-            results.put(resource, scripts.status(at));
+        int index = scripts.results().firstKey();
+        ScriptResult result = scripts.results().get(index);
+        Resource resource = line.resources().get(index);
+        boolean absent = scripts.status(index) == ResourceStatus.STOPPED || result.isSetupError();
+        if (GroupLine.contains(current, resource) || !absent) {
+            results.put(resource, scripts.status(index));
         }
-        if (StatusText.running(result)) {
+        if (StatusText.reportsRunning(result)) {
             found = true;
         } else if (!absent) {
             inconclusive = true;
-            if (is(resource, ResourceIdentity.Kind.STORAGE) || !dependencyIsStopped()) {
+            if (isOfKind(resource, ResourceIdentity.Kind.STORAGE) || !isDependencyStopped()) {
                 doubtful.add(resource);
             }
         }
-        if (call(line, at + 1, limit)) {
+        if (runNextStatus(line, index + 1, timeout)) {
             return true;
         }
-        results.keySet().stream().filter(it -> !GroupLine.names(current, it)).forEach(adopt);
+        results.keySet().stream().filter(it -> !GroupLine.contains(current, it)).forEach(adopt);
         return false;
     }
 
     /** On a standby, a script often fails only because its files are on a disk to its left. */
-    private boolean dependencyIsStopped() {
+    private boolean isDependencyStopped() {
         return results.entrySet().stream()
-                .filter(it -> !is(it.getKey(), ResourceIdentity.Kind.ADDRESS))
+                .filter(it -> !isOfKind(it.getKey(), ResourceIdentity.Kind.ADDRESS))
                 .anyMatch(it -> it.getValue() == ResourceStatus.STOPPED);
     }
 
-    private boolean call(Group line, int from, Duration limit) {
-        for (int at = from; at < line.resources().size(); at++) {
-            if (requested.orElseThrow().test(line.resources().get(at))) {
-                scripts.run(line, Work.SURVEY, at, limit);
+    private boolean runNextStatus(Group line, int from, Duration timeout) {
+        for (int index = from; index < line.resources().size(); index++) {
+            if (requested.orElseThrow().test(line.resources().get(index))) {
+                scripts.run(line, Work.SURVEY, index, timeout);
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean is(Resource resource, ResourceIdentity.Kind kind) {
+    private static boolean isOfKind(Resource resource, ResourceIdentity.Kind kind) {
         return ResourceIdentity.of(resource).kind() == kind;
     }
 
     /** Whether a status call explicitly reported a running resource. */
-    boolean found() {
+    boolean hasFoundRunning() {
         return found;
     }
 
     /** Whether a status call reported neither running nor stopped. */
-    boolean inconclusive() {
+    boolean isInconclusive() {
         return inconclusive;
     }
 
     /** The resources with an inconclusive status that count as active until a stop succeeds. */
-    List<Resource> doubtful() {
+    List<Resource> doubtfulResources() {
         return List.copyOf(doubtful);
     }
 
-    boolean allStopped() {
+    boolean areAllStopped() {
         return !results.isEmpty()
                 && results.values().stream().allMatch(ResourceStatus.STOPPED::equals);
     }
 
     /** The leftmost resource that is known not to work. */
-    Optional<Resource> missing() {
+    Optional<Resource> firstMissing() {
         return results.entrySet().stream()
                 .filter(
                         it ->

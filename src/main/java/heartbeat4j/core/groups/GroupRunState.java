@@ -36,15 +36,15 @@ final class GroupRunState {
         return enteredAt;
     }
 
-    boolean is(GroupState one) {
-        return state == one;
+    boolean is(GroupState expected) {
+        return state == expected;
     }
 
     String reason() {
         return reason;
     }
 
-    void because(String text) {
+    void setReason(String text) {
         reason = text;
     }
 
@@ -54,32 +54,35 @@ final class GroupRunState {
     }
 
     /** Whether resources were started and not all of them have been stopped. */
-    boolean knownToRun() {
+    boolean isKnownToRun() {
         return knownToRun;
     }
 
-    void started() {
+    void markStarted() {
         knownToRun = true;
     }
 
     /** Logs a start or stop. The cause of a change of owner is the ownership protocol's to log. */
-    void announce(String prefix, String because) {
-        boolean plain = because.equals(OWNED) || because.equals(RELEASED);
-        outbox.decide(Notice.Level.INFO, prefix + line.current().line(), plain ? "" : because);
+    void logTransition(String prefix, String cause) {
+        boolean ownerChange = cause.equals(OWNED) || cause.equals(RELEASED);
+        outbox.logDecision(
+                Notice.Level.INFO, prefix + line.current().line(), ownerChange ? "" : cause);
     }
 
     /** Logs the restart of a resource whose monitor has failed. */
-    void announceRestart(Resource died, String because) {
+    void logRestart(Resource failedResource, String cause) {
         GroupName group = line.current().name();
-        outbox.decide(
-                Notice.Level.WARN, "Restarting %s in group %s".formatted(died, group), because);
-        outbox.record(new StateChange.MonitorFailed(group, died, because));
+        outbox.logDecision(
+                Notice.Level.WARN,
+                "Restarting %s in group %s".formatted(failedResource, group),
+                cause);
+        outbox.record(new StateChange.MonitorFailed(group, failedResource, cause));
     }
 
-    void enter(GroupState next, String because) {
+    void enter(GroupState next, String newReason) {
         state = next;
         enteredAt = outbox.now();
-        reason = because;
+        reason = newReason;
         switch (next) {
             case RUNNING, BLOCKED -> knownToRun = true;
             case STOPPED, FAILED -> {
@@ -95,7 +98,7 @@ final class GroupRunState {
     }
 
     /** Sets the state from the first probe after daemon startup. */
-    void probed(boolean leftRunning, boolean running) {
+    void applyInitialProbe(boolean leftRunning, boolean running) {
         if (leftRunning) {
             enter(GroupState.RUNNING, "it was running when the previous daemon exited");
         } else if (running) {
@@ -106,15 +109,15 @@ final class GroupRunState {
     }
 
     /** Whether all resources were started or found running. */
-    boolean complete() {
+    boolean isComplete() {
         return complete;
     }
 
-    void complete(boolean all) {
-        complete = all;
+    void setComplete(boolean allStarted) {
+        complete = allStarted;
     }
 
-    void retry(Moment from) {
+    void scheduleRetry(Moment from) {
         retryAt = from;
     }
 
@@ -123,8 +126,8 @@ final class GroupRunState {
         retryAt = Moment.NEVER;
     }
 
-    boolean dueAgain(Moment now) {
-        return retryAt.equals(Moment.NEVER) || now.reached(retryAt);
+    boolean isRetryDue(Moment now) {
+        return retryAt.equals(Moment.NEVER) || now.hasReached(retryAt);
     }
 
     Moment retryAt() {

@@ -55,13 +55,13 @@ public final class GroupRunner {
     /** Between status calls for an unmonitored resource whose status is unknown. */
     static final Duration RECHECK = Duration.ofSeconds(10);
 
-    private static final String CHANGED = "its haresources line has changed";
-    static final String CUT_OFF = "its interface is down and no peer is reachable";
+    private static final String LINE_CHANGED_REASON = "its haresources line has changed";
+    static final String ISOLATED_REASON = "its interface is down and no peer is reachable";
 
     private final Outbox outbox;
     private final boolean leftRunning;
     private final GroupScripts scripts;
-    private final ResourceMonitors services;
+    private final ResourceMonitors resourceMonitors;
     private final GroupLine line;
     private final GroupRunState runState;
     private final GroupStarts starts;
@@ -77,7 +77,7 @@ public final class GroupRunner {
 
     private ScriptLimits limits;
     private TargetState target = TargetState.UNDECIDED;
-    private boolean lost;
+    private boolean resourceLost;
     private boolean addressesWithdrawn;
 
     /** Part of the line is held back, because a node with another haresources may run it. */
@@ -87,9 +87,12 @@ public final class GroupRunner {
     private boolean established = true;
 
     /** The resources that have run together here without the group being given up since. */
-    private List<Resource> ran = List.of();
+    private List<Resource> resourcesRun = List.of();
 
-    /** Another line names its first resource too, so that one says nothing about the others. */
+    /**
+     * Another line also names this group's first resource, so finding it running does not show that
+     * the rest of this group runs.
+     */
     private boolean firstShared;
 
     GroupRunner(
@@ -111,9 +114,10 @@ public final class GroupRunner {
         this.stops = new GroupStops(scripts, outbox, group, limits);
         this.withdrawn = new WithdrawnAddresses(line);
         this.probe = new GroupProbe(scripts);
-        this.services = new ResourceMonitors(group.name(), outbox);
-        this.rechecks = new StatusRechecks(scripts, services);
-        this.change = new GroupChange(leftRunning, line, runState, scripts, services, outbox);
+        this.resourceMonitors = new ResourceMonitors(group.name(), outbox);
+        this.rechecks = new StatusRechecks(scripts, resourceMonitors);
+        this.change =
+                new GroupChange(leftRunning, line, runState, scripts, resourceMonitors, outbox);
         if (leftRunning) {
             group.resources().forEach(scripts.states()::assumeActive);
         }
@@ -128,8 +132,10 @@ public final class GroupRunner {
     }
 
     /** As {@link #state}, but a group of which a resource is gone does not count as running. */
-    GroupState progress() {
-        return lost && wanted() && runState.is(GroupState.RUNNING) ? GroupState.STOPPED : state();
+    GroupState effectiveState() {
+        return resourceLost && isWanted() && runState.is(GroupState.RUNNING)
+                ? GroupState.STOPPED
+                : state();
     }
 
     String reason() {
@@ -141,85 +147,88 @@ public final class GroupRunner {
     }
 
     /** It may run here, or the first status call has yet to show that it does not. */
-    boolean present() {
-        return mayRun() || (busy() && runState.is(GroupState.UNKNOWN));
+    boolean mayBePresent() {
+        return mayRun() || (isBusy() && runState.is(GroupState.UNKNOWN));
     }
 
     /** Whether the target state is reached, or nothing can be done before a retry. */
-    boolean settled() {
+    boolean isSettled() {
         return switch (runState.state()) {
             case RUNNING ->
-                    target != TargetState.UNWANTED && (whole() || target != TargetState.WANTED);
+                    target != TargetState.UNWANTED
+                            && (isFullyStarted() || target != TargetState.WANTED);
             case STOPPED ->
-                    target != TargetState.WANTED && target != TargetState.UNDECIDED && !busy();
-            case FAILED, BLOCKED -> !busy();
+                    target != TargetState.WANTED && target != TargetState.UNDECIDED && !isBusy();
+            case FAILED, BLOCKED -> !isBusy();
             case UNKNOWN, STARTING, STOPPING -> false;
         };
     }
 
     /** Whether all resources were started or found running, and none has been lost since. */
-    boolean whole() {
-        return runState.complete() && !lost && !line.pending();
+    boolean isFullyStarted() {
+        return runState.isComplete() && !resourceLost && !line.hasPendingChange();
     }
 
     /** Schedules a lost address to be restored, with any other resource that has stopped. */
-    void lost(String address, String how, boolean expired) {
-        withdrawn.lost(withKey(address), expired);
-        withKey(address).forEach(scripts.states()::lost);
-        restore("Address", address, how);
+    void onAddressLost(String address, String cause, boolean expired) {
+        withdrawn.onLost(resourcesWithKey(address), expired);
+        resourcesWithKey(address).forEach(scripts.states()::markLost);
+        scheduleRestore("Address", address, cause);
     }
 
-    private List<Resource> withKey(String key) {
+    private List<Resource> resourcesWithKey(String key) {
         return group().resources().stream().filter(it -> it.key().what().equals(key)).toList();
     }
 
-    private void restore(String kind, String name, String how) {
+    private void scheduleRestore(String kind, String name, String cause) {
         boolean staysUp = runState.is(GroupState.STOPPING) && stops.kind() == GroupStops.Kind.PART;
         if (staysUp || runState.is(GroupState.STARTING) || runState.is(GroupState.RUNNING)) {
-            lost = true;
-            runState.complete(false);
-            starts.again();
-            runState.because(
-                    "its %s %s was lost: %s".formatted(kind.toLowerCase(Locale.ROOT), name, how));
-            outbox.decide(WARN, "%s %s was lost".formatted(kind, name), how);
+            resourceLost = true;
+            runState.setComplete(false);
+            starts.recheckAll();
+            runState.setReason(
+                    "its %s %s was lost: %s".formatted(kind.toLowerCase(Locale.ROOT), name, cause));
+            outbox.logDecision(WARN, "%s %s was lost".formatted(kind, name), cause);
         }
     }
 
     /** Another group has stopped a resource; this one may name it too, even while it stops. */
-    void stoppedWith(GroupName other, Resource resource) {
-        List<Resource> shared = withKey(resource.key().what());
-        shared.forEach(scripts.states()::lost);
-        if (shared.isEmpty() || !wanted()) {
+    void onStoppedByOtherGroup(GroupName other, Resource resource) {
+        List<Resource> shared = resourcesWithKey(resource.key().what());
+        shared.forEach(scripts.states()::markLost);
+        if (shared.isEmpty() || !isWanted()) {
             return;
         }
-        String how = "it was stopped with group " + other;
+        String cause = "it was stopped with group " + other;
         if (AddressArgument.of(resource).isPresent()) {
-            restore("Address", resource.key().what(), how);
+            scheduleRestore("Address", resource.key().what(), cause);
         } else {
-            restore("Resource", resource.text(), how);
+            scheduleRestore("Resource", resource.text(), cause);
         }
     }
 
     /** From now on only a successful stop or status proves that this resource is inactive. */
     void assumeActive(Resource resource) {
-        group().resources().stream().filter(resource::same).forEach(scripts.states()::assumeActive);
+        group().resources().stream()
+                .filter(resource::isSameAs)
+                .forEach(scripts.states()::assumeActive);
     }
 
     /** Retries a failed start immediately if the group is still wanted. */
-    void tryAgain(String because) {
-        if (runState.is(GroupState.FAILED) && target == TargetState.WANTED && !busy()) {
-            outbox.decide(
-                    INFO, "Retrying the start of group %s".formatted(group().name()), because);
+    void retryFailedStart(String reason) {
+        if (runState.is(GroupState.FAILED) && target == TargetState.WANTED && !isBusy()) {
+            outbox.logDecision(
+                    INFO, "Retrying the start of group %s".formatted(group().name()), reason);
             runState.retryNow();
         }
     }
 
     /** Whether the group has not been given up; its start may still be held back. */
-    boolean wanted() {
+    boolean isWanted() {
         return target != TargetState.UNWANTED;
     }
 
-    void target(TargetState next) {
+    void setTarget(TargetState next) {
         if (target != next) {
             runState.retryNow();
         }
@@ -228,28 +237,28 @@ public final class GroupRunner {
 
     /** Checks once whether all of a group that the previous generation left here still runs. */
     void confirmLeftRunning() {
-        boolean open = runState.is(GroupState.RUNNING) && !runState.complete() && !busy();
-        if (open && target == TargetState.UNDECIDED && unconfirmed) {
+        boolean needsCheck = runState.is(GroupState.RUNNING) && !runState.isComplete() && !isBusy();
+        if (needsCheck && target == TargetState.UNDECIDED && unconfirmed) {
             beginStarting("it was left running");
         }
     }
 
-    /** Starts nothing more until the next {@link #target}. */
+    /** Starts nothing more until the next {@link #setTarget}. */
     void holdBack() {
         target = target == TargetState.WANTED ? TargetState.UNDECIDED : target;
     }
 
     /** Aborts a call that delays the stop; the whole group is stopped when the call has ended. */
-    void abort(String because) {
-        if (change.holds()) {
-            scripts.abort(because);
+    void abort(String reason) {
+        if (change.mayHoldResources()) {
+            scripts.abort(reason);
         }
     }
 
     /** Applies a reload. */
     void redefine(Group changed, ScriptLimits changedLimits, List<Monitor> monitors) {
         limits = changedLimits.retaining(limits, group(), changed);
-        change.want(changed, monitors);
+        change.setWantedLine(changed, monitors);
     }
 
     void setTruncated(boolean heldBack) {
@@ -260,34 +269,34 @@ public final class GroupRunner {
         firstShared = shared;
     }
 
-    /** See {@link ResourceTable#proven}. */
-    boolean proven() {
+    /** See {@link ResourceTable#hasRunCompletely}. */
+    boolean hasRunCompletely() {
         return !anyNotYetRun(_ -> true);
     }
 
     /** Whether the rule holds for a wanted resource that has not run since it was acquired. */
     boolean anyNotYetRun(Predicate<Resource> rule) {
         return line.wanted().resources().stream()
-                .anyMatch(it -> ran.stream().noneMatch(it::same) && rule.test(it));
+                .anyMatch(it -> resourcesRun.stream().noneMatch(it::isSameAs) && rule.test(it));
     }
 
-    boolean aborted() {
-        return scripts.aborted();
+    boolean isAborted() {
+        return scripts.isAborted();
     }
 
     GroupChange change() {
         return change;
     }
 
-    ResourceMonitors services() {
-        return services;
+    ResourceMonitors monitors() {
+        return resourceMonitors;
     }
 
     /** Clears the recorded failures and retries any pending start now. */
-    void clear() {
-        services.clear();
-        line.startAgain(Moment.LONG_AGO);
-        tryAgain("an operator cleared its failures");
+    void clearFailures() {
+        resourceMonitors.clear();
+        line.retryStartAt(Moment.LONG_AGO);
+        retryFailedStart("an operator cleared its failures");
     }
 
     GroupProbe probe() {
@@ -296,23 +305,23 @@ public final class GroupRunner {
 
     /** True once after a probe has found resources that the cluster did not start. */
     boolean takeDiscovered() {
-        boolean was = discovered;
+        boolean wasDiscovered = discovered;
         discovered = false;
-        return was;
+        return wasDiscovered;
     }
 
     /** Starts the next script, if one is due. */
-    void settle(Moment now) {
-        services.settle(now, mayRun());
-        if (!wanted() || runState.is(GroupState.FAILED) || (truncated && !mayRun())) {
-            ran = List.of();
-        } else if (runState.is(GroupState.RUNNING) && runState.complete()) {
-            ran = line.started(ran);
+    void evaluate(Moment now) {
+        resourceMonitors.expireFailures(now, mayRun());
+        if (!isWanted() || runState.is(GroupState.FAILED) || (truncated && !mayRun())) {
+            resourcesRun = List.of();
+        } else if (runState.is(GroupState.RUNNING) && runState.isComplete()) {
+            resourcesRun = line.startedResources(resourcesRun);
         }
-        if (!busy() && probe.pending()) {
+        if (!isBusy() && probe.isPending()) {
             beginProbe();
         }
-        if (busy()) {
+        if (isBusy()) {
             return;
         }
         switch (runState.state()) {
@@ -326,25 +335,30 @@ public final class GroupRunner {
                 if (target == TargetState.UNWANTED) {
                     beginStopping(GroupState.STOPPED, GroupRunState.RELEASED);
                 } else if (target == TargetState.WANTED) {
-                    settleWanted(now);
+                    evaluateWanted(now);
                 } else if (target == TargetState.ISOLATED && !addressesWithdrawn) {
                     withdrawAddresses();
                 } else if (target == TargetState.UNMANAGED) {
                     withdrawn.take().ifPresent(this::restoreAddress);
                 }
             }
-            case STOPPING -> stops.settle(now);
-            case FAILED -> settleFailed(now);
-            case BLOCKED -> settleBlocked(now);
+            case STOPPING -> stops.retryIfDue(now);
+            case FAILED -> evaluateFailed(now);
+            case BLOCKED -> evaluateBlocked(now);
             case STARTING ->
                     throw new IllegalStateException("state STARTING without a running script");
         }
     }
 
-    /** A stop comes first. It leaves nothing to find, unless a reload has extended the line. */
+    /**
+     * Begins the requested probe, unless a stop is due. A stop leaves nothing to find, so the probe
+     * is dropped; it is only deferred if the group is wanted again or a reload has extended the
+     * line.
+     */
     private void beginProbe() {
-        boolean stopping = runState.is(GroupState.STOPPING) || (mayRun() && !wanted());
-        if (runState.is(GroupState.UNKNOWN) || (stopping && (wanted() || probe.exceeds(group())))) {
+        boolean stopping = runState.is(GroupState.STOPPING) || (mayRun() && !isWanted());
+        if (runState.is(GroupState.UNKNOWN)
+                || (stopping && (isWanted() || probe.hasResourcesBeyond(group())))) {
             return;
         }
         if (stopping || !probe.begin(group(), limits.status())) {
@@ -352,33 +366,36 @@ public final class GroupRunner {
         }
     }
 
-    private void probeStepEnded() {
-        if (!probe.begun() || (mayRun() && !wanted()) || probe.next(group(), limits.status())) {
+    private void onProbeStepEnded() {
+        if (!probe.hasBegun()
+                || (mayRun() && !isWanted())
+                || probe.advance(group(), limits.status())) {
             return;
         }
         probe.end();
         if (!mayRun()) {
-            probedWhileStopped();
-        } else if (probe.allStopped()) {
+            onProbedWhileStopped();
+        } else if (probe.areAllStopped()) {
             // The stop scripts still run, since a status may be wrong.
             beginStopping(GroupState.STOPPED, "it was stopped during maintenance");
-        } else if (probe.missing().isPresent()) {
-            restore("Resource", probe.missing().get().text(), "it stopped during maintenance");
-        } else if (services.unhealthy().isPresent()) {
-            services.clear();
+        } else if (probe.firstMissing().isPresent()) {
+            scheduleRestore(
+                    "Resource", probe.firstMissing().get().text(), "it stopped during maintenance");
+        } else if (resourceMonitors.unhealthyReason().isPresent()) {
+            resourceMonitors.clear();
         } else {
-            services.started();
+            resourceMonitors.suspend();
         }
     }
 
     /** The cluster did not start the group here, but an operator may have. */
-    private void probedWhileStopped() {
-        if (probe.found()) {
+    private void onProbedWhileStopped() {
+        if (probe.hasFoundRunning()) {
             group().resources().forEach(scripts.states()::assumeActive);
-            runState.complete(false);
+            runState.setComplete(false);
             runState.enter(GroupState.RUNNING, "it was found running after maintenance");
-        } else if (probe.inconclusive()) {
-            probe.doubtful().forEach(scripts.states()::assumeActive);
+        } else if (probe.isInconclusive()) {
+            probe.doubtfulResources().forEach(scripts.states()::assumeActive);
             beginStopping(GroupState.STOPPED, "its status after maintenance is inconclusive");
         } else {
             runState.enter(GroupState.STOPPED, "it was not running after maintenance");
@@ -389,153 +406,167 @@ public final class GroupRunner {
         }
     }
 
-    private void restoreAddress(int at) {
+    private void restoreAddress(int index) {
         addressesWithdrawn = false;
-        scripts.run(group(), Work.RESTORE, List.of(at), limits);
+        scripts.run(group(), Work.RESTORE, List.of(index), limits);
     }
 
-    private void restored() {
-        if (!only().getValue().succeeded()) {
-            outbox.decide(
+    private void onAddressRestored() {
+        if (!singleResult().getValue().succeeded()) {
+            outbox.logDecision(
                     ERROR,
                     "An address of group %s stays down until maintenance ends"
                             .formatted(group().name()),
-                    only().getValue().explained(Verb.START));
+                    singleResult().getValue().describeForLog(Verb.START));
         }
     }
 
-    private void settleWanted(Moment now) {
-        List<Integer> surplus = line.toStop(now);
+    private void evaluateWanted(Moment now) {
+        List<Integer> surplus = line.indexesToStop(now);
         if (!surplus.isEmpty()) {
-            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, surplus, CHANGED);
-        } else if (!runState.complete() || lost) {
-            line.whole();
-            beginStarting(lost ? runState.reason() : "its first resource was found running");
-        } else if (change.grow(now)) {
-            beginStarting(CHANGED);
+            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, surplus, LINE_CHANGED_REASON);
+        } else if (!runState.isComplete() || resourceLost) {
+            line.finishAddition();
+            beginStarting(
+                    resourceLost ? runState.reason() : "its first resource was found running");
+        } else if (change.beginAddition(now)) {
+            beginStarting(LINE_CHANGED_REASON);
         } else {
-            monitor(now);
+            runMonitors(now);
         }
     }
 
     /** Removes the addresses; they are restored like lost ones when the isolation ends. */
     private void withdrawAddresses() {
         addressesWithdrawn = true;
-        List<Integer> indexes = line.addresses();
+        List<Integer> indexes = line.addressIndexes();
         withdrawn.addAll();
         if (!indexes.isEmpty()) {
-            outbox.decide(WARN, "Removing the virtual IPs of group " + group().name(), CUT_OFF);
-            beginStops(GroupStops.Kind.RESTART, GroupState.RUNNING, indexes, CUT_OFF);
+            outbox.logDecision(
+                    WARN, "Removing the virtual IPs of group " + group().name(), ISOLATED_REASON);
+            beginStops(GroupStops.Kind.RESTART, GroupState.RUNNING, indexes, ISOLATED_REASON);
         }
     }
 
-    private void monitor(Moment now) {
-        services.broken(now).ifPresent(it -> restartFrom(it.index(), it.restart(now)));
-        if (!busy()) {
-            services.scheduleFirstChecks(now);
-            services.due(now)
+    private void runMonitors(Moment now) {
+        resourceMonitors
+                .firstNeedingRestart(now)
+                .ifPresent(it -> restartFrom(it.index(), it.recordRestart(now)));
+        if (!isBusy()) {
+            resourceMonitors.scheduleFirstChecks(now);
+            resourceMonitors
+                    .nextDue(now)
                     .ifPresent(it -> scripts.run(group(), Work.MONITOR, it.index(), it.timeout()));
         }
-        if (!busy()) {
-            rechecks.due(now, group())
-                    .ifPresent(at -> scripts.run(group(), Work.RECHECK, at, limits.status()));
+        if (!isBusy()) {
+            rechecks.dueIndex(now, group())
+                    .ifPresent(index -> scripts.run(group(), Work.RECHECK, index, limits.status()));
         }
     }
 
     /** Restarts from that index on; resources to its left, such as the address, keep running. */
-    private void restartFrom(int at, String because) {
-        Resource died = group().resources().get(at);
-        runState.announceRestart(died, because);
-        GroupState after = at == 0 ? GroupState.STOPPED : GroupState.RUNNING;
-        beginStops(GroupStops.Kind.RESTART, after, line.downTo(at), died + " had to be restarted");
+    private void restartFrom(int index, String reason) {
+        Resource failedResource = group().resources().get(index);
+        runState.logRestart(failedResource, reason);
+        GroupState nextState = index == 0 ? GroupState.STOPPED : GroupState.RUNNING;
+        beginStops(
+                GroupStops.Kind.RESTART,
+                nextState,
+                line.indexesDownTo(index),
+                failedResource + " had to be restarted");
     }
 
-    private void settleFailed(Moment now) {
+    private void evaluateFailed(Moment now) {
         if (target == TargetState.UNWANTED) {
             runState.enter(GroupState.STOPPED, "this node released it after a failed start");
-        } else if (target == TargetState.WANTED && runState.dueAgain(now)) {
+        } else if (target == TargetState.WANTED && runState.isRetryDue(now)) {
             beginStarting("its failed start is being retried");
         }
     }
 
-    private void settleBlocked(Moment now) {
+    private void evaluateBlocked(Moment now) {
         if (target == TargetState.WANTED) {
             beginStarting("this node owns it after a failed stop");
-        } else if (target == TargetState.UNWANTED && runState.dueAgain(now)) {
+        } else if (target == TargetState.UNWANTED && runState.isRetryDue(now)) {
             beginStopping(GroupState.STOPPED, "its failed stop is being retried");
         }
     }
 
-    private void beginStarting(String because) {
-        runState.announce("Acquiring resource group: ", because);
-        runState.complete(false);
-        lost = false;
+    private void beginStarting(String reason) {
+        runState.logTransition("Acquiring resource group: ", reason);
+        runState.setComplete(false);
+        resourceLost = false;
         established &= mayRun();
         unconfirmed = false;
         addressesWithdrawn = false;
         withdrawn.clear();
         change.alignMonitors();
-        services.started();
-        runState.enter(GroupState.STARTING, because);
+        resourceMonitors.suspend();
+        runState.enter(GroupState.STARTING, reason);
         starts.begin(limits);
     }
 
-    private void beginStopping(GroupState after, String because) {
-        if (after == GroupState.STOPPED && target == TargetState.UNWANTED) {
-            runState.announce("Releasing resource group: ", because);
+    private void beginStopping(GroupState nextState, String reason) {
+        if (nextState == GroupState.STOPPED && target == TargetState.UNWANTED) {
+            runState.logTransition("Releasing resource group: ", reason);
         }
-        line.whole();
+        line.finishAddition();
         withdrawn.clear();
         discovered = false;
-        beginStops(GroupStops.Kind.WHOLE, after, line.downTo(0), because);
+        beginStops(GroupStops.Kind.WHOLE, nextState, line.indexesDownTo(0), reason);
     }
 
     private void beginStops(
-            GroupStops.Kind kind, GroupState after, List<Integer> indexes, String because) {
-        runState.complete(runState.complete() && kind == GroupStops.Kind.PART);
-        runState.enter(GroupState.STOPPING, because);
-        stops.begin(kind, after, group(), indexes, limits);
+            GroupStops.Kind kind, GroupState nextState, List<Integer> indexes, String reason) {
+        runState.setComplete(runState.isComplete() && kind == GroupStops.Kind.PART);
+        runState.enter(GroupState.STOPPING, reason);
+        stops.begin(kind, nextState, group(), indexes, limits);
     }
 
     /** Returns false when the job is not this group's. */
-    boolean finished(Moment now, JobId ended, ScriptResult result) {
-        if (!scripts.runs(ended)) {
+    boolean onJobFinished(Moment now, JobId job, ScriptResult result) {
+        if (!scripts.isRunning(job)) {
             return false;
         }
-        scripts.ended(ended, result).ifPresent(work -> finished(now, work));
+        scripts.onJobEnded(job, result).ifPresent(work -> onBatchFinished(now, work));
         return true;
     }
 
-    private void finished(Moment now, Work done) {
-        if (scripts.aborted()) {
+    private void onBatchFinished(Moment now, Work finishedWork) {
+        if (scripts.isAborted()) {
             beginStopping(GroupState.STOPPED, "this node has lost ownership");
             return;
         }
-        switch (done) {
-            case PROBE -> probed();
-            case RECHECK -> rechecks.finished(now, runState);
-            case SURVEY -> probeStepEnded();
-            case RESTORE -> restored();
-            case CHECK -> checked();
-            case START -> started(now);
-            case STOP -> stopped(now, stops.stopped(now));
-            case CHECK_STOPPED -> stopped(now, stops.checked());
-            case MONITOR -> services.record(now, only().getKey(), only().getValue());
+        switch (finishedWork) {
+            case PROBE -> onInitialProbe();
+            case RECHECK -> rechecks.onRecheckFinished(now, runState);
+            case SURVEY -> onProbeStepEnded();
+            case RESTORE -> onAddressRestored();
+            case CHECK -> onStatusChecked();
+            case START -> onStartProgress(now);
+            case STOP -> onStopProgress(now, stops.onStopsFinished(now));
+            case CHECK_STOPPED -> onStopProgress(now, stops.onStatusChecked());
+            case MONITOR ->
+                    resourceMonitors.record(
+                            now, singleResult().getKey(), singleResult().getValue());
         }
     }
 
     /** Skips the first probe of an unchanged line: the previous generation knows its state. */
     void continueFrom(GroupRunner previous) {
         if (previous.group().resources().equals(group().resources())) {
-            runState.probed(leftRunning, previous.mayRun());
+            runState.applyInitialProbe(leftRunning, previous.mayRun());
         }
     }
 
-    /** Where the status is unknown, the previous daemon's mark decides. */
-    private void probed() {
-        ScriptResult result = only().getValue();
-        boolean running = StatusText.running(result);
-        boolean failed = scripts.status(0) == ResourceStatus.FAILED && !result.setupError();
+    /**
+     * Applies the first status call. If the status is unknown, the marker left by the previous
+     * daemon decides.
+     */
+    private void onInitialProbe() {
+        ScriptResult result = singleResult().getValue();
+        boolean running = StatusText.reportsRunning(result);
+        boolean failed = scripts.status(0) == ResourceStatus.FAILED && !result.isSetupError();
         if (running && !firstShared) {
             group().resources().forEach(scripts.states()::assumeActive);
             outbox.add(new Action.GroupHeld(group()));
@@ -544,32 +575,32 @@ public final class GroupRunner {
         if (failed && ResourceIdentity.of(first).kind() == ResourceIdentity.Kind.STORAGE) {
             scripts.states().assumeActive(first);
         }
-        runState.probed(leftRunning, running || failed);
+        runState.applyInitialProbe(leftRunning, running || failed);
     }
 
-    private Map.Entry<Integer, ScriptResult> only() {
+    private Map.Entry<Integer, ScriptResult> singleResult() {
         return scripts.results().firstEntry();
     }
 
-    private void checked() {
+    private void onStatusChecked() {
         if (target == TargetState.UNWANTED) {
             beginStopping(GroupState.STOPPED, "it was released while it was starting");
         } else {
-            started(starts.checked(target == TargetState.WANTED));
+            onStartProgress(starts.onStatusChecked(target == TargetState.WANTED));
         }
     }
 
-    private void started(GroupStarts.Progress progress) {
-        lost &= progress == GroupStarts.Progress.HELD_BACK;
+    private void onStartProgress(GroupStarts.Progress progress) {
+        resourceLost &= progress == GroupStarts.Progress.HELD_BACK;
         switch (progress) {
             case IN_PROGRESS -> {}
             case HELD_BACK -> {
-                runState.complete(line.postpone());
+                runState.setComplete(line.postponeAddition());
                 // A status may be wrong, so it does not prove that a started resource stopped.
                 boolean active =
-                        runState.knownToRun()
+                        runState.isKnownToRun()
                                 || group().resources().stream()
-                                        .anyMatch(scripts.states()::possiblyActive);
+                                        .anyMatch(scripts.states()::isPossiblyActive);
                 runState.enter(
                         active ? GroupState.RUNNING : GroupState.STOPPED,
                         (target == TargetState.UNMANAGED
@@ -578,112 +609,118 @@ public final class GroupRunner {
                                 + "; no further resource is started here");
             }
             case DONE -> {
-                runState.complete(true);
-                established |= !truncated && !line.pending();
+                runState.setComplete(true);
+                established |= !truncated && !line.hasPendingChange();
                 runState.enter(GroupState.RUNNING, runState.reason());
             }
         }
     }
 
-    private void started(Moment now) {
+    private void onStartProgress(Moment now) {
         scripts.results()
                 .keySet()
-                .forEach(at -> services.launched(now, group().resources().get(at)));
+                .forEach(
+                        index ->
+                                resourceMonitors.onResourceStarted(
+                                        now, group().resources().get(index)));
         Optional<Map.Entry<Integer, ScriptResult>> failed =
                 scripts.results().entrySet().stream()
                         .filter(each -> !each.getValue().succeeded())
                         .findFirst();
         if (failed.isPresent()) {
             Resource resource = group().resources().get(failed.get().getKey());
-            String why = failed.get().getValue().explained(Verb.START);
-            outbox.announce(ERROR, why + " from " + resource.script() + " start");
-            if (!line.unchanged(failed.get().getKey())) {
-                outbox.decide(
-                        CRIT, "Giving up resources due to failure of " + resource.text(), why);
-                giveUp(now, failed.get().getValue().describeFailure(Verb.START, resource));
+            String reason = failed.get().getValue().describeForLog(Verb.START);
+            outbox.log(ERROR, reason + " from " + resource.script() + " start");
+            if (!line.isUnchanged(failed.get().getKey())) {
+                outbox.logDecision(
+                        CRIT, "Giving up resources due to failure of " + resource.text(), reason);
+                abandonStart(now, failed.get().getValue().describeFailure(Verb.START, resource));
                 return;
             }
-            // A dependent resource that cannot be restored does not cost the group its new address.
-            line.notStarted(resource);
-            line.startAgain(now.plus(RETRY));
+            // If an unchanged resource that depends on a replaced address fails to start, it is
+            // retried later, and the group keeps its new address.
+            line.markUnstarted(resource);
+            line.retryStartAt(now.plus(RETRY));
         }
         if (target == TargetState.UNWANTED) {
             beginStopping(GroupState.STOPPED, "it was released while it was starting");
         } else {
-            runState.started();
-            started(starts.next());
+            runState.markStarted();
+            onStartProgress(starts.advance());
         }
     }
 
     /** An error in a changed line must not stop running resources: only additions are undone. */
-    private void giveUp(Moment now, String because) {
-        if (line.growing() && established) {
-            runState.complete(!lost);
-            line.startAgain(now.plus(RETRY));
-            List<Integer> indexes = line.addedDownFrom(scripts.results().lastKey());
-            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, indexes, because);
+    private void abandonStart(Moment now, String reason) {
+        if (line.isAdding() && established) {
+            runState.setComplete(!resourceLost);
+            line.retryStartAt(now.plus(RETRY));
+            List<Integer> indexes = line.addedIndexesDownFrom(scripts.results().lastKey());
+            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, indexes, reason);
         } else {
-            beginStopping(GroupState.FAILED, because);
+            beginStopping(GroupState.FAILED, reason);
         }
     }
 
-    private void stopped(Moment now, GroupStops.Progress progress) {
+    private void onStopProgress(Moment now, GroupStops.Progress progress) {
         switch (progress) {
             case IN_PROGRESS -> {}
             case BLOCKED -> {
-                runState.enter(GroupState.BLOCKED, stops.member() + " failed to stop");
-                runState.retry(now.plus(RETRY));
+                runState.enter(GroupState.BLOCKED, stops.currentResource() + " failed to stop");
+                runState.scheduleRetry(now.plus(RETRY));
             }
             case DONE -> {
                 if (stops.kind() == GroupStops.Kind.PART) {
-                    partStopped(now);
+                    onPartStopped(now);
                 } else {
-                    stopped(now, stops.after());
+                    onStopProgress(now, stops.nextState());
                 }
             }
         }
     }
 
-    private void stopped(Moment now, GroupState after) {
+    private void onStopProgress(Moment now, GroupState nextState) {
         // The resources to the left keep running; the rest must be started again.
-        lost |= after == GroupState.RUNNING;
+        resourceLost |= nextState == GroupState.RUNNING;
         runState.enter(
-                after,
-                after == GroupState.STOPPED ? "all its resources have stopped" : runState.reason());
-        if (after == GroupState.FAILED) {
-            runState.retry(now.plus(RETRY));
+                nextState,
+                nextState == GroupState.STOPPED
+                        ? "all its resources have stopped"
+                        : runState.reason());
+        if (nextState == GroupState.FAILED) {
+            runState.scheduleRetry(now.plus(RETRY));
         }
     }
 
-    private void partStopped(Moment now) {
-        if (!stops.stuck().isEmpty()) {
-            line.stopAgain(now.plus(RETRY));
+    private void onPartStopped(Moment now) {
+        if (!stops.stuckResources().isEmpty()) {
+            line.retryStopAt(now.plus(RETRY));
         }
         runState.enter(GroupState.RUNNING, runState.reason());
-        change.stopped(stops.stopped(), stops.stuck());
+        change.onPartStopped(stops.stoppedResources(), stops.stuckResources());
     }
 
     Moment wakeAt() {
-        if (busy()) {
+        if (isBusy()) {
             return Moment.NEVER;
         }
         boolean wanted = runState.is(GroupState.RUNNING) && target == TargetState.WANTED;
-        Moment change =
+        Moment changeAt =
                 wanted ? Moment.earlier(line.wakeAt(), rechecks.wakeAt(group())) : Moment.NEVER;
         // There is no retry while the target state is undecided.
-        Moment again =
+        Moment retryAt =
                 target == TargetState.WANTED || target == TargetState.UNWANTED
                         ? runState.retryAt()
                         : Moment.NEVER;
-        Moment retry = runState.is(GroupState.STOPPING) ? stops.wakeAt() : again;
-        return Moment.earlier(Moment.earlier(retry, change), services.wakeAt(wanted));
+        Moment retry = runState.is(GroupState.STOPPING) ? stops.wakeAt() : retryAt;
+        return Moment.earlier(Moment.earlier(retry, changeAt), resourceMonitors.wakeAt(wanted));
     }
 
-    boolean busy() {
-        return scripts.busy();
+    boolean isBusy() {
+        return scripts.isBusy();
     }
 
     GroupInspection inspect() {
-        return new GroupInspection(line, runState, scripts, services, target, lost);
+        return new GroupInspection(line, runState, scripts, resourceMonitors, target, resourceLost);
     }
 }

@@ -71,7 +71,7 @@ final class GroupScripts {
     private boolean aborted;
 
     /** The resource index of each running job. */
-    private final Map<JobId, Integer> open = new TreeMap<>();
+    private final Map<JobId, Integer> runningJobs = new TreeMap<>();
 
     /** The results of the finished jobs, by resource index. */
     private final NavigableMap<Integer, ScriptResult> results = new TreeMap<>();
@@ -93,20 +93,20 @@ final class GroupScripts {
     }
 
     /** The result of the status call that has just ended for the resource at that index. */
-    ResourceStatus status(int at) {
-        return ResourceStatus.of(resources.get(at), results.get(at));
+    ResourceStatus status(int index) {
+        return ResourceStatus.of(resources.get(index), results.get(index));
     }
 
-    boolean busy() {
+    boolean isBusy() {
         return work.isPresent();
     }
 
     /** The script that is running, or the first one of a batch. */
-    Optional<RunningScript> running() {
+    Optional<RunningScript> runningScript() {
         if (work.isEmpty()) {
             return Optional.empty();
         }
-        Resource resource = resources.get(open.values().iterator().next());
+        Resource resource = resources.get(runningJobs.values().iterator().next());
         return Optional.of(new RunningScript(resource, work.get().verb(), launchedAt));
     }
 
@@ -119,19 +119,19 @@ final class GroupScripts {
     int batchSize(Group group, List<Integer> indexes) {
         int count = 1;
         while (count < indexes.size()
-                && allBuiltIn(group, indexes.get(count - 1), indexes.get(count))) {
+                && areAllBuiltIn(group, indexes.get(count - 1), indexes.get(count))) {
             count++;
         }
         return count;
     }
 
-    private boolean allBuiltIn(Group group, int one, int other) {
+    private boolean areAllBuiltIn(Group group, int one, int other) {
         return group.resources().subList(Math.min(one, other), Math.max(one, other) + 1).stream()
                 .allMatch(builtIn);
     }
 
-    void run(Group group, Work next, int at, Duration limit) {
-        run(group, next, List.of(at), _ -> limit);
+    void run(Group group, Work next, int index, Duration timeout) {
+        run(group, next, List.of(index), _ -> timeout);
     }
 
     /**
@@ -144,84 +144,85 @@ final class GroupScripts {
     }
 
     private void run(
-            Group group, Work next, List<Integer> indexes, Function<Resource, Duration> limit) {
+            Group group, Work next, List<Integer> indexes, Function<Resource, Duration> timeout) {
         work = Optional.of(next);
         resources = group.resources();
         launchedAt = outbox.now();
         aborted = false;
-        open.clear();
+        runningJobs.clear();
         results.clear();
-        for (int at : indexes) {
+        for (int index : indexes) {
             JobId job = jobIds.get();
-            open.put(job, at);
-            Resource resource = resources.get(at);
+            runningJobs.put(job, index);
+            Resource resource = resources.get(index);
             calls.accept(
                     new Action.RunScript(
                             job,
                             group.name(),
                             resource,
                             next.verb(),
-                            limit.apply(resource),
+                            timeout.apply(resource),
                             next == Work.MONITOR ? Purpose.MONITOR : Purpose.TRANSITION));
         }
     }
 
     /** Aborts the running calls, unless they are part of a stop. */
-    void abort(String because) {
+    void abort(String reason) {
         if (aborted || work.filter(it -> it != Work.STOP && it != Work.CHECK_STOPPED).isEmpty()) {
             return;
         }
         aborted = true;
         String verb = work.orElseThrow().verb().word();
-        Resource first = resources.get(open.values().iterator().next());
-        outbox.decide(Notice.Level.WARN, "Aborting %s of %s".formatted(verb, first), because);
-        open.keySet().forEach(job -> outbox.add(new Action.AbortScript(job)));
+        Resource first = resources.get(runningJobs.values().iterator().next());
+        outbox.logDecision(Notice.Level.WARN, "Aborting %s of %s".formatted(verb, first), reason);
+        runningJobs.keySet().forEach(job -> outbox.add(new Action.AbortScript(job)));
     }
 
     /** The last calls were aborted, so their results say nothing about the resources. */
-    boolean aborted() {
+    boolean isAborted() {
         return aborted;
     }
 
     /** Whether the job belongs to this group's current batch. */
-    boolean runs(JobId job) {
-        return open.containsKey(job);
+    boolean isRunning(JobId job) {
+        return runningJobs.containsKey(job);
     }
 
     /** Records a result; returns the batch's purpose once all its jobs have ended. */
-    Optional<Work> ended(JobId job, ScriptResult result) {
-        int at = open.remove(job);
-        results.put(at, result);
+    Optional<Work> onJobEnded(JobId job, ScriptResult result) {
+        int index = runningJobs.remove(job);
+        results.put(index, result);
         Optional<Work> done = work;
         Verb verb = done.orElseThrow().verb();
-        lastRun.put(resources.get(at), summary(verb, at));
+        lastRun.put(resources.get(index), summary(verb, index));
         if (!aborted || verb != Verb.STATUS) {
-            states.record(resources.get(at), verb, result);
+            states.record(resources.get(index), verb, result);
         }
-        if (!open.isEmpty()) {
+        if (!runningJobs.isEmpty()) {
             return Optional.empty();
         }
         work = Optional.empty();
         return done;
     }
 
-    private String summary(Verb verb, int at) {
-        ScriptResult result = results.get(at);
+    private String summary(Verb verb, int index) {
+        ScriptResult result = results.get(index);
         if (aborted) {
             return verb.word() + ": aborted";
         }
         if (verb != Verb.STATUS) {
-            return result.succeeded() ? verb.word() + ": ok" : result.explained(verb);
+            return result.succeeded() ? verb.word() + ": ok" : result.describeForLog(verb);
         }
-        ResourceStatus status = status(at);
+        ResourceStatus status = status(index);
         return switch (status) {
             // Exit code 0 alone is not taken as proof for a resource that nobody started.
             case RUNNING ->
-                    StatusText.running(result) || states.possiblyActive(resources.get(at))
+                    StatusText.reportsRunning(result)
+                                    || states.isPossiblyActive(resources.get(index))
                             ? status.text()
                             : ResourceStatus.STOPPED.text();
             case STOPPED -> status.text();
-            case FAILED, UNKNOWN -> status.text() + ", " + result.explained(verb);
+            case FAILED, UNKNOWN -> status.text() + ", " + result.describeForLog(verb);
         };
     }
 
@@ -231,7 +232,7 @@ final class GroupScripts {
     }
 
     /** Forgets the resources that have left the line. */
-    void keep(List<Resource> resources) {
+    void retain(List<Resource> resources) {
         lastRun.keySet().retainAll(resources);
         states.retain(resources);
     }

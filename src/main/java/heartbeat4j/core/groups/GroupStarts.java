@@ -32,11 +32,11 @@ final class GroupStarts {
     private final Outbox outbox;
     private final GroupLine line;
     private ScriptLimits limits;
-    private Optional<Group> marked = Optional.empty();
-    private boolean again;
+    private Optional<Group> markedLine = Optional.empty();
+    private boolean recheckRequested;
 
     /** The first resource that was skipped as unknown without proof that it was ever started. */
-    private OptionalInt unproven = OptionalInt.empty();
+    private OptionalInt firstUnproven = OptionalInt.empty();
 
     private boolean skipUnproven;
 
@@ -47,19 +47,19 @@ final class GroupStarts {
         this.limits = limits;
     }
 
-    void begin(ScriptLimits rules) {
-        limits = rules;
-        marked = Optional.empty();
-        unproven = OptionalInt.empty();
+    void begin(ScriptLimits scriptLimits) {
+        limits = scriptLimits;
+        markedLine = Optional.empty();
+        firstUnproven = OptionalInt.empty();
         skipUnproven = true;
-        again = false;
-        check(line.next(0));
+        recheckRequested = false;
+        checkStatus(line.nextIndex(0));
     }
 
     /** Checks the status of the resource at that index and of the rest of its batch. */
-    private void check(int at) {
+    private void checkStatus(int index) {
         List<Integer> indexes = new ArrayList<>();
-        for (int i = at; i < line.current().resources().size(); i = line.next(i + 1)) {
+        for (int i = index; i < line.current().resources().size(); i = line.nextIndex(i + 1)) {
             indexes.add(i);
         }
         run(Work.CHECK, indexes.subList(0, scripts.batchSize(line.current(), indexes)));
@@ -67,78 +67,82 @@ final class GroupStarts {
 
     private void run(Work next, List<Integer> indexes) {
         if (next == Work.START) {
-            mark();
+            markGroupHeld();
         }
         scripts.run(line.current(), next, indexes, limits);
     }
 
-    private void mark() {
-        Group here = line.current();
-        if (!marked.equals(Optional.of(here))) {
-            marked = Optional.of(here);
-            outbox.add(new Action.GroupHeld(here));
+    private void markGroupHeld() {
+        Group current = line.current();
+        if (!markedLine.equals(Optional.of(current))) {
+            markedLine = Optional.of(current);
+            outbox.add(new Action.GroupHeld(current));
         }
     }
 
     /** Has all resources checked again, because a started one may have been lost. */
-    void again() {
-        again = true;
+    void recheckAll() {
+        recheckRequested = true;
     }
 
-    Progress checked(boolean mayStart) {
+    Progress onStatusChecked(boolean mayStart) {
         List<Integer> missing = new ArrayList<>();
-        for (int at : scripts.results().keySet()) {
+        for (int index : scripts.results().keySet()) {
             boolean running =
-                    StatusText.running(scripts.results().get(at))
-                            || (line.unchanged(at) && scripts.status(at) == ResourceStatus.RUNNING);
-            if (!running && !skipAsUnknown(at)) {
-                missing.add(at);
+                    StatusText.reportsRunning(scripts.results().get(index))
+                            || (line.isUnchanged(index)
+                                    && scripts.status(index) == ResourceStatus.RUNNING);
+            if (!running && !skipAsUnknown(index)) {
+                missing.add(index);
             }
         }
-        if (missing.isEmpty() || again) {
-            return next();
+        if (missing.isEmpty() || recheckRequested) {
+            return advance();
         }
         if (!mayStart) {
             return Progress.HELD_BACK;
         }
         if (skipUnproven
-                && unproven.isPresent()
+                && firstUnproven.isPresent()
                 && scripts.status(missing.getFirst()) != ResourceStatus.RUNNING) {
             // Nothing is started on top of a resource that may never have been started.
             skipUnproven = false;
-            check(Math.min(unproven.getAsInt(), missing.getFirst()));
+            checkStatus(Math.min(firstUnproven.getAsInt(), missing.getFirst()));
         } else {
             run(Work.START, missing);
         }
         return Progress.IN_PROGRESS;
     }
 
-    /** The cause of an unknown status would fail the start too, and so stop a working group. */
-    private boolean skipAsUnknown(int at) {
-        Resource resource = line.current().resources().get(at);
-        if (!scripts.states().unknown().contains(resource)) {
+    /**
+     * Whether to skip the start of a resource whose status is unknown. The fault behind that status
+     * would probably fail the start too, which would stop a working group.
+     */
+    private boolean skipAsUnknown(int index) {
+        Resource resource = line.current().resources().get(index);
+        if (!scripts.states().unknownResources().contains(resource)) {
             return false;
         }
-        if (scripts.states().started(resource)) {
+        if (scripts.states().isStarted(resource)) {
             return true;
         }
-        unproven = OptionalInt.of(unproven.orElse(at));
+        firstUnproven = OptionalInt.of(firstUnproven.orElse(index));
         return skipUnproven;
     }
 
     /** Continues after a batch that was started or found running. */
-    Progress next() {
-        int at = again ? 0 : line.next(scripts.results().lastKey() + 1);
-        if (again) {
-            line.whole();
+    Progress advance() {
+        int index = recheckRequested ? 0 : line.nextIndex(scripts.results().lastKey() + 1);
+        if (recheckRequested) {
+            line.finishAddition();
         }
-        again = false;
-        if (at < line.current().resources().size()) {
-            check(at);
+        recheckRequested = false;
+        if (index < line.current().resources().size()) {
+            checkStatus(index);
             return Progress.IN_PROGRESS;
         }
-        line.whole();
-        mark();
+        line.finishAddition();
+        markGroupHeld();
         return Progress.DONE;
     }
 }

@@ -46,10 +46,10 @@ final class GroupStops {
     private final GroupScripts scripts;
     private final Outbox outbox;
     private Kind kind = Kind.WHOLE;
-    private GroupState after = GroupState.STOPPED;
+    private GroupState nextState = GroupState.STOPPED;
     private Group line;
     private ScriptLimits limits;
-    private final List<Integer> left = new ArrayList<>();
+    private final List<Integer> remaining = new ArrayList<>();
     private final List<Resource> stopped = new ArrayList<>();
     private final List<Resource> stuck = new ArrayList<>();
 
@@ -72,48 +72,53 @@ final class GroupStops {
      * @param next the group's state afterwards
      * @param indexes the indexes in the line, right to left
      */
-    void begin(Kind why, GroupState next, Group of, List<Integer> indexes, ScriptLimits rules) {
-        kind = why;
-        after = next;
-        line = of;
-        limits = rules;
-        left.clear();
-        left.addAll(indexes);
+    void begin(
+            Kind stopKind,
+            GroupState next,
+            Group group,
+            List<Integer> indexes,
+            ScriptLimits scriptLimits) {
+        kind = stopKind;
+        nextState = next;
+        line = group;
+        limits = scriptLimits;
+        remaining.clear();
+        remaining.addAll(indexes);
         stopped.clear();
         stuck.clear();
-        run();
+        stopNextBatch();
     }
 
-    private void run() {
+    private void stopNextBatch() {
         failures = 0;
-        batchSize = scripts.batchSize(line, left);
+        batchSize = scripts.batchSize(line, remaining);
         run(Work.STOP);
     }
 
     private void run(Work work) {
         retryAt = Moment.NEVER;
-        scripts.run(line, work, List.copyOf(left.subList(0, batchSize)), limits);
+        scripts.run(line, work, List.copyOf(remaining.subList(0, batchSize)), limits);
     }
 
     Kind kind() {
         return kind;
     }
 
-    GroupState after() {
-        return after;
+    GroupState nextState() {
+        return nextState;
     }
 
-    List<Resource> stopped() {
+    List<Resource> stoppedResources() {
         return stopped;
     }
 
-    List<Resource> stuck() {
+    List<Resource> stuckResources() {
         return stuck;
     }
 
     /** Retries a failed stop when it is due. */
-    void settle(Moment now) {
-        if (now.reached(retryAt)) {
+    void retryIfDue(Moment now) {
+        if (now.hasReached(retryAt)) {
             run(Work.STOP);
         }
     }
@@ -123,92 +128,94 @@ final class GroupStops {
     }
 
     /** Handles the results of a batch of stops. */
-    Progress stopped(Moment now) {
+    Progress onStopsFinished(Moment now) {
         for (Map.Entry<Integer, ScriptResult> each : scripts.results().entrySet()) {
             if (each.getValue().succeeded()) {
-                end(each.getKey(), stopped);
+                removeFromBatch(each.getKey(), stopped);
             }
         }
         if (batchSize == 0) {
-            return next();
+            return advance();
         }
         if (failures < limits.stopRetries()) {
             failures++;
             retryAt = now.plus(limits.stopRetryDelay());
-            left.subList(0, batchSize).forEach(this::logRetry);
+            remaining.subList(0, batchSize).forEach(this::logRetry);
         } else {
             run(Work.CHECK_STOPPED);
         }
         return Progress.IN_PROGRESS;
     }
 
-    private void logRetry(int at) {
-        outbox.announce(
+    private void logRetry(int index) {
+        outbox.log(
                 WARN,
                 "Retrying failed stop operation [%s]: %s"
-                        .formatted(member(at), scripts.results().get(at).explained(Verb.STOP)));
+                        .formatted(
+                                resourceAt(index),
+                                scripts.results().get(index).describeForLog(Verb.STOP)));
     }
 
     /** The resource whose stop is running or has failed. */
-    Resource member() {
-        return member(left.getFirst());
+    Resource currentResource() {
+        return resourceAt(remaining.getFirst());
     }
 
-    private Resource member(int at) {
-        return line.resources().get(at);
+    private Resource resourceAt(int index) {
+        return line.resources().get(index);
     }
 
-    private void end(Integer at, List<Resource> how) {
-        how.add(member(at));
-        left.remove(at);
+    private void removeFromBatch(Integer index, List<Resource> outcomeList) {
+        outcomeList.add(resourceAt(index));
+        remaining.remove(index);
         batchSize--;
     }
 
-    private Progress next() {
-        if (left.isEmpty()) {
+    private Progress advance() {
+        if (remaining.isEmpty()) {
             return Progress.DONE;
         }
-        run();
+        stopNextBatch();
         return Progress.IN_PROGRESS;
     }
 
     /** Handles the status calls that follow the last failed retry. */
-    Progress checked() {
-        for (int at : List.copyOf(left.subList(0, batchSize))) {
-            if (inactive(at)) {
-                scripts.states().stopped(member(at));
-                outbox.announce(
+    Progress onStatusChecked() {
+        for (int index : List.copyOf(remaining.subList(0, batchSize))) {
+            if (isInactive(index)) {
+                scripts.states().markStopped(resourceAt(index));
+                outbox.log(
                         ERROR,
                         "Resource script for %s probably not LSB-compliant. It MUST succeed on a"
-                                        .formatted(member(at))
+                                        .formatted(resourceAt(index))
                                 + " stop when already stopped");
-                end(at, stopped);
+                removeFromBatch(index, stopped);
                 continue;
             }
-            outbox.decide(
+            outbox.logDecision(
                     CRIT,
                     "Resource STOP failure: %s %s; group %s is blocked from starting elsewhere"
                             .formatted(
-                                    member(at),
-                                    scripts.status(at) == ResourceStatus.RUNNING
+                                    resourceAt(index),
+                                    scripts.status(index) == ResourceStatus.RUNNING
                                             ? "still runs"
                                             : "may still run",
                                     line.name()),
-                    scripts.lastRun(member(at)));
+                    scripts.lastRun(resourceAt(index)));
             if (kind == Kind.PART) {
-                end(at, stuck);
+                removeFromBatch(index, stuck);
             }
         }
-        return batchSize == 0 ? next() : Progress.BLOCKED;
+        return batchSize == 0 ? advance() : Progress.BLOCKED;
     }
 
     /**
      * A resource that was never started needs no proof: its script may fail only because it is not
      * installed here, or because the disk to its left is not mounted.
      */
-    private boolean inactive(int at) {
-        return scripts.status(at) == ResourceStatus.STOPPED
-                || !(scripts.states().possiblyActive(member(at))
-                        || scripts.results().get(at).timedOut());
+    private boolean isInactive(int index) {
+        return scripts.status(index) == ResourceStatus.STOPPED
+                || !(scripts.states().isPossiblyActive(resourceAt(index))
+                        || scripts.results().get(index).timedOut());
     }
 }

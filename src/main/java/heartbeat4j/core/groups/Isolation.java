@@ -36,18 +36,20 @@ public final class Isolation {
      * report what they hold: a deferred start would happen when the peer is back, running the
      * group.
      *
-     * @param bySides the only peer knows only local and foreign resource sets
+     * @param legacyPeer the only peer knows only local and foreign resource sets
      */
-    public Predicate<GroupName> at(Moment now, Policy policy, boolean bySides) {
-        boolean reported = !bySides || policy.failback() != Failback.LEGACY;
-        return reported && alone(now, policy.timing()) ? unreachable(policy) : _ -> false;
+    public Predicate<GroupName> isolatedGroups(Moment now, Policy policy, boolean legacyPeer) {
+        boolean reported = !legacyPeer || policy.failback() != Failback.LEGACY;
+        return reported && areAllPeersSilent(now, policy.timing())
+                ? unreachableGroups(policy)
+                : _ -> false;
     }
 
     /** A line that shares an address with an unreachable one would add that address again. */
-    private Predicate<GroupName> unreachable(Policy policy) {
+    private Predicate<GroupName> unreachableGroups(Policy policy) {
         Set<String> addresses = new TreeSet<>();
         for (Group line : policy.groups()) {
-            if (checks.unreachable(line.name())) {
+            if (checks.isUnreachable(line.name())) {
                 addressesOf(line).forEach(addresses::add);
             }
         }
@@ -57,7 +59,7 @@ public final class Isolation {
                 sharing.add(line.name());
             }
         }
-        return group -> checks.unreachable(group) || sharing.contains(group);
+        return group -> checks.isUnreachable(group) || sharing.contains(group);
     }
 
     private static Stream<String> addressesOf(Group line) {
@@ -67,9 +69,10 @@ public final class Isolation {
     }
 
     /** Whether all peers have been silent for so long that they may be about to take over. */
-    private boolean alone(Moment now, Timing timing) {
-        Duration hold = VoteLease.holdOf(timing.deadtime());
+    private boolean areAllPeersSilent(Moment now, Timing timing) {
+        Duration hold = VoteLease.holdTimeOf(timing.deadtime());
         return !peers.isEmpty()
-                && peers.stream().allMatch(peer -> now.reached(peer.lastStatus().plus(hold)));
+                && peers.stream()
+                        .allMatch(peer -> now.hasReached(peer.lastHeartbeatAt().plus(hold)));
     }
 }

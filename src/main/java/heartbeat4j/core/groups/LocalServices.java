@@ -35,9 +35,12 @@ public final class LocalServices {
         this.jobIds = jobIds;
     }
 
-    /** A stopped group is {@code READY} unless its own resources speak against that. */
+    /**
+     * A stopped group is {@code READY} unless one of its resources is stray or has failed to start
+     * here.
+     */
     public GroupCondition condition(Moment now, Group line) {
-        List<Resource> wanted = regrouping.enabled(line);
+        List<Resource> wanted = regrouping.enabledResources(line);
         GroupCondition condition = runners.get(line.name()).inspect().condition(now, wanted);
         if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
             return GroupCondition.STRAY;
@@ -53,7 +56,7 @@ public final class LocalServices {
 
     /** See {@link ResourceMonitors#awaitsFirstSuccess}. */
     public boolean awaitsFirstSuccess(GroupName group) {
-        return runners.get(group).services().awaitsFirstSuccess();
+        return runners.get(group).monitors().awaitsFirstSuccess();
     }
 
     /** The script for which a start or a stop of the group is waiting. */
@@ -63,14 +66,14 @@ public final class LocalServices {
 
     /** The restarts by the group's monitors that have neither expired nor been cleared. */
     public Map<Resource, Integer> failureCounts(GroupName group) {
-        return runners.get(group).services().failureCounts();
+        return runners.get(group).monitors().failureCounts();
     }
 
     /** Whether the status of a resource in a running group could not be determined. */
     public boolean hasUnknownResource() {
         for (GroupRunner runner : runners.values()) {
             if (runner.state() == GroupState.RUNNING
-                    && !runner.inspect().scripts().states().unknown().isEmpty()) {
+                    && !runner.inspect().scripts().states().unknownResources().isEmpty()) {
                 return true;
             }
         }
@@ -79,7 +82,7 @@ public final class LocalServices {
 
     /** Whether running resources have yet to be regrouped or stopped to match haresources. */
     public boolean isReloadIncomplete() {
-        return regrouping.changing() || regrouping.holdsDisabledResource();
+        return regrouping.isChanging() || regrouping.holdsDisabledResource();
     }
 
     /** Launches at most one check for a stray resource; see {@link StrayChecks}. */
@@ -91,8 +94,8 @@ public final class LocalServices {
     private boolean isIdle(GroupName group) {
         GroupRunner runner = runners.get(group);
         return runner.state() == GroupState.STOPPED
-                && !runner.wanted()
-                && !runner.busy()
-                && !regrouping.changing();
+                && !runner.isWanted()
+                && !runner.isBusy()
+                && !regrouping.isChanging();
     }
 }

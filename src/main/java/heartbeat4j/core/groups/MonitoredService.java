@@ -40,7 +40,7 @@ final class MonitoredService {
     private final int index;
     private final Resource resource;
     private final Monitor monitor;
-    private Moment due = Moment.NEVER;
+    private Moment nextCheckAt = Moment.NEVER;
     private boolean healthy = true;
     private int streak;
     private boolean down;
@@ -82,7 +82,7 @@ final class MonitoredService {
         return monitor.grace();
     }
 
-    boolean starting() {
+    boolean isStarting() {
         return starting;
     }
 
@@ -91,7 +91,7 @@ final class MonitoredService {
     }
 
     /** Whether resource and rule are the same, so that a reload may keep this state. */
-    boolean equivalent(MonitoredService other) {
+    boolean isEquivalentTo(MonitoredService other) {
         return index == other.index
                 && resource.equals(other.resource)
                 && monitor.equals(other.monitor);
@@ -101,12 +101,12 @@ final class MonitoredService {
 
     /** Schedules a status call one interval from now, unless one is scheduled. */
     void scheduleFirstCheck(Moment now) {
-        due = due.equals(Moment.NEVER) ? now.plus(monitor.interval()) : due;
+        nextCheckAt = nextCheckAt.equals(Moment.NEVER) ? now.plus(monitor.interval()) : nextCheckAt;
     }
 
     /** When the next status call is due; never, until one is scheduled. */
-    Moment due() {
-        return due;
+    Moment nextCheckAt() {
+        return nextCheckAt;
     }
 
     /**
@@ -116,10 +116,10 @@ final class MonitoredService {
      */
     void record(Moment now, ScriptResult result, boolean inGrace) {
         ResourceStatus status = ResourceStatus.of(resource, result);
-        due = now.plus(monitor.interval());
+        nextCheckAt = now.plus(monitor.interval());
         changedAt = Moment.earlier(changedAt, now);
         checkedAt = Optional.of(now);
-        detail = detail(result);
+        detail = describeResult(result);
         starting &= inGrace;
         if (status == ResourceStatus.UNKNOWN) {
             // Counts towards neither fall nor rise, and triggers no restart.
@@ -137,29 +137,29 @@ final class MonitoredService {
         down = !runs;
         streak = runs == healthy ? 0 : streak + 1;
         if (streak >= (healthy ? monitor.fall() : monitor.rise())) {
-            toggle(now, result);
+            toggleHealth(now, result);
         }
         unsuccessfulRestarts = runs ? 0 : unsuccessfulRestarts;
         if (!runs) {
             failedAt = now;
-        } else if (now.reached(failedAt.plus(FAILURE_EXPIRY))) {
+        } else if (now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
             restarts = 0;
         }
     }
 
-    private void toggle(Moment now, ScriptResult result) {
+    private void toggleHealth(Moment now, ScriptResult result) {
         healthy = !healthy;
         changedAt = now;
         if (!healthy) {
-            String what = result.timedOut() ? "does not respond" : "is not running";
-            String often = streak > 1 ? ", %d times in a row".formatted(streak) : "";
-            failure = "%s %s: %s%s".formatted(resource, what, detail, often);
+            String symptom = result.timedOut() ? "does not respond" : "is not running";
+            String repetitions = streak > 1 ? ", %d times in a row".formatted(streak) : "";
+            failure = "%s %s: %s%s".formatted(resource, symptom, detail, repetitions);
             retryAt = now.plus(GroupRunner.RETRY);
         }
         streak = 0;
     }
 
-    private String detail(ScriptResult result) {
+    private String describeResult(ScriptResult result) {
         if (result.timedOut()) {
             return "its status call timed out after " + Formats.seconds(monitor.timeout());
         }
@@ -173,36 +173,36 @@ final class MonitoredService {
     }
 
     /** Whether a restart is due. */
-    boolean awaitsRestart(Moment now) {
-        return !healthy && down && (!exhausted() || now.reached(retryAt));
+    boolean needsRestart(Moment now) {
+        return !healthy && down && (!areRestartsExhausted() || now.hasReached(retryAt));
     }
 
-    private boolean exhausted() {
+    private boolean areRestartsExhausted() {
         return restarts >= monitor.restarts();
     }
 
     /** Counts a restart; returns its reason, with the restart count or the next attempt. */
-    String restart(Moment now) {
-        String left;
-        boolean exhausted = exhausted();
+    String recordRestart(Moment now) {
+        String attempt;
+        boolean exhausted = areRestartsExhausted();
         restarts++;
         unsuccessfulRestarts++;
         if (exhausted) {
             retryAt = now.plus(GroupRunner.RETRY);
-            left = "next attempt in " + Formats.minutesOrSeconds(GroupRunner.RETRY);
+            attempt = "next attempt in " + Formats.minutesOrSeconds(GroupRunner.RETRY);
         } else {
             healthy = true;
             changedAt = now;
-            left = "restart %d of %d".formatted(restarts, monitor.restarts());
+            attempt = "restart %d of %d".formatted(restarts, monitor.restarts());
         }
-        interrupted();
-        return "%s; %s".formatted(failure, left);
+        suspend();
+        return "%s; %s".formatted(failure, attempt);
     }
 
     /** Suspends monitoring while the cluster itself starts or stops the resource. */
-    void interrupted() {
-        healthy |= !exhausted();
-        due = Moment.NEVER;
+    void suspend() {
+        healthy |= !areRestartsExhausted();
+        nextCheckAt = Moment.NEVER;
         starting = false;
         streak = 0;
         down = false;
@@ -211,18 +211,18 @@ final class MonitoredService {
     /**
      * Expires old failures and restart counts.
      *
-     * @param here the group may be running on this node
+     * @param mayRunHere the group may be running on this node
      */
-    void settle(Moment now, boolean here) {
-        if (here) {
-            failedAt = unhealthy() ? now : failedAt;
+    void expireFailures(Moment now, boolean mayRunHere) {
+        if (mayRunHere) {
+            failedAt = isUnhealthy() ? now : failedAt;
             return;
         }
-        interrupted();
-        if (!unhealthy() || now.reached(failedAt.plus(FAILURE_EXPIRY))) {
+        suspend();
+        if (!isUnhealthy() || now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
             healthy = true;
         }
-        if (now.reached(failedAt.plus(FAILURE_EXPIRY))) {
+        if (now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
             restarts = 0;
             unsuccessfulRestarts = 0;
         }
@@ -240,8 +240,8 @@ final class MonitoredService {
     // ---- derived state ----
 
     /** Whether the resource has failed with no restart left, so that the group should move. */
-    boolean unhealthy() {
-        return !healthy && exhausted();
+    boolean isUnhealthy() {
+        return !healthy && areRestartsExhausted();
     }
 
     /** Whether its last check has failed, or a restart has already failed to repair it. */
@@ -265,9 +265,9 @@ final class MonitoredService {
      */
     Moment wakeAt(boolean monitored) {
         if (monitored) {
-            return !healthy && down ? Moment.earlier(due, retryAt) : due;
+            return !healthy && down ? Moment.earlier(nextCheckAt, retryAt) : nextCheckAt;
         }
-        return unhealthy() ? failedAt.plus(FAILURE_EXPIRY) : Moment.NEVER;
+        return isUnhealthy() ? failedAt.plus(FAILURE_EXPIRY) : Moment.NEVER;
     }
 
     Status.CheckView view(Moment now) {

@@ -39,7 +39,7 @@ final class Regrouping {
     private final Map<GroupName, String> heldBack = new TreeMap<>();
     private final Set<GroupName> receiving = new TreeSet<>();
     private final Set<GroupName> barred = new TreeSet<>();
-    private final Set<String> leaving = new TreeSet<>();
+    private final Set<String> leavingResources = new TreeSet<>();
 
     /** Groups with active resources that this node has not been voted the owner of. */
     private final Set<GroupName> unconfirmed = new TreeSet<>();
@@ -47,7 +47,7 @@ final class Regrouping {
     private Map<GroupName, Resource> firstDisabled = new TreeMap<>();
     private Policy policy;
     private boolean unfinished;
-    private boolean keeps;
+    private boolean reassignmentPending;
     private long revision;
 
     Regrouping(
@@ -98,33 +98,33 @@ final class Regrouping {
     }
 
     /** The resources of the group's line in haresources, including those that are held back. */
-    List<Resource> configured(GroupName group) {
+    List<Resource> configuredResources(GroupName group) {
         return lines.containsKey(group) ? lines.get(group).resources() : List.of();
     }
 
     /** Whether a resource of the group waits for the scripts of its old or new group. */
-    boolean moving(GroupName group) {
+    boolean isMoving(GroupName group) {
         return moving.contains(group);
     }
 
     /** Whether no resource of the group may be started. */
-    boolean barred(GroupName group) {
+    boolean isStartBarred(GroupName group) {
         return barred.contains(group);
     }
 
     /**
      * The groups that have yet to start a resource which a peer reports as active. Unlike {@link
-     * #barred}, this also holds back a start that began while the peer was dead.
+     * #isStartBarred}, this also holds back a start that began while the peer was dead.
      */
     Predicate<GroupRunner> conflictsWithPeer() {
-        return consistency.complete()
+        return consistency.isAppliedEverywhere()
                 ? _ -> false
-                : runner -> runner.anyNotYetRun(consistency::activeOnPeer);
+                : runner -> runner.anyNotYetRun(consistency::isActiveOnPeer);
     }
 
     /** Whether running resources have yet to be regrouped or stopped to match haresources. */
-    boolean changing() {
-        return keeps || !moving.isEmpty() || !leaving.isEmpty();
+    boolean isChanging() {
+        return reassignmentPending || !moving.isEmpty() || !leavingResources.isEmpty();
     }
 
     /** Whether a partly disabled line still has one of its disabled resources here. */
@@ -134,7 +134,7 @@ final class Regrouping {
             GroupRunner runner = runners.get(name);
             if (line != null
                     && runner.mayRun()
-                    && runner.group().resources().size() > enabled(line).size()) {
+                    && runner.group().resources().size() > enabledResources(line).size()) {
                 return true;
             }
         }
@@ -142,11 +142,11 @@ final class Regrouping {
     }
 
     /** Marks a group that a peer may already own, so that no votes protect its resources here. */
-    void inherit(GroupName group) {
+    void markUnconfirmed(GroupName group) {
         unconfirmed.add(group);
     }
 
-    Set<GroupName> unconfirmed() {
+    Set<GroupName> unconfirmedGroups() {
         return unconfirmed;
     }
 
@@ -154,17 +154,17 @@ final class Regrouping {
         unconfirmed.removeIf(
                 it ->
                         !runners.containsKey(it)
-                                || !runners.get(it).change().holds()
+                                || !runners.get(it).change().mayHoldResources()
                                 || owned.test(it));
     }
 
     /** Whether a resource is about to move into the group. */
-    boolean receives(GroupName group) {
+    boolean isReceiving(GroupName group) {
         return receiving.contains(group);
     }
 
     /** Why the group, or the rest of its line, is not started, as a sentence. */
-    Optional<String> heldBack(GroupName group) {
+    Optional<String> heldBackReason(GroupName group) {
         return Optional.ofNullable(heldBack.get(group))
                 .or(
                         () ->
@@ -180,8 +180,8 @@ final class Regrouping {
     }
 
     /** Called after every event. */
-    void settle() {
-        if (unfinished || !consistency.complete()) {
+    void regroupIfNeeded() {
+        if (unfinished || !consistency.isAppliedEverywhere()) {
             regroup();
         }
     }
@@ -191,14 +191,14 @@ final class Regrouping {
         receiving.clear();
         for (GroupRunner from : List.copyOf(runners.values())) {
             boolean blocked = from.state() == GroupState.BLOCKED;
-            if (from.change().holds() && !blocked && !move(from)) {
+            if (from.change().mayHoldResources() && !blocked && !moveResources(from)) {
                 moving.add(from.group().name());
             }
         }
-        findLeaving();
+        updateLeavingResources();
         barred.clear();
-        keeps = false;
-        unfinished = changing();
+        reassignmentPending = false;
+        unfinished = isChanging();
         for (Group group : policy.groups()) {
             if (!moving.contains(group.name())) {
                 redefine(runners.get(group.name()), group);
@@ -207,7 +207,7 @@ final class Regrouping {
     }
 
     /** Moves resources to their new groups; returns false while one has to wait. */
-    private boolean move(GroupRunner from) {
+    private boolean moveResources(GroupRunner from) {
         boolean done = true;
         List<Resource> moved = new ArrayList<>();
         for (Resource resource : from.group().resources()) {
@@ -216,10 +216,10 @@ final class Regrouping {
                 continue;
             }
             GroupRunner to = runners.get(target);
-            if (from.change().idle() && to.change().idle()) {
+            if (from.change().isIdle() && to.change().isIdle()) {
                 to.change().receive(resource, from.change());
                 shared.addUser(resource, target);
-                inherit(target);
+                markUnconfirmed(target);
                 moved.add(resource);
             } else {
                 receiving.add(target);
@@ -227,7 +227,7 @@ final class Regrouping {
             }
         }
         if (!moved.isEmpty()) {
-            from.change().give(moved);
+            from.change().removeMoved(moved);
         }
         return done;
     }
@@ -235,51 +235,56 @@ final class Regrouping {
     /** The group whose line names the resource; the current group if it does, or if none does. */
     private GroupName groupOf(GroupName present, Resource resource) {
         Group line = lines.get(present);
-        boolean stays = line != null && GroupLine.names(line, resource);
+        boolean stays = line != null && GroupLine.contains(line, resource);
         return stays ? present : groupByResource.getOrDefault(resource.key(), present);
     }
 
     private void redefine(GroupRunner runner, Group line) {
         boolean stays = keepsOldNodes(runner, line);
-        List<Resource> now = new ArrayList<>();
-        Optional<String> why = Optional.empty();
-        for (Resource resource : enabled(line)) {
-            boolean here = runner.change().holds() && GroupLine.names(runner.group(), resource);
-            if (here && (runner.change().sure() || obstacle(line.name(), resource).isEmpty())) {
-                now.add(resource);
-            } else if (here) {
+        List<Resource> allowed = new ArrayList<>();
+        Optional<String> reason = Optional.empty();
+        for (Resource resource : enabledResources(line)) {
+            boolean runsHere =
+                    runner.change().mayHoldResources()
+                            && GroupLine.contains(runner.group(), resource);
+            if (runsHere
+                    && (runner.change().isStateCertain()
+                            || startObstacle(line.name(), resource).isEmpty())) {
+                allowed.add(resource);
+            } else if (runsHere) {
                 // The resource may run here or on a peer; that must be resolved first.
-                now.add(resource);
+                allowed.add(resource);
                 barred.add(line.name());
                 unfinished = true;
-            } else if (why.isEmpty()) {
-                why = stays ? Optional.of(REASSIGNED) : obstacle(line.name(), resource);
-                if (why.isEmpty()) {
-                    now.add(resource);
+            } else if (reason.isEmpty()) {
+                reason = stays ? Optional.of(REASSIGNED) : startObstacle(line.name(), resource);
+                if (reason.isEmpty()) {
+                    allowed.add(resource);
                 }
             }
         }
-        keeps |= stays && runner.change().holds();
-        unfinished |= stays || why.isPresent();
-        why.ifPresentOrElse(
+        reassignmentPending |= stays && runner.change().mayHoldResources();
+        unfinished |= stays || reason.isPresent();
+        reason.ifPresentOrElse(
                 it -> heldBack.put(line.name(), it), () -> heldBack.remove(line.name()));
-        if (now.isEmpty()) {
+        if (allowed.isEmpty()) {
             barred.add(line.name());
         }
         List<NodeName> order = stays ? runner.group().order() : line.order();
         if (!order.equals(runner.group().order())) {
             revision++;
-            if (runner.change().holds()) {
-                inherit(line.name());
+            if (runner.change().mayHoldResources()) {
+                markUnconfirmed(line.name());
             }
         }
-        Group wanted = new Group(line.name(), order, now.isEmpty() ? enabled(line) : now);
-        runner.setTruncated(why.isPresent());
+        Group wanted =
+                new Group(line.name(), order, allowed.isEmpty() ? enabledResources(line) : allowed);
+        runner.setTruncated(reason.isPresent());
         runner.redefine(wanted, policy.limits(), monitors.getOrDefault(line.name(), List.of()));
     }
 
     /** The resources to the left of the first disabled one. */
-    List<Resource> enabled(Group line) {
+    List<Resource> enabledResources(Group line) {
         Resource end = firstDisabled.get(line.name());
         int at = end == null ? -1 : line.resources().indexOf(end);
         return at > 0 ? line.resources().subList(0, at) : line.resources();
@@ -291,34 +296,39 @@ final class Regrouping {
      */
     private boolean keepsOldNodes(GroupRunner runner, Group line) {
         boolean changes = !runner.group().order().equals(line.order());
-        boolean open =
-                runner.change().holds() ? !consistency.agreed() : consistency.anyLacksChecksums();
-        return changes && open && (policy.nodes().size() <= 2 || runner.change().holds());
+        boolean awaitsPeers =
+                runner.change().mayHoldResources()
+                        ? !consistency.isAgreed()
+                        : consistency.anyLacksChecksums();
+        return changes
+                && awaitsPeers
+                && (policy.nodes().size() <= 2 || runner.change().mayHoldResources());
     }
 
-    private Optional<String> obstacle(GroupName group, Resource resource) {
-        if (!leaving.isEmpty() && leaving.contains(ResourceIdentity.of(resource).name())) {
+    private Optional<String> startObstacle(GroupName group, Resource resource) {
+        if (!leavingResources.isEmpty()
+                && leavingResources.contains(ResourceIdentity.of(resource).name())) {
             return Optional.of(resource + " must first be stopped in its previous group");
         }
-        boolean waits = heldBack.containsKey(group) && consistency.occupied(group);
+        boolean waits = heldBack.containsKey(group) && consistency.mayRunOnPeer(group);
         return consistency
-                .elsewhere(resource)
+                .startObstacle(resource)
                 .or(() -> waits ? Optional.of("another node must stop it first") : Optional.empty())
-                .map(why -> "%s is not started: %s".formatted(resource, why));
+                .map(reason -> "%s is not started: %s".formatted(resource, reason));
     }
 
     /** Finds the running resources that must stop because their line no longer names them. */
-    private void findLeaving() {
-        leaving.clear();
+    private void updateLeavingResources() {
+        leavingResources.clear();
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
-            if (runner.change().holds()) {
+            if (runner.change().mayHoldResources()) {
                 runner.group().resources().stream()
                         .filter(
                                 each ->
                                         !lines.containsKey(name)
-                                                || !GroupLine.names(lines.get(name), each))
-                        .forEach(each -> leaving.add(ResourceIdentity.of(each).name()));
+                                                || !GroupLine.contains(lines.get(name), each))
+                        .forEach(each -> leavingResources.add(ResourceIdentity.of(each).name()));
             }
         }
     }

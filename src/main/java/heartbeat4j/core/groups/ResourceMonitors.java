@@ -35,7 +35,7 @@ final class ResourceMonitors {
      * The start time of each resource that has passed no check since. Kept here, so that a grace
      * period survives a reload that changes its rule.
      */
-    private final Map<Resource, Moment> launched = new LinkedHashMap<>();
+    private final Map<Resource, Moment> startedAt = new LinkedHashMap<>();
 
     private boolean unhealthy;
     private boolean cleared;
@@ -52,21 +52,26 @@ final class ResourceMonitors {
             Optional<Monitor> monitor = ruleFor(group, resources.get(i), monitors);
             if (monitor.isPresent()) {
                 var service = new MonitoredService(i, resources.get(i), monitor.get());
-                next.add(services.stream().filter(service::equivalent).findFirst().orElse(service));
+                next.add(
+                        services.stream()
+                                .filter(service::isEquivalentTo)
+                                .findFirst()
+                                .orElse(service));
             }
         }
         services = List.copyOf(next);
-        launched.keySet().retainAll(resources);
-        unhealthy = unhealthy().isPresent();
+        startedAt.keySet().retainAll(resources);
+        unhealthy = unhealthyReason().isPresent();
     }
 
     /** A resource's own rule overrides that of its group. */
     static Optional<Monitor> ruleFor(GroupName group, Resource resource, List<Monitor> monitors) {
-        List<Monitor> ours = monitors.stream().filter(m -> m.group().equals(group)).toList();
-        return ours.stream()
+        List<Monitor> groupMonitors =
+                monitors.stream().filter(m -> m.group().equals(group)).toList();
+        return groupMonitors.stream()
                 .filter(m -> m.resource().equals(Optional.of(resource)))
                 .findFirst()
-                .or(() -> ours.stream().filter(m -> m.resource().isEmpty()).findFirst());
+                .or(() -> groupMonitors.stream().filter(m -> m.resource().isEmpty()).findFirst());
     }
 
     /** Schedules a check of each resource that has none scheduled. */
@@ -75,19 +80,19 @@ final class ResourceMonitors {
     }
 
     /** The resource whose check is most overdue; the leftmost on a tie. */
-    Optional<MonitoredService> due(Moment now) {
+    Optional<MonitoredService> nextDue(Moment now) {
         return services.stream()
-                .filter(service -> now.reached(service.due()))
-                .min(Comparator.comparing(MonitoredService::due));
+                .filter(service -> now.hasReached(service.nextCheckAt()))
+                .min(Comparator.comparing(MonitoredService::nextCheckAt));
     }
 
-    boolean monitors(int index) {
+    boolean isMonitored(int index) {
         return services.stream().anyMatch(service -> service.index() == index);
     }
 
     /** The start script of that resource has ended, which begins its grace period. */
-    void launched(Moment now, Resource resource) {
-        launched.put(resource, now);
+    void onResourceStarted(Moment now, Resource resource) {
+        startedAt.put(resource, now);
     }
 
     void record(Moment now, int index, ScriptResult result) {
@@ -98,26 +103,26 @@ final class ResourceMonitors {
 
     private void record(Moment now, MonitoredService service, ScriptResult result) {
         Resource resource = service.resource();
-        boolean waited = service.starting();
-        Moment start = launched.get(resource);
-        service.record(now, result, start != null && !now.reached(start.plus(service.grace())));
+        boolean wasStarting = service.isStarting();
+        Moment start = startedAt.get(resource);
+        service.record(now, result, start != null && !now.hasReached(start.plus(service.grace())));
         boolean runs = ResourceStatus.of(resource, result) == ResourceStatus.RUNNING;
         if (runs) {
-            launched.remove(resource);
+            startedAt.remove(resource);
         }
-        if (waited == service.starting()) {
+        if (wasStarting == service.isStarting()) {
             return;
         }
         String period = "its start grace period of " + Formats.minutesOrSeconds(service.grace());
-        if (service.starting()) {
-            outbox.decide(
+        if (service.isStarting()) {
+            outbox.logDecision(
                     INFO,
                     "Waiting for %s to pass a check".formatted(resource),
                     "failures do not count in " + period);
         } else if (runs) {
-            outbox.decide(INFO, "%s is ready".formatted(resource), "it has passed a check");
+            outbox.logDecision(INFO, "%s is ready".formatted(resource), "it has passed a check");
         } else {
-            outbox.decide(
+            outbox.logDecision(
                     WARN,
                     "Failed checks of %s count from now on".formatted(resource),
                     "it has passed none in " + period);
@@ -125,39 +130,40 @@ final class ResourceMonitors {
     }
 
     /** The leftmost resource to restart; all resources to its right depend on it. */
-    Optional<MonitoredService> broken(Moment now) {
-        return services.stream().filter(service -> service.awaitsRestart(now)).findFirst();
+    Optional<MonitoredService> firstNeedingRestart(Moment now) {
+        return services.stream().filter(service -> service.needsRestart(now)).findFirst();
     }
 
     /** Suspends monitoring while the whole group is checked and started. */
-    void started() {
+    void suspend() {
         cleared = false;
-        services.forEach(MonitoredService::interrupted);
+        services.forEach(MonitoredService::suspend);
     }
 
     /**
      * Called after every event.
      *
-     * @param here the group may be running on this node
+     * @param mayRunHere the group may be running on this node
      */
-    void settle(Moment now, boolean here) {
-        if (!here) {
-            launched.clear();
+    void expireFailures(Moment now, boolean mayRunHere) {
+        if (!mayRunHere) {
+            startedAt.clear();
         }
-        services.forEach(service -> service.settle(now, here));
+        services.forEach(service -> service.expireFailures(now, mayRunHere));
         logHealthChange("its last failure on this node has expired");
     }
 
-    private void logHealthChange(String whyHealthy) {
-        Optional<String> why = unhealthy();
-        if (why.isPresent() != unhealthy) {
-            unhealthy = why.isPresent();
-            outbox.decide(
+    private void logHealthChange(String recoveryReason) {
+        Optional<String> reason = unhealthyReason();
+        if (reason.isPresent() != unhealthy) {
+            unhealthy = reason.isPresent();
+            outbox.logDecision(
                     unhealthy ? ERROR : INFO,
                     "This node is %s for group %s"
                             .formatted(unhealthy ? "unhealthy" : "healthy again", group),
-                    why.orElse(whyHealthy));
-            outbox.record(new StateChange.GroupHealth(group, !unhealthy, why.orElse(whyHealthy)));
+                    reason.orElse(recoveryReason));
+            outbox.record(
+                    new StateChange.GroupHealth(group, !unhealthy, reason.orElse(recoveryReason)));
         }
     }
 
@@ -166,22 +172,22 @@ final class ResourceMonitors {
         services.forEach(MonitoredService::clear);
         unhealthy = false;
         cleared = true;
-        outbox.decide(
+        outbox.logDecision(
                 INFO,
                 "Cleared the failures of group %s on this node".formatted(group),
                 "an operator ran ha clear");
     }
 
     /** Whether the failures were cleared since the last start. */
-    boolean cleared() {
+    boolean wasCleared() {
         return cleared;
     }
 
-    /** Why another node should have the group, a clause. */
-    Optional<String> unhealthy() {
+    /** Why this node is unhealthy for the group, as a clause; empty if it is healthy. */
+    Optional<String> unhealthyReason() {
         // Called several times per group and step.
         for (MonitoredService service : services) {
-            if (service.unhealthy()) {
+            if (service.isUnhealthy()) {
                 return Optional.of(service.failure());
             }
         }
@@ -203,7 +209,7 @@ final class ResourceMonitors {
 
     /** What the checks say about a group whose resources have all been started. */
     GroupCondition condition() {
-        if (unhealthy().isPresent()) {
+        if (unhealthyReason().isPresent()) {
             return GroupCondition.PARTLY_FAILED;
         }
         GroupCondition condition = GroupCondition.RUNNING;
@@ -211,7 +217,7 @@ final class ResourceMonitors {
             if (service.isInDoubt()) {
                 return GroupCondition.UNCONFIRMED;
             }
-            if (service.starting()) {
+            if (service.isStarting()) {
                 condition = GroupCondition.IN_GRACE;
             }
         }
@@ -220,7 +226,7 @@ final class ResourceMonitors {
 
     /** Whether a monitored resource has passed no check since it was started. */
     boolean awaitsFirstSuccess() {
-        return services.stream().anyMatch(service -> launched.containsKey(service.resource()));
+        return services.stream().anyMatch(service -> startedAt.containsKey(service.resource()));
     }
 
     /** The longest grace period of the resources up to that index. */

@@ -45,11 +45,11 @@ final class ResourceStates {
     }
 
     /** The resource went away without this group's stop, so its start no longer proves it runs. */
-    void lost(Resource resource) {
+    void markLost(Resource resource) {
         states.replace(resource, new State.PossiblyActive());
     }
 
-    void stopped(Resource resource) {
+    void markStopped(Resource resource) {
         states.remove(resource);
         unknown.remove(resource);
     }
@@ -66,7 +66,7 @@ final class ResourceStates {
         unknown.remove(resource);
         if (result.succeeded()) {
             states.put(resource, new State.Started());
-        } else if (result.setupError() && !possiblyActive(resource)) {
+        } else if (result.isSetupError() && !isPossiblyActive(resource)) {
             states.put(resource, new State.SetupError(result.exitCode()));
         } else {
             states.put(resource, new State.PossiblyActive());
@@ -76,7 +76,7 @@ final class ResourceStates {
     private void recordStop(Resource resource, ScriptResult result) {
         if (result.succeeded()
                 || new State.SetupError(result.exitCode()).equals(states.get(resource))) {
-            stopped(resource);
+            markStopped(resource);
         } else {
             states.replace(resource, new State.PossiblyActive());
         }
@@ -88,39 +88,42 @@ final class ResourceStates {
         if (status == ResourceStatus.UNKNOWN) {
             unknown.add(resource);
             if (!wasUnknown) {
-                outbox.decide(
+                outbox.logDecision(
                         WARN,
                         "Status of %s is unknown".formatted(resource),
-                        result.explained(Verb.STATUS));
+                        result.describeForLog(Verb.STATUS));
             }
         } else if (wasUnknown) {
-            outbox.decide(INFO, "Status of %s is known again".formatted(resource), status.text());
+            outbox.logDecision(
+                    INFO, "Status of %s is known again".formatted(resource), status.text());
         }
-        if (StatusText.running(result)) {
+        if (StatusText.reportsRunning(result)) {
             states.put(resource, new State.Started());
         }
     }
 
-    boolean possiblyActive(Resource resource) {
+    boolean isPossiblyActive(Resource resource) {
         return states.containsKey(resource);
     }
 
-    boolean started(Resource resource) {
+    boolean isStarted(Resource resource) {
         return states.get(resource) instanceof State.Started;
     }
 
     /** Possibly active resources whose status is unknown, least recently queried first. */
-    List<Resource> unknown() {
+    List<Resource> unknownResources() {
         return unknown.isEmpty()
                 ? List.of()
-                : unknown.stream().filter(this::possiblyActive).toList();
+                : unknown.stream().filter(this::isPossiblyActive).toList();
     }
 
-    /** Those of {@link #unknown} of which no start or status has ever shown that they run. */
-    List<Resource> unproven() {
+    /**
+     * Those of {@link #unknownResources} of which no start or status has ever shown that they run.
+     */
+    List<Resource> unprovenResources() {
         return unknown.isEmpty()
                 ? List.of()
-                : unknown().stream().filter(it -> !started(it)).toList();
+                : unknownResources().stream().filter(it -> !isStarted(it)).toList();
     }
 
     /** Forgets all other resources. */

@@ -40,7 +40,7 @@ public final class ResourceTable {
     private final StrayChecks strayChecks;
     private final FailedStarts failedStarts = new FailedStarts();
     private Policy policy;
-    private Predicate<GroupName> cutOff = _ -> false;
+    private Predicate<GroupName> isolatedGroups = _ -> false;
     private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
     private long lastJob;
 
@@ -63,7 +63,7 @@ public final class ResourceTable {
             add(group, /* leftRunning= */ true);
             // A reload may have put it there. Ownership reports are relayed only with fencing.
             if (policy.quorum().selfFence()) {
-                regrouping.inherit(group.name());
+                regrouping.markUnconfirmed(group.name());
             }
         }
         setPolicy(policy);
@@ -86,17 +86,17 @@ public final class ResourceTable {
         @Override
         public boolean holds(GroupName group, Resource resource) {
             return find(group)
-                    .filter(it -> it.mayRun() && GroupLine.names(it.group(), resource))
+                    .filter(it -> it.mayRun() && GroupLine.contains(it.group(), resource))
                     .isPresent();
         }
 
         @Override
-        public boolean aborted(GroupName group) {
-            return runners.get(group).aborted();
+        public boolean isAborted(GroupName group) {
+            return runners.get(group).isAborted();
         }
 
         @Override
-        public void inherits(GroupName group, Resource resource) {
+        public void inherit(GroupName group, Resource resource) {
             runners.get(group).assumeActive(resource);
         }
     }
@@ -128,7 +128,7 @@ public final class ResourceTable {
         failedStarts.retain(changed.groups());
     }
 
-    /** Runs each of these lines only up to that resource. Call before {@link #wantEach}. */
+    /** Runs each of these lines only up to that resource. Call before {@link #setTargets}. */
     public void setFirstDisabled(Map<GroupName, Resource> ends) {
         regrouping.setFirstDisabled(ends);
     }
@@ -136,11 +136,14 @@ public final class ResourceTable {
     // ---- reported to peers during a haresources mismatch ----
 
     /** Whether running resources have yet to be regrouped to match haresources. */
-    boolean changing() {
-        return regrouping.changing();
+    boolean isChanging() {
+        return regrouping.isChanging();
     }
 
-    /** Ends the advertising of resources that a reload or restart left in a group now owned. */
+    /**
+     * Stops advertising the inherited resources of each group that this node now owns; see {@link
+     * #isInherited}.
+     */
     public void confirmOwnership(Predicate<GroupName> owned) {
         regrouping.confirmOwnership(owned);
     }
@@ -163,49 +166,52 @@ public final class ResourceTable {
     }
 
     /** The resources that may be running here. */
-    public List<Resource> running() {
+    public List<Resource> possiblyRunningResources() {
         return runners.values().stream()
-                .filter(runner -> runner.change().holds() || runner.state() == GroupState.UNKNOWN)
+                .filter(
+                        runner ->
+                                runner.change().mayHoldResources()
+                                        || runner.state() == GroupState.UNKNOWN)
                 .flatMap(runner -> runner.group().resources().stream())
                 .toList();
     }
 
-    /** The resources that may be running here in groups that are {@link #inherited}. */
-    List<Resource> unconfirmed() {
+    /** The resources that may be running here in groups that are {@link #isInherited}. */
+    List<Resource> unconfirmedResources() {
         List<Resource> active = new ArrayList<>();
-        regrouping.unconfirmed().forEach(name -> active.addAll(active(name)));
+        regrouping.unconfirmedGroups().forEach(name -> active.addAll(activeResources(name)));
         return active;
     }
 
     /** The resources of the groups that this node has not given up. */
-    List<Resource> wanted() {
+    List<Resource> wantedResources() {
         return policy.groups().stream()
-                .filter(group -> runners.get(group.name()).wanted())
+                .filter(group -> runners.get(group.name()).isWanted())
                 .flatMap(group -> group.resources().stream())
                 .toList();
     }
 
     // ---- target states ----
 
-    private boolean configured(GroupRunner runner) {
+    private boolean isConfigured(GroupRunner runner) {
         return !removedGroups.contains(runner.group().name());
     }
 
-    private boolean local(GroupRunner runner) {
+    private boolean isLocal(GroupRunner runner) {
         return runner.group().preferred().equals(policy.self());
     }
 
-    private boolean within(GroupRunner runner, Holdings scope) {
-        return local(runner) ? scope.local() : scope.foreign();
+    private boolean isWithin(GroupRunner runner, Holdings scope) {
+        return isLocal(runner) ? scope.includesLocal() : scope.includesForeign();
     }
 
     /** Sets the target state of every configured group; removed groups are stopped. */
-    public void wantEach(Function<GroupName, TargetState> targets) {
+    public void setTargets(Function<GroupName, TargetState> targets) {
         onHold.clear();
         Predicate<GroupRunner> mustWait = regrouping.conflictsWithPeer().or(this::awaitsAddress);
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
-            TargetState target = configured(runner) ? targets.apply(name) : TargetState.UNWANTED;
+            TargetState target = isConfigured(runner) ? targets.apply(name) : TargetState.UNWANTED;
             if ((target == TargetState.WANTED || target == TargetState.UNMANAGED)
                     && mustWait.test(runner)) {
                 target = TargetState.UNDECIDED;
@@ -213,11 +219,11 @@ public final class ResourceTable {
             if (target == TargetState.UNDECIDED) {
                 onHold.add(name);
             }
-            if (target != TargetState.UNWANTED && cutOff.test(name)) {
+            if (target != TargetState.UNWANTED && isolatedGroups.test(name)) {
                 target = TargetState.ISOLATED;
             }
-            boolean barred = target == TargetState.WANTED && regrouping.barred(name);
-            runner.target(barred || regrouping.moving(name) ? TargetState.UNDECIDED : target);
+            boolean barred = target == TargetState.WANTED && regrouping.isStartBarred(name);
+            runner.setTarget(barred || regrouping.isMoving(name) ? TargetState.UNDECIDED : target);
         }
     }
 
@@ -225,10 +231,12 @@ public final class ResourceTable {
     private boolean awaitsAddress(GroupRunner runner) {
         boolean retries =
                 runner.state() == GroupState.FAILED || runner.state() == GroupState.BLOCKED;
-        return !retries && shared.removesAddressOf(runner.group());
+        return !retries && shared.isRemovingAddressOf(runner.group());
     }
 
-    /** Lets a group that was left running become {@link #proven}, by status calls alone. */
+    /**
+     * Lets a group that was left running become {@link #hasRunCompletely}, by status calls alone.
+     */
     public void confirmLeftRunning(GroupName name) {
         find(name)
                 .filter(regrouping.conflictsWithPeer().negate())
@@ -253,32 +261,33 @@ public final class ResourceTable {
         runners.forEach((name, runner) -> previous.find(name).ifPresent(runner::continueFrom));
     }
 
-    /** Stops one group before {@link #wantEach} has decided on the others. */
+    /** Stops one group before {@link #setTargets} has decided on the others. */
     public void release(GroupName name) {
-        find(name).ifPresent(runner -> runner.target(TargetState.UNWANTED));
+        find(name).ifPresent(runner -> runner.setTarget(TargetState.UNWANTED));
     }
 
     /**
-     * Call before {@link #wantEach}: a running resource may have changed its group or resource set.
+     * Call before {@link #setTargets}: a running resource may have changed its group or resource
+     * set.
      *
      * @param isolated the groups that must have no address here, whichever node owns them
      */
     public void regroup(Predicate<GroupName> isolated) {
-        cutOff = isolated;
-        regrouping.settle();
+        isolatedGroups = isolated;
+        regrouping.regroupIfNeeded();
     }
 
     /**
      * Another node may start this group without waiting for our stop, so the stop must not wait for
      * a running start or status call. Idempotent.
      */
-    public void abort(GroupName name, String because) {
-        find(name).ifPresent(runner -> runner.abort(because));
+    public void abort(GroupName name, String reason) {
+        find(name).ifPresent(runner -> runner.abort(reason));
         for (GroupName removed : removedGroups) {
             GroupRunner runner = runners.get(removed);
             if (policy.groups().stream()
                     .anyMatch(line -> line.name().equals(name) && movesWith(runner, line))) {
-                runner.abort(because);
+                runner.abort(reason);
             }
         }
     }
@@ -286,47 +295,48 @@ public final class ResourceTable {
     /** Whether a group that a reload has renamed or removed changes owner with that line. */
     private boolean movesWith(GroupRunner removed, Group line) {
         Group group = removed.group();
-        return (policy.pair() && group.preferred().equals(line.preferred()))
-                || group.resources().stream().anyMatch(it -> GroupLine.names(line, it));
+        return (policy.isPair() && group.preferred().equals(line.preferred()))
+                || group.resources().stream().anyMatch(it -> GroupLine.contains(line, it));
     }
 
     /** As {@link #abort}, for all groups. */
-    public void abortAll(String because) {
-        runners.values().forEach(runner -> runner.abort(because));
+    public void abortAll(String reason) {
+        runners.values().forEach(runner -> runner.abort(reason));
     }
 
-    public void settle(Moment now) {
+    public void evaluate(Moment now) {
         runners.values().stream()
                 .filter(
                         runner ->
-                                !regrouping.receives(runner.group().name())
-                                        || runner.change().holds())
-                .forEach(runner -> runner.settle(now));
+                                !regrouping.isReceiving(runner.group().name())
+                                        || runner.change().mayHoldResources())
+                .forEach(runner -> runner.evaluate(now));
         finishSkippedStops(now);
-        // A stop may just have begun, and the next status result precedes the next wantEach.
-        if (shared.stopping()) {
+        // A stop may just have begun. Hold back the groups that share its address now, because
+        // their next status result is handled before the next call of setTargets.
+        if (shared.isAnyStopping()) {
             runners.values().stream().filter(this::awaitsAddress).forEach(GroupRunner::holdBack);
         }
         if (!removedGroups.isEmpty()) {
-            runners.values().removeIf(r -> !configured(r) && !r.mayRun() && !r.busy());
+            runners.values().removeIf(r -> !isConfigured(r) && !r.mayRun() && !r.isBusy());
             removedGroups.retainAll(runners.keySet());
         }
     }
 
-    public void finished(Moment now, List<Event.ScriptFinished> all) {
+    public void onScriptsFinished(Moment now, List<Event.ScriptFinished> all) {
         for (Event.ScriptFinished end : all) {
             observe(end);
-            finished(now, end.job(), end.result());
+            onJobFinished(now, end.job(), end.result());
         }
     }
 
-    void finished(Moment now, JobId job, ScriptResult result) {
+    void onJobFinished(Moment now, JobId job, ScriptResult result) {
         check(job.number() <= lastJob, "job %d was never started", job.number());
         if (strayChecks.isRunning(job)) {
-            strayChecks.finished(now, result);
+            strayChecks.onCheckFinished(now, result);
         } else {
             shared.takeStop(job).ifPresent(this::restoreForOtherGroups);
-            shared.finished(job, result, () -> deliver(now, job, result));
+            shared.onJobFinished(job, result, () -> deliver(now, job, result));
         }
         finishSkippedStops(now);
     }
@@ -334,7 +344,7 @@ public final class ResourceTable {
     /** A call that was refused or aborted says nothing about the scripts on this node. */
     private void observe(Event.ScriptFinished end) {
         Action.RunScript call = jobs.get(end.job());
-        if (call != null && !end.refused() && !runners.get(call.group()).aborted()) {
+        if (call != null && !end.refused() && !runners.get(call.group()).isAborted()) {
             strayChecks.observe(call, end.result());
             failedStarts.record(call, end.result());
         }
@@ -348,7 +358,7 @@ public final class ResourceTable {
     private void restoreForOtherGroups(Action.RunScript stop) {
         for (GroupRunner other : runners.values()) {
             if (!other.group().name().equals(stop.group())) {
-                other.stoppedWith(stop.group(), stop.resource());
+                other.onStoppedByOtherGroup(stop.group(), stop.resource());
             }
         }
     }
@@ -362,32 +372,35 @@ public final class ResourceTable {
     private void deliver(Moment now, JobId job, ScriptResult result) {
         Optional.ofNullable(jobs.remove(job))
                 .flatMap(call -> find(call.group()))
-                .ifPresent(runner -> runner.finished(now, job, result));
+                .ifPresent(runner -> runner.onJobFinished(now, job, result));
     }
 
     /** Handles an address that has disappeared without a stop. */
-    public void lost(Event.AddressLost lost) {
-        find(lost.group())
-                .ifPresent(runner -> runner.lost(lost.address(), lost.how(), lost.expired()));
+    public void onAddressLost(Event.AddressLost event) {
+        find(event.group())
+                .ifPresent(
+                        runner ->
+                                runner.onAddressLost(
+                                        event.address(), event.how(), event.expired()));
     }
 
-    public void tryAgain(Event.StartUnblocked gone) {
-        find(gone.group()).ifPresent(runner -> runner.tryAgain(gone.because()));
+    public void onStartUnblocked(Event.StartUnblocked event) {
+        find(event.group()).ifPresent(runner -> runner.retryFailedStart(event.reason()));
     }
 
     /** Clears a group's failures on this node; refused if there is no such group. */
-    public CommandResult clear(GroupName name) {
-        find(name).ifPresent(GroupRunner::clear);
-        failedStarts.clear(regrouping.configured(name));
-        strayChecks.clear(regrouping.configured(name));
+    public CommandResult clearFailures(GroupName name) {
+        find(name).ifPresent(GroupRunner::clearFailures);
+        failedStarts.clear(regrouping.configuredResources(name));
+        strayChecks.clear(regrouping.configuredResources(name));
         return runners.containsKey(name)
                 ? CommandResult.accepted()
                 : CommandResult.refused(name.notFoundMessage(runners.keySet()));
     }
 
     /** Whether an operator has cleared the group since its last start here. */
-    public boolean cleared(GroupName name) {
-        return find(name).filter(runner -> runner.services().cleared()).isPresent();
+    public boolean wasCleared(GroupName name) {
+        return find(name).filter(runner -> runner.monitors().wasCleared()).isPresent();
     }
 
     /** Calls the status of each resource, and takes the result as the state of the group. */
@@ -398,19 +411,19 @@ public final class ResourceTable {
                         runner ->
                                 runner.probe()
                                         .request(
-                                                regrouping.configured(name),
-                                                it -> runner.mayRun() || !inUse(it),
+                                                regrouping.configuredResources(name),
+                                                it -> runner.mayRun() || !isInUse(it),
                                                 runner.change()::adopt));
     }
 
     /** Whether a reload is about to move a running resource into the group. */
-    public boolean receives(GroupName name) {
-        return regrouping.receives(name);
+    public boolean isReceiving(GroupName name) {
+        return regrouping.isReceiving(name);
     }
 
-    private boolean inUse(Resource resource) {
+    private boolean isInUse(Resource resource) {
         return runners.values().stream()
-                .anyMatch(it -> it.mayRun() && GroupLine.names(it.group(), resource));
+                .anyMatch(it -> it.mayRun() && GroupLine.contains(it.group(), resource));
     }
 
     public void cancelProbes() {
@@ -418,9 +431,9 @@ public final class ResourceTable {
     }
 
     /** Its {@link #probe}, or a stop that may follow from it, has not ended. */
-    public boolean probing(GroupName name) {
-        return in(name, GroupState.STOPPING)
-                || find(name).filter(it -> it.probe().pending()).isPresent();
+    public boolean isProbing(GroupName name) {
+        return isInState(name, GroupState.STOPPING)
+                || find(name).filter(it -> it.probe().isPending()).isPresent();
     }
 
     /** True once after its {@link #probe} has found resources that the cluster did not start. */
@@ -432,16 +445,16 @@ public final class ResourceTable {
     public SortedMap<GroupName, GroupState> transitions() {
         SortedMap<GroupName, GroupState> states = new TreeMap<>();
         for (GroupRunner runner : runners.values()) {
-            GroupState due = runner.wanted() ? GroupState.RUNNING : GroupState.STOPPED;
-            if (runner.progress() != due && runner.state() != GroupState.UNKNOWN) {
-                states.put(runner.group().name(), runner.progress());
+            GroupState expected = runner.isWanted() ? GroupState.RUNNING : GroupState.STOPPED;
+            if (runner.effectiveState() != expected && runner.state() != GroupState.UNKNOWN) {
+                states.put(runner.group().name(), runner.effectiveState());
             }
         }
         return states;
     }
 
     /** Whether the initial probe of every group has ended. */
-    public boolean probed() {
+    public boolean isInitialProbeDone() {
         for (GroupRunner runner : runners.values()) {
             if (runner.state() == GroupState.UNKNOWN) {
                 return false;
@@ -451,29 +464,29 @@ public final class ResourceTable {
     }
 
     /** The resource sets of which a resource may be running here. */
-    public Holdings held() {
+    public Holdings heldSets() {
         boolean local = false;
         boolean foreign = false;
         for (GroupRunner runner : runners.values()) {
-            local |= runner.mayRun() && local(runner);
-            foreign |= runner.mayRun() && !local(runner);
+            local |= runner.mayRun() && isLocal(runner);
+            foreign |= runner.mayRun() && !isLocal(runner);
         }
         return Holdings.of(local, foreign);
     }
 
-    public List<GroupName> names(Holdings scope) {
+    public List<GroupName> groupNames(Holdings scope) {
         List<GroupName> names = new ArrayList<>();
         for (GroupRunner runner : runners.values()) {
-            if (within(runner, scope) && configured(runner)) {
+            if (isWithin(runner, scope) && isConfigured(runner)) {
                 names.add(runner.group().name());
             }
         }
         return names;
     }
 
-    public boolean within(GroupName name, Holdings scope) {
+    public boolean isWithin(GroupName name, Holdings scope) {
         GroupRunner runner = runners.get(name);
-        return runner != null && within(runner, scope);
+        return runner != null && isWithin(runner, scope);
     }
 
     /** Absent if the group is not in haresources and none of its resources is left here. */
@@ -482,16 +495,16 @@ public final class ResourceTable {
     }
 
     /** Whether no resource of the group runs here. */
-    public boolean released(GroupName name) {
+    public boolean isReleased(GroupName name) {
         GroupRunner runner = runners.get(name);
-        return runner == null || !runner.present();
+        return runner == null || !runner.mayBePresent();
     }
 
     /** Whether the groups of these resource sets have no work left that can be done now. */
-    public boolean settled(Holdings scope) {
+    public boolean isSettled(Holdings scope) {
         for (GroupRunner runner : runners.values()) {
-            boolean waits = regrouping.barred(runner.group().name()) && !runner.busy();
-            if (within(runner, scope) && !runner.settled() && !waits) {
+            boolean waits = regrouping.isStartBarred(runner.group().name()) && !runner.isBusy();
+            if (isWithin(runner, scope) && !runner.isSettled() && !waits) {
                 return false;
             }
         }
@@ -499,9 +512,9 @@ public final class ResourceTable {
     }
 
     /** Whether no resource or script of these resource sets runs here. */
-    public boolean released(Holdings scope) {
+    public boolean isReleased(Holdings scope) {
         for (GroupRunner runner : runners.values()) {
-            if (within(runner, scope) && (runner.mayRun() || runner.busy())) {
+            if (isWithin(runner, scope) && (runner.mayRun() || runner.isBusy())) {
                 return false;
             }
         }
@@ -509,72 +522,76 @@ public final class ResourceTable {
     }
 
     /** Whether a group of these resource sets runs or is starting here, and is not blocked. */
-    public boolean runs(Holdings scope) {
+    public boolean isAnyRunning(Holdings scope) {
         return runners.values().stream()
-                .anyMatch(r -> within(r, scope) && r.present() && r.state() != GroupState.BLOCKED);
+                .anyMatch(
+                        r ->
+                                isWithin(r, scope)
+                                        && r.mayBePresent()
+                                        && r.state() != GroupState.BLOCKED);
     }
 
     /** A group of these resource sets that failed to stop. */
     public Optional<GroupName> firstBlocked(Holdings scope) {
-        return first(scope, GroupState.BLOCKED);
+        return firstInState(scope, GroupState.BLOCKED);
     }
 
     /** A wanted group whose start failed. */
-    public Optional<GroupName> failed(Holdings scope) {
-        return first(scope, GroupState.FAILED);
+    public Optional<GroupName> firstFailed(Holdings scope) {
+        return firstInState(scope, GroupState.FAILED);
     }
 
     public boolean isBlocked(GroupName name) {
-        return in(name, GroupState.BLOCKED);
+        return isInState(name, GroupState.BLOCKED);
     }
 
     /** Whether a resource of the group was started or found here and has not stopped yet. */
     public boolean holds(GroupName name) {
         GroupRunner runner = runners.get(name);
-        return runner != null && runner.change().holds();
+        return runner != null && runner.change().mayHoldResources();
     }
 
     /** A reload or restart has left active resources in it, and this node does not own it yet. */
-    public boolean inherited(GroupName name) {
-        return regrouping.unconfirmed().contains(name);
+    public boolean isInherited(GroupName name) {
+        return regrouping.unconfirmedGroups().contains(name);
     }
 
     /** The resources of this group that may be active here. */
-    public List<Resource> active(GroupName name) {
+    public List<Resource> activeResources(GroupName name) {
         return holds(name) ? runners.get(name).group().resources() : List.of();
     }
 
     /** Whether the group has not been given up; its start may still have to wait. */
-    public boolean wanted(GroupName name) {
-        return find(name).filter(GroupRunner::wanted).isPresent();
+    public boolean isWanted(GroupName name) {
+        return find(name).filter(GroupRunner::isWanted).isPresent();
     }
 
     /** Its whole line has run here since it was acquired, so a start only repairs it. */
-    public boolean proven(GroupName name) {
-        return find(name).filter(GroupRunner::proven).isPresent();
+    public boolean hasRunCompletely(GroupName name) {
+        return find(name).filter(GroupRunner::hasRunCompletely).isPresent();
     }
 
     /** Whether the group is kept but may start nothing for now, because a peer may run it. */
-    public boolean onHold(GroupName name) {
+    public boolean isOnHold(GroupName name) {
         return onHold.contains(name);
     }
 
     /** Its last start failed. */
-    public boolean failedHere(GroupName name) {
-        return in(name, GroupState.FAILED);
+    public boolean hasStartFailed(GroupName name) {
+        return isInState(name, GroupState.FAILED);
     }
 
-    public boolean running(GroupName name) {
-        return in(name, GroupState.RUNNING);
+    public boolean isRunning(GroupName name) {
+        return isInState(name, GroupState.RUNNING);
     }
 
     /** Whether all groups of these resource sets are running. */
-    public boolean run(Holdings scope) {
-        return names(scope).stream().allMatch(this::running);
+    public boolean areAllRunning(Holdings scope) {
+        return groupNames(scope).stream().allMatch(this::isRunning);
     }
 
     /** All groups in that state. */
-    List<GroupName> in(GroupState state) {
+    List<GroupName> groupsInState(GroupState state) {
         List<GroupName> names = new ArrayList<>();
         for (GroupRunner runner : runners.values()) {
             if (runner.state() == state) {
@@ -584,14 +601,14 @@ public final class ResourceTable {
         return names;
     }
 
-    private boolean in(GroupName name, GroupState state) {
+    private boolean isInState(GroupName name, GroupState state) {
         GroupRunner runner = runners.get(name);
         return runner != null && runner.state() == state;
     }
 
-    private Optional<GroupName> first(Holdings scope, GroupState state) {
+    private Optional<GroupName> firstInState(Holdings scope, GroupState state) {
         for (GroupRunner runner : runners.values()) {
-            if (runner.state() == state && within(runner, scope)) {
+            if (runner.state() == state && isWithin(runner, scope)) {
                 return Optional.of(runner.group().name());
             }
         }
@@ -603,20 +620,20 @@ public final class ResourceTable {
         SortedMap<GroupName, String> monitorFailures = new TreeMap<>();
         runners.forEach(
                 (name, runner) ->
-                        runner.services()
-                                .unhealthy()
-                                .ifPresent(why -> monitorFailures.put(name, why)));
+                        runner.monitors()
+                                .unhealthyReason()
+                                .ifPresent(reason -> monitorFailures.put(name, reason)));
         return monitorFailures;
     }
 
-    Optional<String> monitorFailures(GroupName name) {
-        return find(name).flatMap(runner -> runner.services().unhealthy());
+    Optional<String> monitorFailure(GroupName name) {
+        return find(name).flatMap(runner -> runner.monitors().unhealthyReason());
     }
 
     /** Each monitored resource, in the order of haresources. */
     public List<Status.CheckView> monitorViews(Moment now) {
         return runners.values().stream()
-                .flatMap(runner -> runner.services().views(now).stream())
+                .flatMap(runner -> runner.monitors().views(now).stream())
                 .toList();
     }
 
@@ -640,9 +657,12 @@ public final class ResourceTable {
     private Status.GroupView view(GroupRunner runner) {
         Status.GroupView view = runner.inspect().view();
         return regrouping
-                .heldBack(view.name())
-                .filter(_ -> runner.wanted())
-                .map(why -> view.because(runner.mayRun() ? view.reason() + "; " + why : why))
+                .heldBackReason(view.name())
+                .filter(_ -> runner.isWanted())
+                .map(
+                        reason ->
+                                view.withReason(
+                                        runner.mayRun() ? view.reason() + "; " + reason : reason))
                 .orElse(view);
     }
 }

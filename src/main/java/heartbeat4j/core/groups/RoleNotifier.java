@@ -69,10 +69,10 @@ public final class RoleNotifier {
     /**
      * Reports the roles that have changed.
      *
-     * @param ends the daemon is about to exit
+     * @param exiting the daemon is about to exit
      */
-    public void settle(boolean ends) {
-        Function<GroupName, Optional<String>> whyUnhealthy = unhealthy.get();
+    public void notifyChanges(boolean exiting) {
+        Function<GroupName, Optional<String>> unhealthyReasons = unhealthy.get();
         for (Group group : policy.groups()) {
             if (ownable.contains(group.name()) || resources.holds(group.name())) {
                 involved.add(group.name());
@@ -80,7 +80,7 @@ public final class RoleNotifier {
             if (involved.contains(group.name())) {
                 resources
                         .find(group.name())
-                        .ifPresent(runner -> settle(runner, whyUnhealthy, ends));
+                        .ifPresent(runner -> updateRole(runner, unhealthyReasons, exiting));
             }
         }
         for (GroupName group : List.copyOf(notified.keySet())) {
@@ -98,10 +98,12 @@ public final class RoleNotifier {
                 .forEach(group -> notifyRole(group, Role.STOP, "the daemon is exiting"));
     }
 
-    private void settle(
-            GroupRunner group, Function<GroupName, Optional<String>> whyUnhealthy, boolean ends) {
+    private void updateRole(
+            GroupRunner group,
+            Function<GroupName, Optional<String>> unhealthyReasons,
+            boolean exiting) {
         GroupName name = group.group().name();
-        if (ends && resources.released(name)) {
+        if (exiting && resources.isReleased(name)) {
             notifyRole(name, Role.STOP, "the daemon is shutting down");
             return;
         }
@@ -112,27 +114,27 @@ public final class RoleNotifier {
         }
         switch (group.state()) {
             case RUNNING -> {
-                if (group.whole()) {
+                if (group.isFullyStarted()) {
                     notifyRole(name, Role.MASTER, group.reason());
                 }
             }
             case STOPPED -> {
-                Optional<String> why = whyUnhealthy.apply(name);
+                Optional<String> reason = unhealthyReasons.apply(name);
                 notifyRole(
                         name,
-                        why.isPresent() ? Role.FAULT : Role.BACKUP,
-                        why.orElse(group.reason()));
+                        reason.isPresent() ? Role.FAULT : Role.BACKUP,
+                        reason.orElse(group.reason()));
             }
             case FAILED, BLOCKED -> notifyRole(name, Role.FAULT, group.reason());
             case UNKNOWN, STARTING, STOPPING -> {}
         }
     }
 
-    private void notifyRole(GroupName group, Role role, String because) {
+    private void notifyRole(GroupName group, Role role, String reason) {
         Role before = notified.put(group, role);
         if (before != role) {
             outbox.addBeforeEnd(
-                    new Action.NotifyRole(group, role, Optional.ofNullable(before), because));
+                    new Action.NotifyRole(group, role, Optional.ofNullable(before), reason));
         }
     }
 }

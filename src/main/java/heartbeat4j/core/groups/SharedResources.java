@@ -38,10 +38,10 @@ final class SharedResources {
         boolean holds(GroupName group, Resource resource);
 
         /** Its current calls have been aborted. */
-        boolean aborted(GroupName group);
+        boolean isAborted(GroupName group);
 
         /** Another group has left the active resource to this one. */
-        void inherits(GroupName group, Resource resource);
+        void inherit(GroupName group, Resource resource);
     }
 
     private static final class Usage {
@@ -75,7 +75,8 @@ final class SharedResources {
     /** Runs the call, queues it, or skips it; see {@link #nextSkipped}. */
     void submit(Action.RunScript call) {
         Resource resource = call.resource();
-        // An address has one lease, of one group: it is really removed, and then restored.
+        // Addresses are not reference-counted, because a lease belongs to one group. A stop removes
+        // the address, and the other groups then restore it.
         boolean address = AddressArgument.of(resource).isPresent();
         if (address && call.verb() == Verb.STOP) {
             stops.put(call.job(), call);
@@ -94,7 +95,7 @@ final class SharedResources {
     }
 
     private void dispatch(Action.RunScript call, Usage usage) {
-        if (groups.aborted(call.group())) {
+        if (groups.isAborted(call.group())) {
             skipped.add(call.job());
             return;
         }
@@ -102,7 +103,7 @@ final class SharedResources {
             usage.users.removeIf(
                     it -> it.equals(call.group()) || !groups.holds(it, call.resource()));
             if (usage.healthy && !usage.users.isEmpty()) {
-                leave(call, usage.users);
+                leaveRunning(call, usage.users);
                 return;
             }
             stops.put(call.job(), call);
@@ -113,12 +114,12 @@ final class SharedResources {
         outbox.add(call);
     }
 
-    private void leave(Action.RunScript stop, SortedSet<GroupName> users) {
-        outbox.decide(
+    private void leaveRunning(Action.RunScript stop, SortedSet<GroupName> users) {
+        outbox.logDecision(
                 Notice.Level.INFO,
                 "Not stopping %s with group %s".formatted(stop.resource(), stop.group()),
                 "group %s still uses it".formatted(users.first()));
-        users.forEach(it -> groups.inherits(it, stop.resource()));
+        users.forEach(it -> groups.inherit(it, stop.resource()));
         skipped.add(stop.job());
     }
 
@@ -127,15 +128,15 @@ final class SharedResources {
      * second node runs the rest of its line. Returns true if the queued call is skipped.
      */
     private boolean skipQueued(Action.RunScript call, Usage usage) {
-        if (groups.aborted(call.group())) {
+        if (groups.isAborted(call.group())) {
             skipped.add(call.job());
             return true;
         }
         Optional<GroupName> successor =
-                usage.starter.filter(it -> call.verb() == Verb.STOP && !groups.aborted(it));
+                usage.starter.filter(it -> call.verb() == Verb.STOP && !groups.isAborted(it));
         if (successor.isPresent()) {
             usage.users.remove(call.group());
-            leave(call, new TreeSet<>(List.of(successor.get())));
+            leaveRunning(call, new TreeSet<>(List.of(successor.get())));
         }
         return successor.isPresent();
     }
@@ -146,7 +147,7 @@ final class SharedResources {
      * @param deliver passes it to the group. That comes before the waiting calls, so nothing gets
      *     between a status and the start that follows from it
      */
-    void finished(JobId job, ScriptResult result, Runnable deliver) {
+    void onJobFinished(JobId job, ScriptResult result, Runnable deliver) {
         Action.RunScript call = running.remove(job);
         if (call == null) {
             deliver.run();
@@ -184,12 +185,12 @@ final class SharedResources {
         Optional.ofNullable(usages.get(resource.key())).ifPresent(it -> it.users.add(group));
     }
 
-    boolean stopping() {
+    boolean isAnyStopping() {
         return !stops.isEmpty();
     }
 
     /** Another group is removing one of this line's addresses right now. */
-    boolean removesAddressOf(Group line) {
+    boolean isRemovingAddressOf(Group line) {
         for (Action.RunScript stop : stops.values()) {
             String key = stop.resource().key().what();
             if (!stop.group().equals(line.name())

@@ -9,34 +9,34 @@ import java.util.Optional;
 /** Schedules further status calls for the unmonitored resources whose status is unknown. */
 final class StatusRechecks {
     private final GroupScripts scripts;
-    private final ResourceMonitors services;
+    private final ResourceMonitors monitors;
     private Moment nextAt = Moment.LONG_AGO;
 
-    StatusRechecks(GroupScripts scripts, ResourceMonitors services) {
+    StatusRechecks(GroupScripts scripts, ResourceMonitors monitors) {
         this.scripts = scripts;
-        this.services = services;
+        this.monitors = monitors;
     }
 
     /** The index of the resource whose status is to be called now. */
-    Optional<Integer> due(Moment now, Group line) {
-        return now.reached(nextAt) ? candidate(line) : Optional.empty();
+    Optional<Integer> dueIndex(Moment now, Group line) {
+        return now.hasReached(nextAt) ? candidate(line) : Optional.empty();
     }
 
     private Optional<Integer> candidate(Group line) {
-        for (Resource resource : scripts.states().unknown()) {
-            int at = line.resources().indexOf(resource);
-            if (at >= 0 && !services.monitors(at)) {
-                return Optional.of(at);
+        for (Resource resource : scripts.states().unknownResources()) {
+            int index = line.resources().indexOf(resource);
+            if (index >= 0 && !monitors.isMonitored(index)) {
+                return Optional.of(index);
             }
         }
         return Optional.empty();
     }
 
     /** Triggers a start that was skipped while the status was unknown. */
-    void finished(Moment now, GroupRunState runState) {
+    void onRecheckFinished(Moment now, GroupRunState runState) {
         nextAt = now.plus(GroupRunner.RECHECK);
         switch (scripts.status(scripts.results().firstKey())) {
-            case STOPPED, FAILED -> runState.complete(false);
+            case STOPPED, FAILED -> runState.setComplete(false);
             case RUNNING, UNKNOWN -> {}
         }
     }

@@ -43,31 +43,31 @@ public final class StopFailures {
     }
 
     /** Acts on each group that has become blocked since the last call. */
-    public void settle() {
-        List<GroupName> found = resources.in(GroupState.BLOCKED);
+    public void evaluate() {
+        List<GroupName> found = resources.groupsInState(GroupState.BLOCKED);
         blocked.retainAll(found);
-        stuck.removeIf(resources::released);
+        stuck.removeIf(resources::isReleased);
         stuck.addAll(found);
         for (GroupName group : found) {
             if (blocked.add(group)) {
-                failed(group);
+                onStopFailed(group);
             }
         }
     }
 
-    private void failed(GroupName group) {
+    private void onStopFailed(GroupName group) {
         switch (rule()) {
             case BLOCK -> {}
             case REBOOT -> {
-                outbox.decide(
+                outbox.logDecision(
                         CRIT,
                         "Resource STOP failure. Reboot required!",
                         "group %s failed to stop, and on_stop_failure is reboot".formatted(group));
-                outbox.announce(CRIT, "Killing heartbeat ungracefully!");
+                outbox.log(CRIT, "Killing heartbeat ungracefully!");
                 outbox.add(new Action.Reboot("group %s failed to stop".formatted(group)));
             }
             case FENCE_ME ->
-                    outbox.decide(
+                    outbox.logDecision(
                             ERROR,
                             "This node requests to be fenced",
                             "group %s failed to stop, and on_stop_failure is fence-me; %s"
@@ -85,18 +85,20 @@ public final class StopFailures {
     }
 
     private String describeFencer() {
-        Optional<Peer> able =
-                peers.stream().filter(peer -> peer.alive() && peer.fence().hasDevice()).findFirst();
-        return able.map(peer -> "%s can fence it".formatted(peer.name()))
+        Optional<Peer> fencer =
+                peers.stream()
+                        .filter(peer -> peer.isAlive() && peer.fencingState().hasDevice())
+                        .findFirst();
+        return fencer.map(peer -> "%s can fence it".formatted(peer.name()))
                 .orElse("no live peer has a fence device, so the group stays blocked");
     }
 
     /** Adds the stop failure's consequence to a group's reason. */
-    public Status.GroupView explained(Status.GroupView view) {
+    public Status.GroupView withConsequence(Status.GroupView view) {
         if (!stuck.contains(view.name())) {
             return view;
         }
-        return view.because(
+        return view.withReason(
                 switch (rule()) {
                     case BLOCK -> view.reason();
                     case REBOOT -> view.reason() + "; a reboot of this machine was initiated";

@@ -120,7 +120,7 @@ final class StrayChecks {
                 strays.remove(target.resource);
             } else if (target.due.equals(Moment.NEVER)) {
                 target.due = now.plus(target.monitor.interval());
-            } else if (now.reached(target.due)
+            } else if (now.hasReached(target.due)
                     && (next.isEmpty() || target.due.compareTo(next.get().due) < 0)) {
                 next = Optional.of(target);
             }
@@ -145,7 +145,7 @@ final class StrayChecks {
         boolean overlaps =
                 running.isPresent()
                         && (running.get().group().equals(call.group())
-                                || running.get().resource().same(call.resource()));
+                                || running.get().resource().isSameAs(call.resource()));
         if (!overlaps) {
             calls.accept(call);
             return;
@@ -170,7 +170,7 @@ final class StrayChecks {
     }
 
     /** Handles the result of the running check. */
-    void finished(Moment now, ScriptResult result) {
+    void onCheckFinished(Moment now, ScriptResult result) {
         Action.RunScript check = running.orElseThrow();
         running = Optional.empty();
         Target target = targets.get(check.resource());
@@ -190,13 +190,13 @@ final class StrayChecks {
         Resource resource = target.resource;
         boolean stray = status == ResourceStatus.RUNNING && seenStopped.contains(resource);
         if (stray && strays.add(resource)) {
-            outbox.decide(
+            outbox.logDecision(
                     Notice.Level.CRIT,
                     "%s is running on this node outside the cluster's control".formatted(resource),
                     "group %s is not started here; stop the resource manually"
                             .formatted(target.monitor.group()));
         } else if (status == ResourceStatus.STOPPED && strays.remove(resource)) {
-            outbox.decide(
+            outbox.logDecision(
                     Notice.Level.INFO,
                     "%s no longer runs on this node".formatted(resource),
                     "its status reports it stopped");

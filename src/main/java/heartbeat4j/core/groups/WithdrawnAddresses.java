@@ -19,12 +19,12 @@ final class WithdrawnAddresses {
         this.line = line;
     }
 
-    void lost(List<Resource> addresses, boolean expired) {
+    void onLost(List<Resource> addresses, boolean expired) {
         addresses.forEach(expired ? withdrawn::add : withdrawn::remove);
     }
 
     void addAll() {
-        line.addresses().forEach(at -> withdrawn.add(line.current().resources().get(at)));
+        line.addressIndexes().forEach(at -> withdrawn.add(line.current().resources().get(at)));
     }
 
     void clear() {

@@ -31,7 +31,7 @@ final class CancelledHandover {
         ACKNOWLEDGED
     }
 
-    private final LegacyPeerState other;
+    private final LegacyPeerState peerState;
     private final Transmitter transmitter;
     private final Outbox outbox;
     private State state = State.NONE;
@@ -39,8 +39,8 @@ final class CancelledHandover {
     /** The last message that the peer must acknowledge before the next step. */
     private long lastSequence;
 
-    CancelledHandover(LegacyPeerState other, Transmitter transmitter, Outbox outbox) {
-        this.other = other;
+    CancelledHandover(LegacyPeerState peerState, Transmitter transmitter, Outbox outbox) {
+        this.peerState = peerState;
 
         this.transmitter = transmitter;
         this.outbox = outbox;
@@ -49,39 +49,39 @@ final class CancelledHandover {
     /**
      * While true no handover may begin: a late message of this one would be mistaken for its own.
      */
-    boolean pending() {
+    boolean isPending() {
         return state == State.OPEN || state == State.CLOSED;
     }
 
     /** Records a cancellation. A heartbeat4j peer sees it in the heartbeats and needs nothing. */
-    void cancelled() {
-        if (other.isHeartbeat3()) {
+    void onCancelled() {
+        if (peerState.isHeartbeat3()) {
             enter(State.OPEN);
         }
     }
 
-    void peerReturned() {
+    void onPeerReturned() {
         enter(state);
     }
 
     /** The peer has restarted or is in another handover, so it waits for no earlier one. */
-    void forget() {
+    void reset() {
         enter(State.NONE);
     }
 
     /** Handles a step that had no effect here: the peer agreed late, or has only now stopped. */
-    void ignoredStep(Body.AskResources request) {
+    void onStepIgnored(Body.AskResources request) {
         if (request.step() == Step.OTHER || (request.step() == Step.DONE && state != State.NONE)) {
-            cancelled();
+            onCancelled();
         }
     }
 
     /** Called while this node is stable and no handover is in progress. */
-    void settle() {
-        boolean heard =
-                other.peer().acknowledged() >= lastSequence
+    void advance() {
+        boolean acknowledged =
+                peerState.peer().acknowledgedSequence() >= lastSequence
                         || transmitter.lastSent() - lastSequence > UNACKNOWLEDGED_MAX;
-        if (heard && other.ready()) {
+        if (acknowledged && peerState.isReady()) {
             switch (state) {
                 case NONE, ACKNOWLEDGED -> {}
                 case OPEN -> close();
@@ -91,13 +91,13 @@ final class CancelledHandover {
     }
 
     private void close() {
-        outbox.decide(
+        outbox.logDecision(
                 INFO,
-                "Closing the cancelled handover with " + other.name(),
+                "Closing the cancelled handover with " + peerState.name(),
                 "the peer may still be waiting for it to complete");
-        other.followed(other.peer().window().highest());
-        // A receiving peer fails to take "none", and then waits for a second "done" as a releasing
-        // peer does.
+        peerState.recordStep(peerState.peer().window().highest());
+        // "done" is sent twice. A peer that was about to take over fails to take "none" on the
+        // first, and then waits for a second, as a releasing peer does.
         transmitter.send(new Body.AskResources(Holdings.NONE, Step.DONE));
         transmitter.send(new Body.AskResources(Holdings.NONE, Step.DONE));
         enter(State.CLOSED);

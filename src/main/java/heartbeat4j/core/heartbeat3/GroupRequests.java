@@ -29,7 +29,7 @@ import java.util.TreeSet;
  */
 final class GroupRequests {
     /** The interval between requests for a group; the peer may first have to stop it. */
-    static final Duration PAUSE = Duration.ofSeconds(30);
+    static final Duration REQUEST_INTERVAL = Duration.ofSeconds(30);
 
     private final Transmitter transmitter;
     private final ResourceTable resources;
@@ -38,12 +38,12 @@ final class GroupRequests {
     /**
      * A request, with the last sequence number received before it; older messages are no response.
      */
-    private record PendingRequest(Moment askAgainAt, long after) {
-        static final PendingRequest NOT_ASKED = new PendingRequest(Moment.NEVER, Long.MAX_VALUE);
+    private record PendingRequest(Moment retryAt, long afterSequence) {
+        static final PendingRequest NOT_SENT = new PendingRequest(Moment.NEVER, Long.MAX_VALUE);
     }
 
     private final TreeMap<GroupName, PendingRequest> awaited = new TreeMap<>();
-    private final TreeMap<GroupName, Boolean> owed = new TreeMap<>();
+    private final TreeMap<GroupName, Boolean> pendingResponses = new TreeMap<>();
     private boolean peerHasRequested;
     private Moment wake = Moment.NEVER;
 
@@ -54,31 +54,31 @@ final class GroupRequests {
     }
 
     /** The peer is gone: discards all pending requests. */
-    void forget() {
+    void reset() {
         awaited.clear();
-        owed.clear();
+        pendingResponses.clear();
         peerHasRequested = false;
     }
 
     /** The peer has restarted, so all requests must be repeated. */
-    void askAgain() {
-        awaited.replaceAll((_, _) -> PendingRequest.NOT_ASKED);
-        owed.clear();
+    void repeatRequests() {
+        awaited.replaceAll((_, _) -> PendingRequest.NOT_SENT);
+        pendingResponses.clear();
         peerHasRequested = false;
     }
 
     /** Whether the peer has requested a group in its current generation. */
-    boolean peerHasRequested() {
+    boolean hasPeerRequested() {
         return peerHasRequested;
     }
 
     /** Whether the peer is waiting for one of its groups. */
-    boolean owes() {
-        return !owed.isEmpty();
+    boolean hasPendingResponses() {
+        return !pendingResponses.isEmpty();
     }
 
     /** Groups that the other node may still hold. */
-    Set<GroupName> awaited() {
+    Set<GroupName> awaitedGroups() {
         return new TreeSet<>(awaited.keySet());
     }
 
@@ -88,41 +88,43 @@ final class GroupRequests {
      */
     void requestLocal() {
         awaited.clear();
-        for (GroupName group : resources.names(Holdings.LOCAL)) {
-            awaited.put(group, PendingRequest.NOT_ASKED);
+        for (GroupName group : resources.groupNames(Holdings.LOCAL)) {
+            awaited.put(group, PendingRequest.NOT_SENT);
         }
     }
 
     /** Handles the peer's request for one of its groups. */
-    void requested(LegacyPeerState other, String key) {
+    void onRequest(LegacyPeerState peerState, String key) {
         peerHasRequested = true;
         GroupName group = new GroupName(key);
-        if (resources.within(group, Holdings.LOCAL)) {
-            outbox.announce(
+        if (resources.isWithin(group, Holdings.LOCAL)) {
+            outbox.log(
                     WARN,
                     "ip-request from %s for %s ignored: this node is the preferred node"
-                            .formatted(other.name(), key));
+                            .formatted(peerState.name(), key));
             return;
         }
-        boolean ours = !resources.released(group);
-        owed.put(group, ours);
-        outbox.decide(
+        boolean heldHere = !resources.isReleased(group);
+        pendingResponses.put(group, heldHere);
+        outbox.logDecision(
                 INFO,
-                "%s wants resource group %s".formatted(other.name(), key),
-                ours ? "the peer is the preferred node" : "the group is not running on this node");
+                "%s wants resource group %s".formatted(peerState.name(), key),
+                heldHere
+                        ? "the peer is the preferred node"
+                        : "the group is not running on this node");
     }
 
     /** The other node has stopped a group, or does not run it. */
-    void answered(LegacyPeerState other, long sequence, Body.GroupRequestAnswer answer) {
+    void onResponse(LegacyPeerState peerState, long sequence, Body.GroupRequestAnswer answer) {
         GroupName group = new GroupName(answer.group());
-        PendingRequest request = awaited.getOrDefault(group, PendingRequest.NOT_ASKED);
-        if (sequence > request.after()) {
+        PendingRequest request = awaited.getOrDefault(group, PendingRequest.NOT_SENT);
+        if (sequence > request.afterSequence()) {
             awaited.remove(group);
-            outbox.decide(
+            outbox.logDecision(
                     INFO,
                     "received ip-request-resp %s %s %s"
                             .formatted(answer.group(), answer.ok(), answer.weOwn()),
-                    other.name() + " is no longer running the group");
+                    peerState.name() + " is no longer running the group");
         }
     }
 
@@ -132,41 +134,44 @@ final class GroupRequests {
     }
 
     /** Sends the requests and responses that are due. */
-    void settle(Moment now, LegacyPeerState other) {
+    void sendDue(Moment now, LegacyPeerState peerState) {
         wake = Moment.NEVER;
-        if (awaited.isEmpty() && owed.isEmpty()) {
+        if (awaited.isEmpty() && pendingResponses.isEmpty()) {
             return;
         }
-        if (other.peer().state().equals(Peer.ACTIVE)) {
-            awaited.replaceAll((group, request) -> ask(now, other.peer(), group, request));
+        if (peerState.peer().state().equals(Peer.ACTIVE)) {
+            awaited.replaceAll(
+                    (group, request) -> requestIfDue(now, peerState.peer(), group, request));
             wake =
                     awaited.values().stream()
-                            .map(PendingRequest::askAgainAt)
+                            .map(PendingRequest::retryAt)
                             .min(Moment::compareTo)
                             .orElse(Moment.NEVER);
         }
-        owed.entrySet()
+        pendingResponses
+                .entrySet()
                 .removeIf(
                         each -> {
-                            if (!resources.released(each.getKey())) {
+                            if (!resources.isReleased(each.getKey())) {
                                 return false;
                             }
                             String weOwn = each.getValue() ? "yes" : "no";
                             transmitter.sendTo(
-                                    other.peer(),
+                                    peerState.peer(),
                                     new Body.GroupRequestAnswer(each.getKey().text(), weOwn, "OK"));
                             return true;
                         });
     }
 
-    private PendingRequest ask(Moment now, Peer peer, GroupName group, PendingRequest request) {
-        boolean first = request.equals(PendingRequest.NOT_ASKED);
-        if (!first && !now.reached(request.askAgainAt())) {
+    private PendingRequest requestIfDue(
+            Moment now, Peer peer, GroupName group, PendingRequest request) {
+        boolean first = request.equals(PendingRequest.NOT_SENT);
+        if (!first && !now.hasReached(request.retryAt())) {
             return request;
         }
         transmitter.send(new Body.GroupRequest(group.text()));
-        long after = first ? peer.window().highest() : request.after();
-        return new PendingRequest(now.plus(PAUSE), after);
+        long afterSequence = first ? peer.window().highest() : request.afterSequence();
+        return new PendingRequest(now.plus(REQUEST_INTERVAL), afterSequence);
     }
 
     Moment wakeAt() {

@@ -18,15 +18,15 @@ enum HandoverReason {
 
     private static final String FIELD = "h4j_why";
 
-    private final String because;
+    private final String description;
 
-    HandoverReason(String because) {
-        this.because = because;
+    HandoverReason(String description) {
+        this.description = description;
     }
 
     /** The reason for the receiving node's log. */
-    String because() {
-        return because;
+    String description() {
+        return description;
     }
 
     Message.Text text() {
@@ -38,7 +38,7 @@ enum HandoverReason {
     }
 
     static Optional<HandoverReason> of(Message message) {
-        String said = Message.text(message.extra(), FIELD).orElse("");
-        return Arrays.stream(values()).filter(it -> it.wireName().equals(said)).findFirst();
+        String value = Message.text(message.extra(), FIELD).orElse("");
+        return Arrays.stream(values()).filter(it -> it.wireName().equals(value)).findFirst();
     }
 }

@@ -31,31 +31,31 @@ final class Handovers {
     private static final Duration OFFER_PAUSE = Duration.ofSeconds(1);
 
     private final RuleContext context;
-    private final LegacyPeerState other;
+    private final LegacyPeerState peerState;
     private final Standby standby;
-    private final CancelledHandover broken;
-    private final LegacyResourceSets sides;
+    private final CancelledHandover cancelledHandover;
+    private final LegacyResourceSets resourceSets;
     private final Map<Holdings, Moment> offeredAfterFailure = new TreeMap<>();
     private Policy policy;
-    private Moment offerFrom = Moment.LONG_AGO;
+    private Moment nextOfferAt = Moment.LONG_AGO;
     private Moment healthySince = Moment.NEVER;
-    private boolean lent;
+    private boolean handedOverForHealth;
     private boolean failbackAllowed = true;
     private boolean healthMoveAllowed = true;
 
     Handovers(
             Policy policy,
             RuleContext context,
-            LegacyPeerState other,
+            LegacyPeerState peerState,
             Standby standby,
-            CancelledHandover broken,
-            LegacyResourceSets sides) {
+            CancelledHandover cancelledHandover,
+            LegacyResourceSets resourceSets) {
         this.policy = policy;
         this.context = context;
-        this.other = other;
+        this.peerState = peerState;
         this.standby = standby;
-        this.broken = broken;
-        this.sides = sides;
+        this.cancelledHandover = cancelledHandover;
+        this.resourceSets = resourceSets;
     }
 
     void setPolicy(Policy changed) {
@@ -63,13 +63,13 @@ final class Handovers {
     }
 
     /** See {@link heartbeat4j.core.ownership.OwnershipProtocol#setPingLimits}. */
-    void setPingLimits(boolean home, boolean away) {
-        failbackAllowed = home;
-        healthMoveAllowed = away;
+    void setPingLimits(boolean allowFailback, boolean allowHealthMove) {
+        failbackAllowed = allowFailback;
+        healthMoveAllowed = allowHealthMove;
     }
 
     private Phase phase() {
-        return context.stage().phase();
+        return context.phaseTracker().phase();
     }
 
     /** Heartbeat's refusal of a manual handover in legacy mode, with the remedy. */
@@ -81,50 +81,50 @@ final class Handovers {
     }
 
     /** Starts a handover. The scope is from this node's viewpoint. */
-    CommandResult begin(Moment now, Holdings scope, MoveReason motive, String because) {
+    CommandResult begin(Moment now, Holdings scope, MoveReason moveReason, String reason) {
         if (scope == Holdings.NONE) {
-            return CommandResult.refused(Moves.NOTHING);
+            return CommandResult.refused(Moves.NO_RESOURCES_SPECIFIED);
         }
-        if (other.absent()) {
+        if (peerState.isAbsent()) {
             return CommandResult.refused(
-                    "node %s is not available to take over".formatted(other.name()));
+                    "node %s is not available to take over".formatted(peerState.name()));
         }
-        if (!phase().stable()) {
+        if (!phase().isStable()) {
             return CommandResult.refused("this node is " + phase().label());
         }
-        if (!standby.idle()) {
+        if (!standby.isIdle()) {
             return CommandResult.refused("a handover is in progress: " + standby.describe());
         }
-        if (!other.ready() || broken.pending()) {
-            return CommandResult.refused("node %s is in transition".formatted(other.name()));
+        if (!peerState.isReady() || cancelledHandover.isPending()) {
+            return CommandResult.refused("node %s is in transition".formatted(peerState.name()));
         }
-        standby.begin(now, scope, policy.self(), because, reasonFor(scope, motive));
+        standby.begin(now, scope, policy.self(), reason, reasonFor(scope, moveReason));
         return CommandResult.accepted();
     }
 
-    private Optional<HandoverReason> reasonFor(Holdings scope, MoveReason motive) {
-        return switch (motive) {
+    private Optional<HandoverReason> reasonFor(Holdings scope, MoveReason moveReason) {
+        return switch (moveReason) {
             case HEALTH -> Optional.of(HandoverReason.HEALTH);
             case OPERATOR ->
                     Optional.of(HandoverReason.ORDER)
-                            .filter(_ -> !scope.disjoint(sides.healthierHere()));
+                            .filter(_ -> !scope.isDisjointFrom(resourceSets.setsHealthierHere()));
             case FAILBACK, PING_NODES, FAILED_START -> Optional.empty();
         };
     }
 
     /** Sends hb_takeover. */
-    CommandResult askForTakeover(String scope) {
-        Optional<String> invalid = Moves.unknown(scope);
+    CommandResult requestTakeover(String scope) {
+        Optional<String> invalid = Moves.unknownScopeRefusal(scope);
         if (invalid.isPresent()) {
             return CommandResult.refused(invalid.get());
         }
-        if (other.absent()) {
+        if (peerState.isAbsent()) {
             return CommandResult.refused("there is no other node to take over from");
         }
-        if (!phase().stable() || !standby.idle()) {
+        if (!phase().isStable() || !standby.isIdle()) {
             return CommandResult.refused(
                     "this node is in transition: "
-                            + (phase().stable() ? standby.describe() : phase().label()));
+                            + (phase().isStable() ? standby.describe() : phase().label()));
         }
         Moves.sendTakeover(context.transmitter(), context.outbox(), scope);
         return CommandResult.accepted();
@@ -133,38 +133,40 @@ final class Handovers {
     // ---- peer requests ----
 
     /** Handles the peer's hb_takeover. */
-    void takeoverRequested(Moment now, String scope) {
+    void onTakeoverRequested(Moment now, String scope) {
         Outbox outbox = context.outbox();
-        Optional<Holdings> theirs = Holdings.parseRequest(scope);
-        if (theirs.isEmpty()) {
-            outbox.announce(
-                    ERROR, "hb_takeover of unknown resources [%s] ignored".formatted(scope));
+        Optional<Holdings> peerScope = Holdings.parseRequest(scope);
+        if (peerScope.isEmpty()) {
+            outbox.log(ERROR, "hb_takeover of unknown resources [%s] ignored".formatted(scope));
             return;
         }
-        String because = other.name() + " requested the handover with hb_takeover";
-        CommandResult result = begin(now, theirs.get().swapped(), MoveReason.OPERATOR, because);
-        if (result instanceof CommandResult.Refused(String why)) {
-            outbox.announce(WARN, "hb_takeover from %s ignored: %s".formatted(other.name(), why));
+        String reason = peerState.name() + " requested the handover with hb_takeover";
+        CommandResult result = begin(now, peerScope.get().swapped(), MoveReason.OPERATOR, reason);
+        if (result instanceof CommandResult.Refused(String refusal)) {
+            outbox.log(
+                    WARN, "hb_takeover from %s ignored: %s".formatted(peerState.name(), refusal));
         }
     }
 
     /** When both nodes request a handover at once, the later one in ha.cf yields. */
-    boolean weYield() {
-        return other.claims()
-                && policy.nodes().indexOf(policy.self()) > policy.nodes().indexOf(other.name());
+    boolean shouldYield() {
+        return peerState.sendsClaims()
+                && policy.nodes().indexOf(policy.self()) > policy.nodes().indexOf(peerState.name());
     }
 
     /** The offered sets that count as moved by an operator: all that have no other known cause. */
-    Holdings manualSets(Holdings asMine, Message request) {
-        Optional<HandoverReason> reasonFor = HandoverReason.of(request);
-        if (reasonFor.isPresent()) {
-            return reasonFor.get() == HandoverReason.ORDER ? asMine : Holdings.NONE;
+    Holdings manualSets(Holdings offeredSets, Message request) {
+        Optional<HandoverReason> handoverReason = HandoverReason.of(request);
+        if (handoverReason.isPresent()) {
+            return handoverReason.get() == HandoverReason.ORDER ? offeredSets : Holdings.NONE;
         }
         // On its own, Heartbeat 3 hands over only this node's local groups.
-        if (other.isHeartbeat3() && asMine.foreign() && !Ipfail.sent(request)) {
-            return asMine;
+        if (peerState.isHeartbeat3()
+                && offeredSets.includesForeign()
+                && !Ipfail.isFromIpfail(request)) {
+            return offeredSets;
         }
-        return asMine.minus(sides.healthierOnPeer());
+        return offeredSets.minus(resourceSets.setsHealthierOnPeer());
     }
 
     // ---- automatic handovers ----
@@ -172,19 +174,20 @@ final class Handovers {
     /**
      * Starts the handover that is due; one that cannot start now is retried.
      *
-     * @param heard the peer knows that this node is stable
+     * @param peerKnowsStable the peer knows that this node is stable
      */
-    void settle(Moment now, boolean heard) {
-        boolean well = !other.absent() && !sides.healthierOnPeer().local();
-        healthySince = well ? Moment.earlier(healthySince, now) : Moment.NEVER;
-        offeredAfterFailure.keySet().removeIf(context.resources()::run);
-        if (!heard || !phase().stable() || !standby.idle() || !other.ready()) {
+    void evaluate(Moment now, boolean peerKnowsStable) {
+        boolean healthy =
+                !peerState.isAbsent() && !resourceSets.setsHealthierOnPeer().includesLocal();
+        healthySince = healthy ? Moment.earlier(healthySince, now) : Moment.NEVER;
+        offeredAfterFailure.keySet().removeIf(context.resources()::areAllRunning);
+        if (!peerKnowsStable || !phase().isStable() || !standby.isIdle() || !peerState.isReady()) {
             return;
         }
-        lent &= !sides.kept().local();
+        handedOverForHealth &= !resourceSets.keptSets().includesLocal();
         List<LegacyResourceSets.Offer> due =
-                sides.offers().stream().filter(it -> due(now, it)).toList();
-        if (other.miscounts()) {
+                resourceSets.offers().stream().filter(it -> isDue(now, it)).toList();
+        if (peerState.miscountsHoldings()) {
             requestLocal(now);
         } else if (!due.isEmpty()) {
             offer(now, due);
@@ -194,35 +197,35 @@ final class Handovers {
     }
 
     private void requestLocal(Moment now) {
-        if (now.reached(offerFrom)) {
-            offerFrom = now.plus(Standby.ANSWER_LIMIT);
-            askForTakeover("local");
+        if (now.hasReached(nextOfferAt)) {
+            nextOfferAt = now.plus(Standby.ANSWER_LIMIT);
+            requestTakeover("local");
         }
     }
 
     /** Heartbeat 3 does not report its own start failures, so a failed group is offered rarely. */
-    private boolean due(Moment now, LegacyResourceSets.Offer offer) {
+    private boolean isDue(Moment now, LegacyResourceSets.Offer offer) {
         Moment from =
-                offer.motive() == MoveReason.FAILED_START
+                offer.moveReason() == MoveReason.FAILED_START
                         ? offeredAfterFailure
                                 .getOrDefault(offer.scope(), Moment.LONG_AGO)
                                 .plus(HealthReport.FAILED_START_TIMEOUT)
-                        : offerFrom;
-        return now.reached(from) && context.resources().firstBlocked(offer.scope()).isEmpty();
+                        : nextOfferAt;
+        return now.hasReached(from) && context.resources().firstBlocked(offer.scope()).isEmpty();
     }
 
     /** Both sets move in one handover if this node is less healthy for both. */
     private void offer(Moment now, List<LegacyResourceSets.Offer> due) {
         LegacyResourceSets.Offer first = due.getFirst();
-        boolean health = first.motive() == MoveReason.HEALTH;
+        boolean health = first.moveReason() == MoveReason.HEALTH;
         Holdings scope =
-                health && due.getLast().motive() == MoveReason.HEALTH
+                health && due.getLast().moveReason() == MoveReason.HEALTH
                         ? first.scope().plus(due.getLast().scope())
                         : first.scope();
-        if (begin(now, scope, first.motive(), first.because()).isAccepted()) {
-            offerFrom = now.plus(OFFER_PAUSE);
-            lent |= health && scope.local();
-            if (first.motive() == MoveReason.FAILED_START) {
+        if (begin(now, scope, first.moveReason(), first.reason()).isAccepted()) {
+            nextOfferAt = now.plus(OFFER_PAUSE);
+            handedOverForHealth |= health && scope.includesLocal();
+            if (first.moveReason() == MoveReason.FAILED_START) {
                 offeredAfterFailure.put(scope, now);
             }
         }
@@ -230,15 +233,15 @@ final class Handovers {
 
     /** Heartbeat 3 does not return groups that this node handed over while unhealthy. */
     private boolean wantsFailback(Moment now) {
-        return lent
-                && other.isHeartbeat3()
+        return handedOverForHealth
+                && peerState.isHeartbeat3()
                 && failbackAllowed
                 && healthMoveAllowed
                 && policy.failback() == Failback.ON
-                && now.reached(healthySince)
+                && now.hasReached(healthySince)
                 && context.condition()
                         .failbackSchedule()
-                        .held(now, policy.self(), healthySince)
+                        .deferralReason(now, policy.self(), healthySince)
                         .isEmpty();
     }
 }

@@ -22,129 +22,133 @@ import java.util.Set;
  * groups.
  */
 final class Heartbeat3Quirks {
-    private final LegacyPeerState other;
+    private final LegacyPeerState peerState;
     private final HoldingsQuery query;
-    private final GroupRequests groups;
+    private final GroupRequests groupRequests;
     private Policy policy;
 
     Heartbeat3Quirks(
             Policy policy,
-            LegacyPeerState other,
+            LegacyPeerState peerState,
             Transmitter transmitter,
             Reports reports,
             ResourceTable resources,
             Outbox outbox) {
         this.policy = policy;
-        this.other = other;
+        this.peerState = peerState;
         this.query = new HoldingsQuery(transmitter, reports);
-        this.groups = new GroupRequests(transmitter, resources, outbox);
+        this.groupRequests = new GroupRequests(transmitter, resources, outbox);
     }
 
     void setPolicy(Policy changed) {
         policy = changed;
     }
 
-    private boolean legacy() {
+    private boolean isLegacyFailback() {
         return policy.failback() == Failback.LEGACY;
     }
 
     // ---- events ----
 
-    void forget() {
-        query.forget();
-        groups.forget();
+    void reset() {
+        query.reset();
+        groupRequests.reset();
     }
 
-    void peerRestarted() {
-        query.forget();
-        groups.askAgain();
+    void onPeerRestarted() {
+        query.reset();
+        groupRequests.repeatRequests();
     }
 
     /** A starting Heartbeat 3 peer may have missed the earlier query. */
-    void peerStarting(Phase phase) {
-        if (phase instanceof Phase.Starting && !legacy() && !other.informed()) {
-            query.askAgain();
+    void onPeerStarting(Phase phase) {
+        if (phase instanceof Phase.Starting && !isLegacyFailback() && !peerState.hasValidReport()) {
+            query.repeatQuery();
         }
     }
 
-    void returned(Moment now) {
-        if (groupwise()) {
-            groups.requestLocal();
+    void onPeerReturned(Moment now) {
+        if (usesGroupRequests()) {
+            groupRequests.requestLocal();
         } else {
-            groups.askAgain();
+            groupRequests.repeatRequests();
         }
-        query.returned(now, other);
+        query.onPeerReturned(now, peerState);
     }
 
     /** Heartbeat 3 reports which node it has declared dead in its fencing result. */
-    void fenced(Moment now, String node) {
-        if (other.isHeartbeat3() && policy.self().text().equals(node)) {
-            query.takenForDead(now, other, policy.failback());
+    void onFenceReport(Moment now, String node) {
+        if (peerState.isHeartbeat3() && policy.self().text().equals(node)) {
+            query.onDeclaredDeadByPeer(now, peerState, policy.failback());
         }
     }
 
-    void groupRequested(String key) {
-        if (!other.claims() && !key.isEmpty()) {
-            groups.requested(other, key);
+    void onGroupRequest(String key) {
+        if (!peerState.sendsClaims() && !key.isEmpty()) {
+            groupRequests.onRequest(peerState, key);
         }
     }
 
-    void groupAnswered(long sequence, Body.GroupRequestAnswer answer) {
+    void onGroupResponse(long sequence, Body.GroupRequestAnswer answer) {
         if (!answer.group().isEmpty()) {
-            groups.answered(other, sequence, answer);
+            groupRequests.onResponse(peerState, sequence, answer);
         }
     }
 
     // ---- evaluation ----
 
     /** Whether groups are requested individually, with no resource reports. */
-    boolean groupwise() {
-        boolean mute = legacy() || groups.peerHasRequested() || query.unanswered();
-        return other.isHeartbeat3() && !other.negotiates() && mute;
+    boolean usesGroupRequests() {
+        boolean sendsNoReports =
+                isLegacyFailback() || groupRequests.hasPeerRequested() || query.isUnanswered();
+        return peerState.isHeartbeat3() && !peerState.hasNegotiated() && sendsNoReports;
     }
 
     /** Whether the peer expects this node's resource reports. */
     boolean sendsReports() {
-        return !legacy() || other.claims() || other.negotiates();
+        return !isLegacyFailback() || peerState.sendsClaims() || peerState.hasNegotiated();
     }
 
     /**
      * The sets that a joining node keeps. A peer that was already active will not request its local
      * groups, so they are released.
      */
-    Holdings firstHoldings(Holdings found) {
-        boolean before = other.peer().state().equals(Peer.ACTIVE);
-        if (found.local()) {
-            groups.requestLocal();
+    Holdings initialHoldings(Holdings found) {
+        boolean peerWasActive = peerState.peer().state().equals(Peer.ACTIVE);
+        if (found.includesLocal()) {
+            groupRequests.requestLocal();
         }
-        return before ? found.minus(Holdings.FOREIGN) : found;
+        return peerWasActive ? found.minus(Holdings.FOREIGN) : found;
     }
 
     /** The sets that this node should hold while groups are requested individually. */
-    Holdings holdings(Holdings mine) {
-        boolean theirs = groups.peerHasRequested() || query.undisturbed();
-        Holdings kept = theirs ? mine.minus(Holdings.FOREIGN) : mine;
-        if (!kept.local()) {
-            groups.requestLocal();
+    Holdings wantedHoldings(Holdings ownHoldings) {
+        boolean peerKeepsItsGroups = groupRequests.hasPeerRequested() || query.hasPeerKeptGroups();
+        Holdings kept = peerKeepsItsGroups ? ownHoldings.minus(Holdings.FOREIGN) : ownHoldings;
+        if (!kept.includesLocal()) {
+            groupRequests.requestLocal();
         }
         return kept.plus(Holdings.LOCAL);
     }
 
     /** The local groups that the peer may still be running. */
-    Set<GroupName> awaited() {
-        return groupwise() ? groups.awaited() : Collections.emptySet();
+    Set<GroupName> awaitedGroups() {
+        return usesGroupRequests() ? groupRequests.awaitedGroups() : Collections.emptySet();
     }
 
-    boolean settled() {
-        return groupwise() && groups.awaited().isEmpty() && !groups.owes() && !other.doubted();
+    boolean isSettled() {
+        return usesGroupRequests()
+                && groupRequests.awaitedGroups().isEmpty()
+                && !groupRequests.hasPendingResponses()
+                && !peerState.isRestartExpected();
     }
 
     /** Returns the reason if this node must release everything and rejoin. */
-    Optional<String> settle(Moment now, Phase phase, Holdings mine) {
-        if (phase.rejoins()) {
-            groups.suspend();
+    Optional<String> evaluate(Moment now, Phase phase, Holdings ownHoldings) {
+        if (phase.isRejoining()) {
+            groupRequests.suspend();
         } else {
-            groups.settle(now, other);
+            groupRequests.sendDue(now, peerState);
         }
         boolean joined =
                 switch (phase) {
@@ -155,10 +159,10 @@ final class Heartbeat3Quirks {
             query.suspend();
             return Optional.empty();
         }
-        return query.settle(now, other, mine, policy.failback());
+        return query.evaluate(now, peerState, ownHoldings, policy.failback());
     }
 
     Moment wakeAt() {
-        return Moment.earlier(query.wakeAt(), groups.wakeAt());
+        return Moment.earlier(query.wakeAt(), groupRequests.wakeAt());
     }
 }

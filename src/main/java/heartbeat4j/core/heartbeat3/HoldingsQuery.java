@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 final class HoldingsQuery {
     /** The interval between queries; Heartbeat 3 may take half a second to read its input. */
-    static final Duration PAUSE = Duration.ofSeconds(3);
+    static final Duration QUERY_INTERVAL = Duration.ofSeconds(3);
 
     /** The wait for the peer's restart: two seconds, plus its latency and its scripts. */
     static final Duration RESTART_WAIT = Duration.ofSeconds(10);
@@ -32,13 +32,13 @@ final class HoldingsQuery {
 
     private final Transmitter transmitter;
     private final Reports reports;
-    private Moment askAt = Moment.NEVER;
-    private Moment doubtUntil = Moment.NEVER;
+    private Moment nextQueryAt = Moment.NEVER;
+    private Moment restartExpectedUntil = Moment.NEVER;
     private Moment conflictSince = Moment.NEVER;
     private Moment wake = Moment.NEVER;
-    private boolean takenForDead;
-    private boolean undisturbed;
-    private int unanswered;
+    private boolean declaredDeadByPeer;
+    private boolean peerKeptGroups;
+    private int unansweredCount;
     private long lastQuery;
 
     HoldingsQuery(Transmitter transmitter, Reports reports) {
@@ -47,51 +47,54 @@ final class HoldingsQuery {
     }
 
     /** The peer has started or ended a generation. */
-    void forget() {
-        askAt = Moment.NEVER;
-        doubtUntil = Moment.NEVER;
+    void reset() {
+        nextQueryAt = Moment.NEVER;
+        restartExpectedUntil = Moment.NEVER;
         conflictSince = Moment.NEVER;
-        takenForDead = false;
-        undisturbed = false;
-        unanswered = 0;
+        declaredDeadByPeer = false;
+        peerKeptGroups = false;
+        unansweredCount = 0;
         lastQuery = 0;
     }
 
-    /** The peer is back from the dead; if it had declared this node dead too, it will restart. */
-    void returned(Moment now, LegacyPeerState other) {
-        forget();
-        doubt(now, other, RESTART_WAIT);
+    /**
+     * A peer that was declared dead has returned. If it had declared this node dead too, it will
+     * restart.
+     */
+    void onPeerReturned(Moment now, LegacyPeerState peerState) {
+        reset();
+        awaitPeerRestart(now, peerState, RESTART_WAIT);
     }
 
     /** The peer has reported that it declared this node dead. */
-    void takenForDead(Moment now, LegacyPeerState other, Failback failback) {
+    void onDeclaredDeadByPeer(Moment now, LegacyPeerState peerState, Failback failback) {
         boolean legacy = failback == Failback.LEGACY;
-        takenForDead = true;
-        if (legacy || doubtUntil.equals(Moment.NEVER)) {
-            doubt(now, other, legacy ? LEGACY_RESTART_WAIT : RESTART_WAIT);
+        declaredDeadByPeer = true;
+        if (legacy || restartExpectedUntil.equals(Moment.NEVER)) {
+            awaitPeerRestart(now, peerState, legacy ? LEGACY_RESTART_WAIT : RESTART_WAIT);
         }
     }
 
-    private void doubt(Moment now, LegacyPeerState other, Duration timeout) {
-        if (other.isHeartbeat3()) {
-            doubtUntil = now.plus(timeout);
-            other.doubt(true);
+    private void awaitPeerRestart(Moment now, LegacyPeerState peerState, Duration timeout) {
+        if (peerState.isHeartbeat3()) {
+            restartExpectedUntil = now.plus(timeout);
+            peerState.setRestartExpected(true);
         }
     }
 
     /** Repeats the query, which the peer may have missed. */
-    void askAgain() {
-        askAt = new Moment(0);
+    void repeatQuery() {
+        nextQueryAt = new Moment(0);
     }
 
     /** Whether the peer was declared dead here but not the reverse, so it has kept its groups. */
-    boolean undisturbed() {
-        return undisturbed;
+    boolean hasPeerKeptGroups() {
+        return peerKeptGroups;
     }
 
     /** Whether the peer ignores the queries, and so negotiates only single groups. */
-    boolean unanswered() {
-        return unanswered >= QUERIES_MAX;
+    boolean isUnanswered() {
+        return unansweredCount >= QUERIES_MAX;
     }
 
     /** No queries are sent before this node has joined, or while it shuts down. */
@@ -105,62 +108,67 @@ final class HoldingsQuery {
      * @param failback legacy mode has no queries
      * @return the reason if this node must release everything and rejoin
      */
-    Optional<String> settle(Moment now, LegacyPeerState other, Holdings mine, Failback failback) {
-        boolean asks = failback != Failback.LEGACY;
+    Optional<String> evaluate(
+            Moment now, LegacyPeerState peerState, Holdings ownHoldings, Failback failback) {
+        boolean sendsQueries = failback != Failback.LEGACY;
         wake = Moment.NEVER;
-        if (!other.isHeartbeat3() || other.absent() || other.leaving()) {
+        if (!peerState.isHeartbeat3() || peerState.isAbsent() || peerState.isLeaving()) {
             return Optional.empty();
         }
-        if (!doubtUntil.equals(Moment.NEVER)) {
-            return settleDoubt(now, other);
+        if (!restartExpectedUntil.equals(Moment.NEVER)) {
+            return evaluateRestartWait(now, peerState);
         }
-        if (asks && !other.informed() && !unanswered()) {
-            ask(now, other);
+        if (sendsQueries && !peerState.hasValidReport() && !isUnanswered()) {
+            queryIfDue(now, peerState);
         }
-        return conflict(now, other, mine);
+        return evaluateConflict(now, peerState, ownHoldings);
     }
 
-    private Optional<String> settleDoubt(Moment now, LegacyPeerState other) {
-        if (!now.reached(doubtUntil)) {
-            wake = doubtUntil;
+    private Optional<String> evaluateRestartWait(Moment now, LegacyPeerState peerState) {
+        if (!now.hasReached(restartExpectedUntil)) {
+            wake = restartExpectedUntil;
             return Optional.empty();
         }
-        doubtUntil = Moment.NEVER;
-        askAt = now;
+        restartExpectedUntil = Moment.NEVER;
+        nextQueryAt = now;
         wake = now;
-        other.doubt(false);
-        undisturbed = !takenForDead;
-        return takenForDead
-                ? Optional.of(other.name() + " has declared this node dead and has taken over")
+        peerState.setRestartExpected(false);
+        peerKeptGroups = !declaredDeadByPeer;
+        return declaredDeadByPeer
+                ? Optional.of(peerState.name() + " has declared this node dead and has taken over")
                 : Optional.empty();
     }
 
-    private void ask(Moment now, LegacyPeerState other) {
-        if (askAt.equals(Moment.NEVER)) {
-            askAt = now.plus(PAUSE);
-        } else if (now.reached(askAt)) {
+    private void queryIfDue(Moment now, LegacyPeerState peerState) {
+        if (nextQueryAt.equals(Moment.NEVER)) {
+            nextQueryAt = now.plus(QUERY_INTERVAL);
+        } else if (now.hasReached(nextQueryAt)) {
             // Count each query separately: a returning peer also acknowledges messages that it
             // missed.
-            boolean heard = lastQuery > 0 && other.peer().acknowledged() >= lastQuery;
-            unanswered += heard ? 1 : 0;
+            boolean acknowledged =
+                    lastQuery > 0 && peerState.peer().acknowledgedSequence() >= lastQuery;
+            unansweredCount += acknowledged ? 1 : 0;
             transmitter.send(new Body.Starting());
-            other.asked();
+            peerState.onQuerySent();
             lastQuery = transmitter.lastSent();
-            reports.again();
-            askAt = now.plus(PAUSE);
+            reports.forceNextReport();
+            nextQueryAt = now.plus(QUERY_INTERVAL);
         }
-        wake = askAt;
+        wake = nextQueryAt;
     }
 
-    private Optional<String> conflict(Moment now, LegacyPeerState other, Holdings mine) {
-        if (!other.informed() || !mine.local() || !other.holdings().foreign()) {
+    private Optional<String> evaluateConflict(
+            Moment now, LegacyPeerState peerState, Holdings ownHoldings) {
+        if (!peerState.hasValidReport()
+                || !ownHoldings.includesLocal()
+                || !peerState.holdings().includesForeign()) {
             conflictSince = Moment.NEVER;
             return Optional.empty();
         }
         conflictSince = Moment.earlier(conflictSince, now);
         wake = Moment.earlier(wake, conflictSince.plus(RESTART_WAIT));
-        return now.reached(conflictSince.plus(RESTART_WAIT))
-                ? Optional.of(other.name() + " has taken over the groups of this node")
+        return now.hasReached(conflictSince.plus(RESTART_WAIT))
+                ? Optional.of(peerState.name() + " has taken over the groups of this node")
                 : Optional.empty();
     }
 

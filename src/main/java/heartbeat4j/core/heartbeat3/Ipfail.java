@@ -42,13 +42,13 @@ import java.util.OptionalInt;
  */
 public final class Ipfail {
     /** A scheduled handover; it waits until both nodes are ready. */
-    private record GiveUp(Holdings scope, Moment from, String because) {}
+    private record ScheduledHandover(Holdings scope, Moment dueAt, String reason) {}
 
     /** How long a Heartbeat 3 peer may take to respond. */
     private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
 
     /** How late a Heartbeat 3 peer may report that it lost the same ping nodes. */
-    private static final Duration C_DELAY_MIN = Duration.ofSeconds(3);
+    private static final Duration HEARTBEAT3_DELAY_MIN = Duration.ofSeconds(3);
 
     /** The delay before a failed handover is retried. */
     private static final Duration RETRY = Duration.ofSeconds(10);
@@ -56,8 +56,8 @@ public final class Ipfail {
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final PingMonitor pings;
-    private final MoveCommands takeover;
-    private final Optional<Peer> other;
+    private final MoveCommands ownership;
+    private final Optional<Peer> onlyPeer;
     private Policy policy;
     private Moment now = new Moment(0);
 
@@ -65,10 +65,10 @@ public final class Ipfail {
      * Whether ipfail has signed on. Set in the first step in which ipfail is enabled and the node
      * is active; cleared when the daemon stops or a reload disables ipfail.
      */
-    private boolean joined;
+    private boolean signedOn;
 
-    private int counted;
-    private Moment roseAt = new Moment(0);
+    private int ownCount;
+    private Moment ownCountRoseAt = new Moment(0);
     private Moment failbackFrom = Moment.NEVER;
 
     /**
@@ -86,38 +86,38 @@ public final class Ipfail {
      * Set when this node's lead ends without a rise of the peer's count; cleared when that count
      * rises, when either ipfail signs off, and when the peer signs on, dies or returns.
      */
-    private boolean fellToBalance;
+    private boolean balancedByOwnLoss;
 
-    private int countedWhenMore;
-    private OptionalInt otherCount = OptionalInt.empty();
-    private Optional<GiveUp> giveUp = Optional.empty();
-    private Optional<GiveUp> tried = Optional.empty();
+    private int ownCountWhenHigher;
+    private OptionalInt peerCount = OptionalInt.empty();
+    private Optional<ScheduledHandover> scheduledHandover = Optional.empty();
+    private Optional<ScheduledHandover> attemptedHandover = Optional.empty();
 
     public Ipfail(
             Policy policy,
             Transmitter transmitter,
             Outbox outbox,
             PingMonitor pings,
-            MoveCommands takeover) {
+            MoveCommands ownership) {
         this.policy = policy;
         this.transmitter = transmitter;
         this.outbox = outbox;
         this.pings = pings;
-        this.takeover = takeover;
-        this.other = takeover.other().map(OnlyPeer::peer);
+        this.ownership = ownership;
+        this.onlyPeer = ownership.onlyPeer().map(OnlyPeer::peer);
     }
 
     /** A reload can enable or disable ipfail. */
     public void setPolicy(Policy changed) {
         policy = changed;
-        if (joined && !changed.pings().ipfail()) {
-            leave();
+        if (signedOn && !changed.pings().ipfail()) {
+            signOff();
         }
     }
 
     /** Answers whether a client program is connected; the built-in ipfail counts as one. */
     public Body.ClientAnswer answer(Body.ClientQuery query, ClientPrograms clients) {
-        return joined && query.client().equals(IpfailMessage.CLIENT)
+        return signedOn && query.client().equals(IpfailMessage.CLIENT)
                 ? new Body.ClientAnswer(query.client(), query.asker(), "online")
                 : clients.answer(query);
     }
@@ -125,49 +125,49 @@ public final class Ipfail {
     // ---- events ----
 
     /** Discards the peer's count after it started, died or returned. */
-    public void forget() {
+    public void reset() {
         lastSequence = 0;
-        unknown();
+        discardPeerCount();
     }
 
-    private void unknown() {
-        fellToBalance = false;
+    private void discardPeerCount() {
+        balancedByOwnLoss = false;
         balance = PingBalance.UNKNOWN;
-        otherCount = OptionalInt.empty();
+        peerCount = OptionalInt.empty();
         failbackFrom = Moment.NEVER;
         resendCount = true;
         cancelHandover();
     }
 
-    public void peerGenerationChanged(Membership.PeerChange change) {
+    public void onPeerGenerationChanged(Membership.PeerChange change) {
         if (change != Membership.PeerChange.NONE) {
-            forget();
+            reset();
         }
     }
 
     /** Cancels any scheduled handover, for example on an operator command. */
     public void cancelHandover() {
-        giveUp = Optional.empty();
-        tried = Optional.empty();
+        scheduledHandover = Optional.empty();
+        attemptedHandover = Optional.empty();
     }
 
     /** Treats the messages of hb_standby and hb_takeover as operator commands. */
-    public void scriptCommand(String type) {
+    public void onScriptCommand(String type) {
         if (type.equals("ask_resources") || type.equals("hb_takeover")) {
             cancelHandover();
         }
     }
 
-    public void arrived(Moment moment, Message message) {
+    public void onMessage(Moment moment, Message message) {
         now = moment;
         NodeName source = message.header().source();
-        if (!joined || other.filter(peer -> peer.name().equals(source)).isEmpty()) {
+        if (!signedOn || onlyPeer.filter(peer -> peer.name().equals(source)).isEmpty()) {
             return;
         }
         if (message.body() instanceof Body.AskResources(Holdings scope, Body.AskResources.Step step)
                 && scope == Holdings.ALL
                 && step == Body.AskResources.Step.ME) {
-            givenAll(message);
+            onPeerReleasesAll(message);
         }
         Optional<IpfailMessage> ipfailMessage = IpfailMessage.of(message);
         long sequence = message.header().sequence();
@@ -179,16 +179,16 @@ public final class Ipfail {
     }
 
     /** The peer releases everything, on an operator command or because its count is lower. */
-    private void givenAll(Message message) {
+    private void onPeerReleasesAll(Message message) {
         cancelHandover();
-        if (sent(message)) {
-            otherCount = OptionalInt.empty();
-            reachMore();
+        if (isFromIpfail(message)) {
+            peerCount = OptionalInt.empty();
+            recordHigherCount();
         }
     }
 
     /** Whether Heartbeat's ipfail program sent the message. */
-    public static boolean sent(Message message) {
+    public static boolean isFromIpfail(Message message) {
         return message.extra().stream()
                 .anyMatch(
                         text ->
@@ -199,193 +199,201 @@ public final class Ipfail {
     private void receive(IpfailMessage ipfailMessage) {
         switch (ipfailMessage) {
             case IpfailMessage.Joined _ -> {
-                unknown();
+                discardPeerCount();
                 awaitPeerCount();
             }
             case IpfailMessage.Left _ -> {
-                unknown();
+                discardPeerCount();
                 resendCount = false;
             }
-            case IpfailMessage.PingCount(int answering) -> compare(answering);
-            case IpfailMessage.YouAreDead _ -> peerReachesMore();
+            case IpfailMessage.PingCount(int reportedCount) -> onPeerCount(reportedCount);
+            case IpfailMessage.YouAreDead _ -> onPeerReachesMore();
             case IpfailMessage.AbortGiveUp _ -> {
-                // The peer's count is equal. It has risen if the message with that count is still
-                // late.
-                boolean rose = otherCount.orElse(counted) < counted;
-                otherCount = OptionalInt.of(counted);
-                balanced(rose);
+                // The peer's count equals this node's. If its last reported count was lower, the
+                // count has risen and the message that says so has not arrived yet.
+                boolean rose = peerCount.orElse(ownCount) < ownCount;
+                peerCount = OptionalInt.of(ownCount);
+                onCountsEqual(rose);
             }
         }
     }
 
     /** Unless the peer has reported a higher count, it may be answering an obsolete count. */
-    private void peerReachesMore() {
-        if (otherCount.isPresent() && otherCount.getAsInt() <= counted) {
-            otherCount = OptionalInt.empty();
+    private void onPeerReachesMore() {
+        if (peerCount.isPresent() && peerCount.getAsInt() <= ownCount) {
+            peerCount = OptionalInt.empty();
             resendCount = true;
             return;
         }
         balance = PingBalance.WE_REACH_FEWER;
-        arm(Holdings.ALL, counts());
+        scheduleHandover(Holdings.ALL, describeCounts());
     }
 
-    private void compare(int answering) {
-        boolean rose = answering > otherCount.orElse(-1);
-        fellToBalance &= !rose;
-        otherCount = OptionalInt.of(answering);
-        if (counted > answering) {
-            reachMore();
+    private void onPeerCount(int reportedCount) {
+        boolean rose = reportedCount > peerCount.orElse(-1);
+        balancedByOwnLoss &= !rose;
+        peerCount = OptionalInt.of(reportedCount);
+        if (ownCount > reportedCount) {
+            recordHigherCount();
             // Cancel a pending failback too: the peer is no longer the better node.
             cancelHandover();
             send(new IpfailMessage.YouAreDead());
-            outbox.decide(
-                    INFO, "Telling other node that we have more visible ping nodes.", counts());
-        } else if (counted < answering) {
+            outbox.logDecision(
+                    INFO,
+                    "Telling other node that we have more visible ping nodes.",
+                    describeCounts());
+        } else if (ownCount < reportedCount) {
             balance = PingBalance.WE_REACH_FEWER;
-            arm(Holdings.ALL, counts());
+            scheduleHandover(Holdings.ALL, describeCounts());
         } else {
             send(new IpfailMessage.AbortGiveUp());
-            balanced(rose);
+            onCountsEqual(rose);
         }
     }
 
-    private void reachMore() {
+    private void recordHigherCount() {
         balance = PingBalance.WE_REACH_MORE;
-        countedWhenMore = counted;
+        ownCountWhenHigher = ownCount;
     }
 
-    private void balanced(boolean reportedRise) {
+    private void onCountsEqual(boolean reportedRise) {
         boolean wasMore = balance == PingBalance.WE_REACH_MORE;
         // If the count here has not fallen, the peer's has risen, even if that message was lost.
-        boolean otherRose = reportedRise || (wasMore && counted >= countedWhenMore);
-        fellToBalance = (fellToBalance || wasMore) && !otherRose;
+        boolean peerCountRose = reportedRise || (wasMore && ownCount >= ownCountWhenHigher);
+        balancedByOwnLoss = (balancedByOwnLoss || wasMore) && !peerCountRose;
         if (balance != PingBalance.SAME) {
-            outbox.decide(INFO, "Ping node count is balanced.", counts());
+            outbox.logDecision(INFO, "Ping node count is balanced.", describeCounts());
         }
         balance = PingBalance.SAME;
-        giveUp = giveUp.filter(due -> due.scope() != Holdings.ALL);
-        tried = tried.filter(failed -> failed.scope() != Holdings.ALL);
-        if (wasMore && otherRose && policy.failback() == Failback.ON) {
-            arm(Holdings.FOREIGN, "auto_failback: " + counts());
+        scheduledHandover = scheduledHandover.filter(due -> due.scope() != Holdings.ALL);
+        attemptedHandover = attemptedHandover.filter(failed -> failed.scope() != Holdings.ALL);
+        if (wasMore && peerCountRose && policy.failback() == Failback.ON) {
+            scheduleHandover(Holdings.FOREIGN, "auto_failback: " + describeCounts());
         }
     }
 
-    private void arm(Holdings scope, String because) {
-        Duration delay = delay();
-        // A verdict that predates the recovery of a ping node here is about to be revoked.
-        Moment from = Moment.later(now.plus(delay), roseAt.plus(delay.plus(ANSWER_TIME)));
-        if (scope == Holdings.ALL && giveUp.isEmpty() && tried.isEmpty()) {
-            outbox.decide(WARN, "Giving up because we have less visible ping nodes.", because);
+    private void scheduleHandover(Holdings scope, String reason) {
+        Duration delay = handoverDelay();
+        // If a ping node has just recovered here, the peer may have compared the old count, so wait
+        // for its answer to the new one.
+        Moment dueAt = Moment.later(now.plus(delay), ownCountRoseAt.plus(delay.plus(ANSWER_TIME)));
+        if (scope == Holdings.ALL && scheduledHandover.isEmpty() && attemptedHandover.isEmpty()) {
+            outbox.logDecision(WARN, "Giving up because we have less visible ping nodes.", reason);
         }
-        giveUp = Optional.of(new GiveUp(scope, from, because));
+        scheduledHandover = Optional.of(new ScheduledHandover(scope, dueAt, reason));
     }
 
-    private Duration delay() {
+    private Duration handoverDelay() {
         Duration usual = policy.timing().keepalives(2);
-        boolean ours = takeover.other().map(OnlyPeer::isHeartbeat4j).orElse(true);
-        return ours ? usual : Durations.longer(usual, C_DELAY_MIN);
+        boolean peerIsHeartbeat4j = ownership.onlyPeer().map(OnlyPeer::isHeartbeat4j).orElse(true);
+        return peerIsHeartbeat4j ? usual : Durations.longer(usual, HEARTBEAT3_DELAY_MIN);
     }
 
     // ---- evaluation ----
 
     /** Sends a changed count, and starts a handover that is due. */
-    public void settle(Moment moment) {
+    public void evaluate(Moment moment) {
         now = moment;
-        if (takeover.leaving()) {
-            if (!takeover.phase().rejoins()) {
-                leave();
+        if (ownership.isLeaving()) {
+            if (!ownership.phase().isRejoining()) {
+                signOff();
             }
             return;
         }
-        if (!policy.pings().ipfail() || !takeover.active()) {
+        if (!policy.pings().ipfail() || !ownership.hasJoined()) {
             return;
         }
-        if (!joined) {
-            joined = true;
-            counted = pings.answering();
+        if (!signedOn) {
+            signedOn = true;
+            ownCount = pings.reachableCount();
             resendCount = true;
             awaitPeerCount();
-            announce(new IpfailMessage.Joined());
+            broadcast(new IpfailMessage.Joined());
         }
-        if (pings.answering() != counted) {
-            roseAt = pings.answering() > counted ? now : roseAt;
-            counted = pings.answering();
+        if (pings.reachableCount() != ownCount) {
+            ownCountRoseAt = pings.reachableCount() > ownCount ? now : ownCountRoseAt;
+            ownCount = pings.reachableCount();
             resendCount = true;
         }
         sendCount();
-        if (tried.isPresent() && takeover.handOverIdle()) {
-            giveUp = stillHeld() ? tried.map(this::later) : giveUp;
-            tried = Optional.empty();
+        if (attemptedHandover.isPresent() && ownership.isHandoverIdle()) {
+            scheduledHandover =
+                    isAttemptedScopeStillHeld()
+                            ? attemptedHandover.map(this::retryOf)
+                            : scheduledHandover;
+            attemptedHandover = Optional.empty();
         }
-        giveUp.filter(due -> now.reached(due.from())).ifPresent(this::begin);
+        scheduledHandover.filter(due -> now.hasReached(due.dueAt())).ifPresent(this::tryHandover);
     }
 
-    private boolean stillHeld() {
-        return !takeover.mine().disjoint(tried.get().scope());
+    private boolean isAttemptedScopeStillHeld() {
+        return !ownership.ownHoldings().isDisjointFrom(attemptedHandover.get().scope());
     }
 
-    private GiveUp later(GiveUp failed) {
-        return new GiveUp(failed.scope(), now.plus(RETRY), failed.because());
+    private ScheduledHandover retryOf(ScheduledHandover failed) {
+        return new ScheduledHandover(failed.scope(), now.plus(RETRY), failed.reason());
     }
 
-    private void begin(GiveUp due) {
-        if (takeover.mine().disjoint(due.scope())) {
+    private void tryHandover(ScheduledHandover due) {
+        if (ownership.ownHoldings().isDisjointFrom(due.scope())) {
             // Keep a handover of all groups pending: groups that fail back here must return.
-            giveUp = giveUp.filter(kept -> kept.scope() == Holdings.ALL);
-        } else if (heldBack(due)) {
+            scheduledHandover = scheduledHandover.filter(kept -> kept.scope() == Holdings.ALL);
+        } else if (isDeferred(due)) {
             // Retried in each step until nothing holds it back.
             return;
-        } else if (takeover.begin(due.scope(), motive(due), due.because()).isAccepted()) {
-            tried = giveUp;
-            giveUp = Optional.empty();
+        } else if (ownership
+                .beginHandover(due.scope(), moveReason(due), due.reason())
+                .isAccepted()) {
+            attemptedHandover = scheduledHandover;
+            scheduledHandover = Optional.empty();
         }
     }
 
-    private boolean heldBack(GiveUp due) {
-        return takeover.handOverIdle() && takeover.holdsBack(due.scope()).isPresent();
+    private boolean isDeferred(ScheduledHandover due) {
+        return ownership.isHandoverIdle() && ownership.moveDeferralReason(due.scope()).isPresent();
     }
 
-    private static MoveReason motive(GiveUp due) {
+    private static MoveReason moveReason(ScheduledHandover due) {
         return due.scope() == Holdings.ALL ? MoveReason.PING_NODES : MoveReason.FAILBACK;
     }
 
     private void sendCount() {
-        if (resendCount && other.map(Ipfail::listens).orElse(false)) {
+        if (resendCount && onlyPeer.map(Ipfail::isListening).orElse(false)) {
             resendCount = false;
-            send(new IpfailMessage.PingCount(counted));
+            send(new IpfailMessage.PingCount(ownCount));
         }
     }
 
-    private static boolean listens(Peer peer) {
-        return peer.alive() && peer.state().equals(Peer.ACTIVE);
+    private static boolean isListening(Peer peer) {
+        return peer.isAlive() && peer.state().equals(Peer.ACTIVE);
     }
 
     private void send(IpfailMessage ipfailMessage) {
-        transmitter.sendTo(other.get(), ipfailMessage.body(), ipfailMessage.texts());
+        transmitter.sendTo(onlyPeer.get(), ipfailMessage.body(), ipfailMessage.fields());
     }
 
     /** Sends the message to all nodes and to the local handlers. */
-    private void announce(IpfailMessage ipfailMessage) {
+    private void broadcast(IpfailMessage ipfailMessage) {
         Message sent =
                 transmitter.sendForScript(
                         ipfailMessage.body(),
                         Optional.empty(),
                         NodeUuid.UNKNOWN,
-                        ipfailMessage.texts());
+                        ipfailMessage.fields());
         outbox.add(new Action.RunHandler("hbapi-clstat", sent));
     }
 
     /** Signs off when the daemon stops or ipfail is removed from ha.cf. */
-    void leave() {
-        if (joined) {
-            joined = false;
-            announce(new IpfailMessage.Left());
-            forget();
+    void signOff() {
+        if (signedOn) {
+            signedOn = false;
+            broadcast(new IpfailMessage.Left());
+            reset();
         }
     }
 
     private void awaitPeerCount() {
-        failbackFrom = now.plus(delay()).plus(Durations.times(ANSWER_TIME, 2));
+        failbackFrom = now.plus(handoverDelay()).plus(Durations.multiply(ANSWER_TIME, 2));
     }
 
     /**
@@ -393,30 +401,30 @@ public final class Ipfail {
      * nor when the counts are equal only because this node lost ping nodes too.
      */
     public boolean mayFailBack(Moment moment) {
-        boolean fewer = fellToBalance || otherCount.orElse(counted) < counted;
-        return mayGiveAway(moment) && !(joined && balance == PingBalance.SAME && fewer);
+        boolean fewer = balancedByOwnLoss || peerCount.orElse(ownCount) < ownCount;
+        return mayHandOver(moment) && !(signedOn && balance == PingBalance.SAME && fewer);
     }
 
     /** No group moves to a node that reaches fewer ping nodes, however healthy it is. */
-    public boolean mayGiveAway(Moment moment) {
+    public boolean mayHandOver(Moment moment) {
         now = moment;
-        if (!joined) {
+        if (!signedOn) {
             return true;
         }
-        if (failbackFrom.equals(Moment.NEVER) && other.map(Ipfail::listens).orElse(false)) {
+        if (failbackFrom.equals(Moment.NEVER) && onlyPeer.map(Ipfail::isListening).orElse(false)) {
             awaitPeerCount();
         }
         return switch (balance) {
             case WE_REACH_MORE -> false;
             case SAME, WE_REACH_FEWER -> true;
-            case UNKNOWN -> now.reached(failbackFrom);
+            case UNKNOWN -> now.hasReached(failbackFrom);
         };
     }
 
     /** Whether the ping nodes hold back no move and cause none. */
-    public boolean balanced() {
-        boolean alone = other.filter(Ipfail::listens).isEmpty();
-        return !joined || alone || (balance == PingBalance.SAME && !fellToBalance);
+    public boolean isBalanced() {
+        boolean alone = onlyPeer.filter(Ipfail::isListening).isEmpty();
+        return !signedOn || alone || (balance == PingBalance.SAME && !balancedByOwnLoss);
     }
 
     /** The ping node counts for status output; empty without ping nodes. */
@@ -424,33 +432,37 @@ public final class Ipfail {
         if (pings.count() == 0) {
             return "";
         }
-        return joined ? counts() : here();
+        return signedOn ? describeCounts() : describeOwnCount();
     }
 
-    private String counts() {
-        return here() + "; " + describePeer();
+    private String describeCounts() {
+        return describeOwnCount() + "; " + describePeer();
     }
 
-    private String here() {
+    private String describeOwnCount() {
         return "%d of %d ping nodes reachable from this node"
-                .formatted(pings.answering(), pings.count());
+                .formatted(pings.reachableCount(), pings.count());
     }
 
     private String describePeer() {
-        String name = other.map(peer -> peer.name().text()).orElse("no peer");
-        if (otherCount.isPresent()) {
-            return "%s reaches %d".formatted(name, otherCount.getAsInt());
+        String name = onlyPeer.map(peer -> peer.name().text()).orElse("no peer");
+        if (peerCount.isPresent()) {
+            return "%s reaches %d".formatted(name, peerCount.getAsInt());
         }
-        return name + balance.otherReaches();
+        return name + balance.peerDescription();
     }
 
     public Moment wakeAt() {
         // A handover that is already due waits for an event, not for a timer.
-        Moment wake = giveUp.map(GiveUp::from).filter(this::ahead).orElse(Moment.NEVER);
-        return joined && ahead(failbackFrom) ? Moment.earlier(wake, failbackFrom) : wake;
+        Moment wake =
+                scheduledHandover
+                        .map(ScheduledHandover::dueAt)
+                        .filter(this::isInFuture)
+                        .orElse(Moment.NEVER);
+        return signedOn && isInFuture(failbackFrom) ? Moment.earlier(wake, failbackFrom) : wake;
     }
 
-    private boolean ahead(Moment moment) {
-        return !now.reached(moment);
+    private boolean isInFuture(Moment moment) {
+        return !now.hasReached(moment);
     }
 }

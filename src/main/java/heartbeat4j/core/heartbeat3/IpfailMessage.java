@@ -24,7 +24,7 @@ sealed interface IpfailMessage {
     record Left() implements IpfailMessage {}
 
     /** The number of ping nodes that the sender reaches. */
-    record PingCount(int answering) implements IpfailMessage {}
+    record PingCount(int count) implements IpfailMessage {}
 
     /** A reply: the sender reaches more ping nodes than the receiver. */
     record YouAreDead() implements IpfailMessage {}
@@ -33,26 +33,26 @@ sealed interface IpfailMessage {
     record AbortGiveUp() implements IpfailMessage {}
 
     static Optional<IpfailMessage> of(Message message) {
-        List<Message.Text> texts = message.extra();
+        List<Message.Text> fields = message.extra();
         if (!(message.body() instanceof Body.Custom(String type))
-                || !text(texts, "to_id").equals(CLIENT)) {
+                || !fieldValue(fields, "to_id").equals(CLIENT)) {
             return Optional.empty();
         }
         return switch (type) {
             case "hbapi-clstat" ->
-                    switch (text(texts, "st")) {
+                    switch (fieldValue(fields, "st")) {
                         case "join" -> Optional.of(new Joined());
                         case "leave" -> Optional.of(new Left());
                         default -> Optional.empty();
                     };
-            case "num_ping_nodes" -> count(text(texts, "num_ping"));
+            case "num_ping_nodes" -> parseCount(fieldValue(fields, "num_ping"));
             case "you_are_dead" -> Optional.of(new YouAreDead());
             case "abort_giveup" -> Optional.of(new AbortGiveUp());
             default -> Optional.empty();
         };
     }
 
-    private static Optional<IpfailMessage> count(String digits) {
+    private static Optional<IpfailMessage> parseCount(String digits) {
         if (!digits.matches("[0-9]{1,7}")) {
             return Optional.empty();
         }
@@ -60,8 +60,8 @@ sealed interface IpfailMessage {
         return number > COUNT_MAX ? Optional.empty() : Optional.of(new PingCount(number));
     }
 
-    private static String text(List<Message.Text> texts, String name) {
-        return texts.stream()
+    private static String fieldValue(List<Message.Text> fields, String name) {
+        return fields.stream()
                 .filter(text -> text.name().equals(name))
                 .map(Message.Text::value)
                 .findFirst()
@@ -79,24 +79,24 @@ sealed interface IpfailMessage {
     }
 
     /** The message fields, as Heartbeat's daemon fills them in for its client. */
-    default List<Message.Text> texts() {
+    default List<Message.Text> fields() {
         Message.Text from = new Message.Text("from_id", CLIENT);
         Message.Text to = new Message.Text("to_id", CLIENT);
         Message.Text generation = new Message.Text("client_gen", "0");
         return switch (this) {
-            case Joined _ -> List.of(state("join"), from, to, info("signon"), generation);
-            case Left _ -> List.of(state("leave"), from, to, info("signoff"), generation);
-            case PingCount(int answering) ->
-                    List.of(new Message.Text("num_ping", "" + answering), from, to, generation);
+            case Joined _ -> List.of(stateField("join"), from, to, infoField("signon"), generation);
+            case Left _ -> List.of(stateField("leave"), from, to, infoField("signoff"), generation);
+            case PingCount(int count) ->
+                    List.of(new Message.Text("num_ping", "" + count), from, to, generation);
             case YouAreDead _, AbortGiveUp _ -> List.of(from, to, generation);
         };
     }
 
-    private static Message.Text state(String word) {
-        return new Message.Text("st", word);
+    private static Message.Text stateField(String value) {
+        return new Message.Text("st", value);
     }
 
-    private static Message.Text info(String word) {
-        return new Message.Text("info", word);
+    private static Message.Text infoField(String value) {
+        return new Message.Text("info", value);
     }
 }

@@ -54,26 +54,26 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final ResourceTable resources;
-    private final PhaseTracker stage;
-    private final LegacyPeerState other;
-    private final VotingOwnership rules;
-    private final LegacyResourceSets sides;
+    private final PhaseTracker phaseTracker;
+    private final LegacyPeerState peerState;
+    private final VotingOwnership votingOwnership;
+    private final LegacyResourceSets resourceSets;
     private final Reports reports;
     private final Heartbeat3Quirks quirks;
     private final LegacyVotes votes;
     private final Standby standby;
-    private final CancelledHandover broken;
+    private final CancelledHandover cancelledHandover;
     private final Handovers handovers;
     private Moment now;
-    private Optional<String> leaveLater = Optional.empty();
+    private Optional<String> deferredLeaveReason = Optional.empty();
 
     public LegacyPeerAdapter(Policy policy, Peer peer, RuleContext context, Moment now) {
         this.now = now;
         this.transmitter = context.transmitter();
         this.outbox = context.outbox();
         this.resources = context.resources();
-        this.stage = context.stage();
-        this.other = new LegacyPeerState(peer);
+        this.phaseTracker = context.phaseTracker();
+        this.peerState = new LegacyPeerState(peer);
         Map<GroupName, Move> offers = new TreeMap<>();
         BundleTable table =
                 new BundleTable(
@@ -81,148 +81,153 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
                         List.of(peer),
                         (claim, shared) -> new LegacyPlacement(claim, shared, offers),
                         context);
-        table.voting().electorate().peer(peer.name()).translate(other);
-        this.rules = new VotingOwnership(policy, table, context, now);
-        this.sides =
-                new LegacyResourceSets(rules.sides(), table.placementContext().health(), offers);
-        this.reports = new Reports(transmitter, resources, other);
-        this.quirks = new Heartbeat3Quirks(policy, other, transmitter, reports, resources, outbox);
-        this.votes = new LegacyVotes(policy, sides, resources, other, quirks, this::report, now);
-        this.broken = new CancelledHandover(other, transmitter, outbox);
-        this.standby = new Standby(votes, broken::cancelled, transmitter, outbox);
-        this.handovers = new Handovers(policy, context, other, standby, broken, sides);
+        table.voting().electorate().peer(peer.name()).setLegacyPeer(peerState);
+        this.votingOwnership = new VotingOwnership(policy, table, context, now);
+        this.resourceSets =
+                new LegacyResourceSets(
+                        votingOwnership.resourceSets(), table.placementContext().health(), offers);
+        this.reports = new Reports(transmitter, resources, peerState);
+        this.quirks =
+                new Heartbeat3Quirks(policy, peerState, transmitter, reports, resources, outbox);
+        this.votes =
+                new LegacyVotes(
+                        policy, resourceSets, resources, peerState, quirks, this::report, now);
+        this.cancelledHandover = new CancelledHandover(peerState, transmitter, outbox);
+        this.standby = new Standby(votes, cancelledHandover::onCancelled, transmitter, outbox);
+        this.handovers =
+                new Handovers(policy, context, peerState, standby, cancelledHandover, resourceSets);
     }
 
     @Override
-    protected OwnershipProtocol rules() {
-        return rules;
+    protected OwnershipProtocol delegate() {
+        return votingOwnership;
     }
 
     @Override
     public void setPolicy(Policy changed) {
-        rules.setPolicy(changed);
+        votingOwnership.setPolicy(changed);
         quirks.setPolicy(changed);
         votes.setPolicy(changed);
         handovers.setPolicy(changed);
     }
 
     @Override
-    public void beginStep(Moment moment, StallDetector pulse, Event event) {
+    public void beginStep(Moment moment, StallDetector stallDetector, Event event) {
         now = moment;
-        votes.beginStep(moment, pulse);
-        rules.beginStep(moment, pulse, event);
+        votes.beginStep(moment, stallDetector);
+        votingOwnership.beginStep(moment, stallDetector, event);
     }
 
     @Override
     public boolean retire() {
         standby.cancel("the ownership protocol has changed");
-        return rules.retire();
+        return votingOwnership.retire();
     }
 
     // ---- peer state changes ----
 
     @Override
-    public void peerDied(Peer peer) {
-        if (!standby.idle()) {
-            other.unsettle();
+    public void onPeerDied(Peer peer) {
+        if (!standby.isIdle()) {
+            peerState.markUnstable();
         }
-        rules.peerDied(peer);
-        if (standby.owesStep()) {
-            broken.cancelled();
+        votingOwnership.onPeerDied(peer);
+        if (standby.mayPeerBeWaiting()) {
+            cancelledHandover.onCancelled();
         }
         cancelExchange("is dead");
-        quirks.forget();
+        quirks.reset();
     }
 
     @Override
-    public void peerGenerationChanged(Peer peer, Membership.PeerChange change) {
-        rules.peerGenerationChanged(peer, change);
+    public void onPeerGenerationChanged(Peer peer, Membership.PeerChange change) {
+        votingOwnership.onPeerGenerationChanged(peer, change);
         switch (change) {
             case NONE -> {}
             case FIRST_SEEN, RESTARTED -> {
                 cancelExchange("has restarted");
-                other.forget();
-                quirks.peerRestarted();
-                broken.forget();
+                peerState.reset();
+                quirks.onPeerRestarted();
+                cancelledHandover.reset();
             }
             case RETURNED -> {
                 cancelExchange("returned after a partition");
-                other.forget();
-                quirks.returned(now);
-                broken.peerReturned();
-                reports.again();
+                peerState.reset();
+                quirks.onPeerReturned(now);
+                cancelledHandover.onPeerReturned();
+                reports.forceNextReport();
             }
         }
     }
 
-    private void cancelExchange(String what) {
-        standby.cancel(other.name() + " " + what);
-        votes.forget();
+    private void cancelExchange(String peerEvent) {
+        standby.cancel(peerState.name() + " " + peerEvent);
+        votes.reset();
     }
 
-    private void left() {
-        outbox.decide(
+    private void onShutdownNotice() {
+        outbox.logDecision(
                 INFO,
-                "Received shutdown notice from '%s'.".formatted(other.name()),
+                "Received shutdown notice from '%s'.".formatted(peerState.name()),
                 "it has stopped all its resources");
-        ended("has shut down");
+        onPeerGone("has shut down");
     }
 
-    private void ended(String how) {
-        cancelExchange(how);
-        other.leave();
-        quirks.forget();
+    private void onPeerGone(String peerEvent) {
+        cancelExchange(peerEvent);
+        peerState.markGone();
+        quirks.reset();
     }
 
     // ---- peer messages ----
 
     @Override
-    public void arrived(Message message) {
+    public void onMessage(Message message) {
         long sequence = message.header().sequence();
         switch (message.body()) {
             case Body.Status status -> {
                 if (status.claim().isPresent()) {
-                    claimed(sequence, status.claim().get());
+                    onClaim(sequence, status.claim().get());
                 } else if (status.state().equals(Peer.ACTIVE)) {
-                    other.markHeartbeat3();
+                    peerState.markHeartbeat3();
                 }
             }
             case Body.Starting _ -> {
-                other.starting(sequence);
-                quirks.peerStarting(phase());
-                reports.again();
+                peerState.onStarting(sequence);
+                quirks.onPeerStarting(phase());
+                reports.forceNextReport();
             }
             case Body.ResourceReport report -> {
                 if (report.claim().isPresent()) {
-                    claimed(sequence, report.claim().get());
-                } else if (phase().joined() && !other.claims()) {
-                    reported(sequence, report);
+                    onClaim(sequence, report.claim().get());
+                } else if (phase().joined() && !peerState.sendsClaims()) {
+                    onResourceReport(sequence, report);
                 }
             }
-            case Body.AskResources words -> standbyStep(message, words);
+            case Body.AskResources request -> onStandbyStep(message, request);
             case Body.TakeoverRequest(String scope) -> {
-                if (other.addressedToUs(sequence)) {
-                    handovers.takeoverRequested(now, scope);
+                if (peerState.isForThisGeneration(sequence)) {
+                    handovers.onTakeoverRequested(now, scope);
                 }
             }
             case Body.ShutdownDone _ -> {
-                if (other.informed() || !other.claims()) {
-                    left();
+                if (peerState.hasValidReport() || !peerState.sendsClaims()) {
+                    onShutdownNotice();
                 }
             }
             case Body.FenceReport(String node, _) -> {
                 if (phase().joined()) {
-                    quirks.fenced(now, node);
+                    quirks.onFenceReport(now, node);
                 }
             }
             case Body.Retransmit request -> {
                 // Heartbeat 3 treats the report that arrives last as the newest.
-                if (other.isHeartbeat3() && transmitter.repeatsReport(request)) {
-                    reports.repeated(now);
+                if (peerState.isHeartbeat3() && transmitter.repeatsReport(request)) {
+                    reports.scheduleRepeat(now);
                 }
             }
-            case Body.GroupRequest(String group) -> quirks.groupRequested(group);
-            case Body.GroupRequestAnswer answer -> quirks.groupAnswered(sequence, answer);
+            case Body.GroupRequest(String group) -> quirks.onGroupRequest(group);
+            case Body.GroupRequestAnswer answer -> quirks.onGroupResponse(sequence, answer);
             case Body.Ack _,
                     Body.CannotRetransmit _,
                     Body.PingStatus _,
@@ -236,258 +241,268 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         }
     }
 
-    private void claimed(long sequence, Body.Claim claim) {
-        boolean wasStable = other.stable();
-        other.claimed(now, sequence, claim, transmitter);
-        becameStable(wasStable);
+    private void onClaim(long sequence, Body.Claim claim) {
+        boolean wasStable = peerState.isStable();
+        peerState.onClaim(now, sequence, claim, transmitter);
+        reportIfPeerBecameStable(wasStable);
     }
 
-    private void reported(long sequence, Body.ResourceReport report) {
-        boolean wasStable = other.stable();
-        other.reported(sequence, report);
-        becameStable(wasStable);
+    private void onResourceReport(long sequence, Body.ResourceReport report) {
+        boolean wasStable = peerState.isStable();
+        peerState.onResourceReport(sequence, report);
+        reportIfPeerBecameStable(wasStable);
         // The peer may have received reports out of order and be waiting for a response. It
         // responds to a response only in that case.
-        reports.again();
+        reports.forceNextReport();
     }
 
-    private void becameStable(boolean wasStable) {
-        if (!wasStable && other.stable()) {
-            outbox.announce(INFO, "remote resource transition completed.");
-            reports.again();
+    private void reportIfPeerBecameStable(boolean wasStable) {
+        if (!wasStable && peerState.isStable()) {
+            outbox.log(INFO, "remote resource transition completed.");
+            reports.forceNextReport();
         }
     }
 
-    private void standbyStep(Message message, Body.AskResources request) {
+    private void onStandbyStep(Message message, Body.AskResources request) {
         long sequence = message.header().sequence();
         boolean done = request.step() == Step.DONE;
-        boolean ready = phase().stable() && (done || other.wasReadyAt(sequence));
+        boolean ready = phase().isStable() && (done || peerState.wasReadyAt(sequence));
         // A refusal is not a step: it may overtake the previous step.
         boolean step = request.step() != Step.NOT;
-        boolean heard = step ? other.acceptsStep(sequence) : other.addressedToUs(sequence);
+        boolean accepted =
+                step ? peerState.acceptsStep(sequence) : peerState.isForThisGeneration(sequence);
 
-        if (heard) {
-            boolean followed =
-                    standby.receive(now, other, message, request, ready, handovers.weYield());
-            if (step && followed) {
-                other.followed(sequence);
+        if (accepted) {
+            boolean applied =
+                    standby.receive(
+                            now, peerState, message, request, ready, handovers.shouldYield());
+            if (step && applied) {
+                peerState.recordStep(sequence);
             }
-            if (request.step() == Step.ME && followed) {
-                votes.expect(handovers.manualSets(request.scope().swapped(), message));
+            if (request.step() == Step.ME && applied) {
+                votes.setManualSets(handovers.manualSets(request.scope().swapped(), message));
             }
         } else {
-            standby.rejectStale(other, request);
+            standby.rejectStale(peerState, request);
         }
-        if (standby.moves()) {
-            broken.forget();
+        if (standby.isMovingGroups()) {
+            cancelledHandover.reset();
         } else {
-            broken.ignoredStep(request);
+            cancelledHandover.onStepIgnored(request);
         }
     }
 
     // ---- operator commands ----
 
     @Override
-    public CommandResult begin(Holdings scope, MoveReason motive, String because) {
+    public CommandResult beginHandover(Holdings scope, MoveReason moveReason, String reason) {
         return CommandResult.runUnless(
-                handovers.legacyRefusal(), () -> handovers.begin(now, scope, motive, because));
+                handovers.legacyRefusal(), () -> handovers.begin(now, scope, moveReason, reason));
     }
 
     @Override
-    public CommandResult askForTakeover(String scope) {
+    public CommandResult requestTakeover(String scope) {
         return CommandResult.runUnless(
-                handovers.legacyRefusal(), () -> handovers.askForTakeover(scope));
+                handovers.legacyRefusal(), () -> handovers.requestTakeover(scope));
     }
 
     @Override
-    public CommandResult move(Event.OperatorCommand.Move order) {
+    public CommandResult move(Event.OperatorCommand.Move command) {
         return CommandResult.refused(
-                Moves.TOGETHER.formatted(
-                        other.name() + " runs Heartbeat 3 or an earlier heartbeat4j"));
+                Moves.GROUPS_MOVE_TOGETHER.formatted(
+                        peerState.name() + " runs Heartbeat 3 or an earlier heartbeat4j"));
     }
 
     @Override
-    public void leave(String why) {
-        if (stage.shuttingDown()) {
+    public void beginShutdown(String reason) {
+        if (phaseTracker.isShuttingDown()) {
             return;
         }
-        if (standby.binds(other)) {
-            standby.delaysShutdown();
-            leaveLater = Optional.of(why);
+        if (standby.mustDelayShutdown(peerState)) {
+            standby.logShutdownDelay();
+            deferredLeaveReason = Optional.of(reason);
             return;
         }
-        leaveLater = Optional.empty();
+        deferredLeaveReason = Optional.empty();
         standby.cancel("this node is shutting down");
-        rules.leave(why);
+        votingOwnership.beginShutdown(reason);
         report("shutdown");
     }
 
     @Override
-    public void assumeTakenOver(String why) {
-        standby.cancel(why);
-        rules.assumeTakenOver(why);
+    public void releaseAndRejoin(String reason) {
+        standby.cancel(reason);
+        votingOwnership.releaseAndRejoin(reason);
     }
 
     @Override
     public void setPingLimits(PingLimits limits) {
-        rules.setPingLimits(limits);
+        votingOwnership.setPingLimits(limits);
         handovers.setPingLimits(limits.allowsFailback(), limits.allowsHealthMove());
     }
 
     // ---- evaluation ----
 
     @Override
-    public void settle(boolean communicationUp) {
-        if (sides.peerOff() && !other.absent()) {
-            ended("has been fenced");
+    public void evaluate(boolean communicationUp) {
+        if (resourceSets.isPeerConfirmedOff() && !peerState.isAbsent()) {
+            onPeerGone("has been fenced");
         }
-        if (phase().stable() && standby.idle()) {
-            broken.settle();
+        if (phase().isStable() && standby.isIdle()) {
+            cancelledHandover.advance();
         }
-        boolean joins = !phase().decided();
+        boolean joins = !phase().isDecided();
         for (int round = 0; round < ROUNDS_MAX; round++) {
             Progress before = progress();
-            standby.settle(now, other);
-            quirks.settle(now, phase(), mine()).ifPresent(this::assumeTakenOver);
-            if (!standby.binds(other)) {
-                leaveLater.ifPresent(this::leave);
+            standby.advance(now, peerState);
+            quirks.evaluate(now, phase(), ownHoldings()).ifPresent(this::releaseAndRejoin);
+            if (!standby.mustDelayShutdown(peerState)) {
+                deferredLeaveReason.ifPresent(this::beginShutdown);
             }
-            rules.applyLegacyReport(votes.translate(phase(), joins, standby));
-            rules.settle(communicationUp);
+            votingOwnership.applyLegacyReport(votes.translate(phase(), joins, standby));
+            votingOwnership.evaluate(communicationUp);
             if (phase() instanceof Phase.Starting) {
                 join(before.phase());
             }
-            if (leaving() || progress().equals(before)) {
+            if (isLeaving() || progress().equals(before)) {
                 break;
             }
         }
-        if (silent()) {
+        if (isSilent()) {
             standby.cancel("this node is releasing all resources");
         }
-        handovers.settle(now, !other.isHeartbeat3() || reports.reportedStable());
-        if (reports()) {
-            reports.settle(now, mine(), phase(), standby.idle());
+        handovers.evaluate(now, !peerState.isHeartbeat3() || reports.hasReportedStable());
+        if (shouldReport()) {
+            reports.reportChanges(now, ownHoldings(), phase(), standby.isIdle());
         }
     }
 
     private Progress progress() {
-        return new Progress(phase(), sides.kept(), sides.releasing());
+        return new Progress(phase(), resourceSets.keptSets(), resourceSets.releasingSets());
     }
 
     /** Queries the peer's resources, and becomes stable once none of them is left running here. */
     private void join(Phase before) {
-        if (other.absent()) {
-            stage.enter(new Phase.Stable(), "no peer is available");
+        if (peerState.isAbsent()) {
+            phaseTracker.enter(new Phase.Stable(), "no peer is available");
         } else if (before instanceof Phase.Init) {
             if (quirks.sendsReports()) {
                 transmitter.send(new Body.Starting());
-                other.asked();
+                peerState.onQuerySent();
             }
-        } else if (quirks.groupwise()) {
-            votes.keepOnly(quirks.firstHoldings(mine()));
-            stage.enter(
+        } else if (quirks.usesGroupRequests()) {
+            votes.keepOnly(quirks.initialHoldings(ownHoldings()));
+            phaseTracker.enter(
                     new Phase.Stable(),
                     "the peer uses legacy failback and requests groups individually");
-        } else if (votes.introduced()
-                && (sides.releasing() == Holdings.NONE || votes.blocked(sides.releasing()))) {
-            if (other.holdings().foreign()) {
-                outbox.decide(
+        } else if (votes.isReportUsableForJoin()
+                && (resourceSets.releasingSets() == Holdings.NONE
+                        || votes.isBlocked(resourceSets.releasingSets()))) {
+            if (peerState.holdings().includesForeign()) {
+                outbox.logDecision(
                         INFO,
                         "Local Resource acquisition completed. (none)",
-                        other.name() + " holds the local groups of this node");
+                        peerState.name() + " holds the local groups of this node");
             }
-            stage.enter(new Phase.Stable(), other.name() + " has reported its resources");
+            phaseTracker.enter(
+                    new Phase.Stable(), peerState.name() + " has reported its resources");
         }
     }
 
     @Override
     public List<Wait> waits() {
-        boolean asks = phase() instanceof Phase.Starting && !votes.introduced();
-        return asks
+        boolean awaitsReport = phase() instanceof Phase.Starting && !votes.isReportUsableForJoin();
+        return awaitsReport
                 ? List.of(
                         Wait.atMostUntil(
                                 Moment.NEVER,
                                 "Groups are not acquired",
-                                other.name() + " has not reported its resources"))
-                : rules.waits();
+                                peerState.name() + " has not reported its resources"))
+                : votingOwnership.waits();
     }
 
     @Override
     public Moment wakeAt() {
         Moment wake =
-                Moment.earlier(rules.wakeAt(), Moment.earlier(standby.wakeAt(), quirks.wakeAt()));
-        return reports() ? Moment.earlier(wake, reports.wakeAt()) : wake;
+                Moment.earlier(
+                        votingOwnership.wakeAt(),
+                        Moment.earlier(standby.wakeAt(), quirks.wakeAt()));
+        return shouldReport() ? Moment.earlier(wake, reports.wakeAt()) : wake;
     }
 
     // ---- queries ----
 
     private void report(String info) {
         if (quirks.sendsReports()) {
-            reports.report(mine(), phase(), standby.idle(), info);
+            reports.report(ownHoldings(), phase(), standby.isIdle(), info);
         }
     }
 
-    private boolean reports() {
-        return phase().joined() && !leaving() && quirks.sendsReports();
+    private boolean shouldReport() {
+        return phase().joined() && !isLeaving() && quirks.sendsReports();
     }
 
     @Override
-    public Body.Status heartbeat(String state, Duration deadtime) {
-        Holdings claimed = other.absent() ? mine().minus(sides.unstarted()) : mine();
+    public Body.Status buildHeartbeat(String state, Duration deadtime) {
+        Holdings claimed =
+                peerState.isAbsent()
+                        ? ownHoldings().minus(resourceSets.withdrawableSets())
+                        : ownHoldings();
         return new Body.Status(
                 state,
                 OptionalLong.of(deadtime.toMillis()),
                 /* protocol= */ true,
-                reports.claim(claimed, phase(), standby.idle()));
+                reports.claim(claimed, phase(), standby.isIdle()));
     }
 
     @Override
-    public HealthReport healthReport(HealthReport alone) {
-        HealthReport own = rules.healthReport(alone);
+    public HealthReport healthReport(HealthReport baseReport) {
+        HealthReport own = votingOwnership.healthReport(baseReport);
         return new HealthReport(
                 own.health(),
-                sides.startFailed(),
+                resourceSets.setsWithFailedStart(),
                 own.tiebreakWait(),
                 own.penalty(),
                 own.undecided());
     }
 
     @Override
-    public Holdings mine() {
-        return leaving() ? Holdings.NONE : votes.mine();
+    public Holdings ownHoldings() {
+        return isLeaving() ? Holdings.NONE : votes.ownHoldings();
     }
 
     @Override
     public List<GroupName> incomingGroups() {
-        return resources.names(standby.coming().minus(mine()));
+        return resources.groupNames(standby.incomingSets().minus(ownHoldings()));
     }
 
     @Override
     public Optional<Holdings> heldBy(Peer peer) {
-        return Optional.of(other.holdings())
-                .filter(_ -> concerns(peer) && !peer.dead() && other.informed());
+        return Optional.of(peerState.holdings())
+                .filter(_ -> isMember(peer) && !peer.isDead() && peerState.hasValidReport());
     }
 
     @Override
-    public boolean handOverIdle() {
-        return standby.idle();
+    public boolean isHandoverIdle() {
+        return standby.isIdle();
     }
 
     @Override
-    public boolean settled() {
-        boolean otherSettled =
-                other.absent()
-                        ? sides.peerGone(now)
-                        : (other.ready() && !broken.pending()) || quirks.settled();
-        return phase().stable()
-                && standby.idle()
-                && otherSettled
-                && resources.settled(Holdings.ALL);
+    public boolean isSettled() {
+        boolean peerSettled =
+                peerState.isAbsent()
+                        ? resourceSets.isPeerGone(now)
+                        : (peerState.isReady() && !cancelledHandover.isPending())
+                                || quirks.isSettled();
+        return phase().isStable()
+                && standby.isIdle()
+                && peerSettled
+                && resources.isSettled(Holdings.ALL);
     }
 
     @Override
     public PeerAcknowledgements acknowledgements() {
-        return other.absent() ? PeerAcknowledgements.NONE : other.acknowledgements();
+        return peerState.isAbsent() ? PeerAcknowledgements.NONE : peerState.acknowledgements();
     }
 
     @Override

@@ -19,27 +19,27 @@ import java.util.Optional;
 final class LegacyPeerState implements OnlyPeer {
     private final Peer peer;
     private Holdings holdings = Holdings.NONE;
-    private boolean informed;
+    private boolean reportReceived;
     private boolean stable;
     private boolean gone;
-    private boolean claims;
-    private boolean plain;
-    private boolean negotiates;
-    private boolean doubted;
+    private boolean sendsClaims;
+    private boolean seenWithoutClaim;
+    private boolean negotiated;
+    private boolean restartExpected;
     private boolean releasing;
-    private boolean givesBack;
+    private boolean failingBack;
     private boolean miscounts;
     private boolean leaving;
-    private boolean starts;
-    private long askedAfter;
+    private boolean seenStarting;
+    private long sequenceAtQuery;
     private long reportSequence;
     private long firstReportSequence = Long.MAX_VALUE;
-    private long lastStep;
+    private long lastStepSequence;
 
-    private Holdings deafClaim = Holdings.NONE;
-    private Moment heardUsSince = Moment.NEVER;
-    private Moment inTouchAt = Moment.LONG_AGO;
-    private long acknowledged;
+    private Holdings oneWayHoldings = Holdings.NONE;
+    private Moment acknowledgedSentAt = Moment.NEVER;
+    private Moment lastContactAt = Moment.LONG_AGO;
+    private long acknowledgedSequence;
 
     LegacyPeerState(Peer peer) {
         this.peer = peer;
@@ -60,115 +60,115 @@ final class LegacyPeerState implements OnlyPeer {
      */
     @Override
     public Moment lastContactAt() {
-        return isHeartbeat3() ? peer.lastStatus() : inTouchAt;
+        return isHeartbeat3() ? peer.lastHeartbeatAt() : lastContactAt;
     }
 
     /** Whether the peer has reported to this generation; nothing may be concluded before that. */
-    boolean informed() {
-        return informed && !doubted;
+    boolean hasValidReport() {
+        return reportReceived && !restartExpected;
     }
 
     /** Whether the peer is in no handover, as far as is known. */
-    boolean stable() {
+    boolean isStable() {
         return stable;
     }
 
     /** Whether the peer has released everything and takes nothing more in its generation. */
-    boolean gone() {
+    boolean isGone() {
         return gone;
     }
 
     /** Whether the peer is dead or has shut down. */
-    boolean absent() {
-        return gone || peer.dead();
+    boolean isAbsent() {
+        return gone || peer.isDead();
     }
 
     @Override
-    public boolean left() {
+    public boolean hasShutDown() {
         return gone;
     }
 
     @Override
     public boolean hasReported() {
-        return informed();
+        return hasValidReport();
     }
 
     @Override
     public boolean isHeartbeat4j() {
-        return claims;
+        return sendsClaims;
     }
 
     /** Whether the peer runs heartbeat4j, which repeats its holdings in each heartbeat. */
-    boolean claims() {
-        return claims;
+    boolean sendsClaims() {
+        return sendsClaims;
     }
 
     /** Whether the peer runs Heartbeat 3 and needs that protocol's reports. */
     @Override
     public boolean isHeartbeat3() {
-        return plain && !claims;
+        return seenWithoutClaim && !sendsClaims;
     }
 
     /** Whether a Heartbeat 3 peer has sent a report or a query; in legacy mode it never does. */
-    boolean negotiates() {
-        return negotiates;
+    boolean hasNegotiated() {
+        return negotiated;
     }
 
     /**
      * Whether the peer's report matches what it runs. An unstable Heartbeat 3 that was active
      * before this generation may be stopping: it reports no resources before it stops any.
      */
-    boolean reportReliable() {
-        return claims || stable || starts;
+    boolean isReportReliable() {
+        return sendsClaims || stable || seenStarting;
     }
 
     /**
      * Heartbeat 3 reports a change only once, and that report may be among the missing messages.
      */
-    boolean outdated() {
-        return isHeartbeat3() && peer.window().missesAfter(reportSequence);
+    boolean mayReportBeOutdated() {
+        return isHeartbeat3() && peer.window().hasGapAfter(reportSequence);
     }
 
     /**
      * If its mach_down ends during a failback, Heartbeat 3 counts the returned groups as its own.
      */
-    boolean miscounts() {
-        return miscounts && holdings.foreign();
+    boolean miscountsHoldings() {
+        return miscounts && holdings.includesForeign();
     }
 
     /** Whether a Heartbeat 3 peer is shutting down but has not finished. */
-    boolean leaving() {
+    boolean isLeaving() {
         return leaving;
     }
 
     /** Whether a Heartbeat 3 peer has released the groups of a handover, or is about to. */
-    boolean releasing() {
+    boolean isReleasing() {
         return releasing;
     }
 
     /** Whether the peer may be about to release everything and restart. */
-    boolean doubted() {
-        return doubted;
+    boolean isRestartExpected() {
+        return restartExpected;
     }
 
-    /** While the peer is in doubt, its reports do not count. */
-    void doubt(boolean inDoubt) {
-        doubted = inDoubt;
+    /** While the peer is expected to restart, its reports do not count. */
+    void setRestartExpected(boolean expected) {
+        restartExpected = expected;
     }
 
     @Override
-    public boolean mayHold() {
-        return !gone && !(informed && stable && holdings == Holdings.NONE);
+    public boolean mayHoldResources() {
+        return !gone && !(reportReceived && stable && holdings == Holdings.NONE);
     }
 
     /** The peer has died during a handover, so its holdings are unknown. */
-    void unsettle() {
+    void markUnstable() {
         stable = false;
     }
 
     /** Whether the peer can take part in a handover. */
-    boolean ready() {
-        return !absent() && informed() && stable;
+    boolean isReady() {
+        return !isAbsent() && hasValidReport() && stable;
     }
 
     /**
@@ -176,7 +176,7 @@ final class LegacyPeerState implements OnlyPeer {
      * that very message, may have arrived first.
      */
     boolean wasReadyAt(long sequence) {
-        return !absent() && informed() && (sequence > reportSequence) == stable;
+        return !isAbsent() && hasValidReport() && (sequence > reportSequence) == stable;
     }
 
     /**
@@ -185,26 +185,28 @@ final class LegacyPeerState implements OnlyPeer {
      */
     boolean acknowledgesUs(Moment now, Duration deadtime) {
         Duration margin = Duration.ofNanos(deadtime.toNanos() / 16);
-        return !claims
-                || (!heardUsSince.equals(Moment.NEVER)
-                        && !now.reached(heardUsSince.plus(deadtime.minus(margin))));
+        return !sendsClaims
+                || (!acknowledgedSentAt.equals(Moment.NEVER)
+                        && !now.hasReached(acknowledgedSentAt.plus(deadtime.minus(margin))));
     }
 
     PeerAcknowledgements acknowledgements() {
-        Optional<NodeName> hasty = isHeartbeat3() ? Optional.of(name()) : Optional.empty();
-        return new PeerAcknowledgements(informed ? acknowledged : 0, hasty);
+        Optional<NodeName> heartbeat3Peer = isHeartbeat3() ? Optional.of(name()) : Optional.empty();
+        return new PeerAcknowledgements(reportReceived ? acknowledgedSequence : 0, heartbeat3Peer);
     }
 
     /** Heartbeat 3 does not report this and is trusted. */
     @Override
-    public boolean acknowledgedSince(Moment moment) {
-        return !claims || (!heardUsSince.equals(Moment.NEVER) && heardUsSince.reached(moment));
+    public boolean hasAcknowledgedSince(Moment moment) {
+        return !sendsClaims
+                || (!acknowledgedSentAt.equals(Moment.NEVER)
+                        && acknowledgedSentAt.hasReached(moment));
     }
 
     /** Whether the peer has reported since that message that it is stable and holds these sets. */
-    boolean reportedHoldingAfter(long sequence, Holdings scope) {
-        return claims
-                && informed
+    boolean hasReportedHoldingAfter(long sequence, Holdings scope) {
+        return sendsClaims
+                && reportReceived
                 && stable
                 && reportSequence > sequence
                 && holdings.plus(scope) == holdings;
@@ -216,59 +218,59 @@ final class LegacyPeerState implements OnlyPeer {
     }
 
     /** Records a query; earlier reports of a Heartbeat 3 peer may be obsolete. */
-    void asked() {
-        askedAfter = peer.window().highest();
+    void onQuerySent() {
+        sequenceAtQuery = peer.window().highest();
     }
 
     /** Discards all reports after the peer has restarted or returned. */
-    void forget() {
+    void reset() {
         holdings = Holdings.NONE;
-        informed = false;
+        reportReceived = false;
         stable = false;
         gone = false;
-        negotiates = false;
-        doubted = false;
+        negotiated = false;
+        restartExpected = false;
         releasing = false;
-        givesBack = false;
+        failingBack = false;
         miscounts = false;
         leaving = false;
-        starts = false;
-        askedAfter = 0;
+        seenStarting = false;
+        sequenceAtQuery = 0;
         reportSequence = 0;
         firstReportSequence = Long.MAX_VALUE;
-        lastStep = 0;
-        heardUsSince = Moment.NEVER;
-        acknowledged = 0;
-        deafClaim = Holdings.NONE;
+        lastStepSequence = 0;
+        acknowledgedSentAt = Moment.NEVER;
+        acknowledgedSequence = 0;
+        oneWayHoldings = Holdings.NONE;
     }
 
     /** A claim counts only for the generation that it acknowledges; older claims are ignored. */
-    void claimed(Moment now, long sequence, Body.Claim claim, Transmitter we) {
-        claims = true;
-        plain = false;
-        boolean toUs = claim.heard().equals(we.generation());
-        if (toUs) {
+    void onClaim(Moment now, long sequence, Body.Claim claim, Transmitter transmitter) {
+        sendsClaims = true;
+        seenWithoutClaim = false;
+        boolean forThisGeneration = claim.heard().equals(transmitter.generation());
+        if (forThisGeneration) {
             firstReportSequence = Math.min(firstReportSequence, sequence);
         }
         if (sequence <= reportSequence || gone) {
             return;
         }
         reportSequence = sequence;
-        peer.setReceivesUs(now, toUs);
-        if (!toUs) {
+        peer.setReceivesUs(now, forThisGeneration);
+        if (!forThisGeneration) {
 
-            deafClaim = claim.holdings();
-            informed = false;
+            oneWayHoldings = claim.holdings();
+            reportReceived = false;
             stable = false;
             return;
         }
-        deafClaim = Holdings.NONE;
-        acknowledged = claim.acknowledged();
-        heardUsSince = we.beatAt(acknowledged);
-        if (!heardUsSince.equals(Moment.NEVER)) {
-            inTouchAt = Moment.later(inTouchAt, heardUsSince);
+        oneWayHoldings = Holdings.NONE;
+        acknowledgedSequence = claim.acknowledged();
+        acknowledgedSentAt = transmitter.heartbeatSentAt(acknowledgedSequence);
+        if (!acknowledgedSentAt.equals(Moment.NEVER)) {
+            lastContactAt = Moment.later(lastContactAt, acknowledgedSentAt);
         }
-        informed = true;
+        reportReceived = true;
         stable = claim.stable();
         holdings = claim.holdings();
     }
@@ -277,46 +279,46 @@ final class LegacyPeerState implements OnlyPeer {
      * Applies a Heartbeat 3 report. The peer reports reduced holdings before it stops anything, so
      * in a handover or shutdown they count only once it reports completion.
      */
-    void reported(long sequence, Body.ResourceReport report) {
+    void onResourceReport(long sequence, Body.ResourceReport report) {
         if (sequence <= reportSequence || gone) {
             return;
         }
-        negotiates = true;
-        plain = true;
+        negotiated = true;
+        seenWithoutClaim = true;
         // A partial report from a takeover script says nothing about the other resources.
-        if (!informed && (sequence <= askedAfter || !report.full())) {
+        if (!reportReceived && (sequence <= sequenceAtQuery || !report.full())) {
             return;
         }
         reportSequence = sequence;
         firstReportSequence = Math.min(firstReportSequence, sequence);
-        informed = true;
+        reportReceived = true;
         stable = report.stable().orElse(stable);
         if (report.full()) {
             releasing = report.info().equals("standby");
             leaving = report.info().equals("shutdown");
             if (releasing) {
-                givesBack = !report.holdings().foreign();
-                miscounts &= !givesBack;
+                failingBack = !report.holdings().includesForeign();
+                miscounts &= !failingBack;
             }
-            boolean still = releasing || leaving;
-            holdings = still ? holdings.plus(report.holdings()) : report.holdings();
+            boolean stillStopping = releasing || leaving;
+            holdings = stillStopping ? holdings.plus(report.holdings()) : report.holdings();
         } else if (report.holdings() == Holdings.NONE) {
             holdings = Holdings.NONE;
         } else {
-            miscounts |= givesBack;
+            miscounts |= failingBack;
             holdings = holdings.plus(report.holdings());
         }
     }
 
     /** The peer is active and sends no claim, so it runs Heartbeat 3, whatever it ran before. */
     void markHeartbeat3() {
-        claims = false;
-        plain = true;
+        sendsClaims = false;
+        seenWithoutClaim = true;
     }
 
     /** Whether the message was addressed to this generation, and not to an earlier one. */
-    boolean addressedToUs(long sequence) {
-        return informed && sequence >= firstReportSequence;
+    boolean isForThisGeneration(long sequence) {
+        return reportReceived && sequence >= firstReportSequence;
     }
 
     /**
@@ -324,38 +326,38 @@ final class LegacyPeerState implements OnlyPeer {
      * Delayed copies from an earlier exchange would otherwise match a later one.
      */
     boolean acceptsStep(long sequence) {
-        return addressedToUs(sequence) && sequence > lastStep;
+        return isForThisGeneration(sequence) && sequence > lastStepSequence;
     }
 
     /** Records that the step was accepted. */
-    void followed(long sequence) {
-        lastStep = Math.max(lastStep, sequence);
+    void recordStep(long sequence) {
+        lastStepSequence = Math.max(lastStepSequence, sequence);
     }
 
     /** The peer has queried this node's holdings, so it is starting. */
-    void starting(long sequence) {
-        boolean overtaken = plain && sequence <= reportSequence;
+    void onStarting(long sequence) {
+        boolean overtaken = seenWithoutClaim && sequence <= reportSequence;
         stable = stable && overtaken;
-        negotiates |= plain;
-        starts = true;
+        negotiated |= seenWithoutClaim;
+        seenStarting = true;
     }
 
-    void released(long sequence, Holdings scope) {
+    void recordReleased(long sequence, Holdings scope) {
         reportSequence = Math.max(reportSequence, sequence);
         holdings = holdings.minus(scope);
         releasing = false;
-        givesBack = false;
+        failingBack = false;
     }
 
-    void took(long sequence, Holdings scope) {
+    void recordTaken(long sequence, Holdings scope) {
         reportSequence = Math.max(reportSequence, sequence);
         holdings = holdings.plus(scope);
     }
 
-    void leave() {
+    void markGone() {
         gone = true;
         stable = false;
-        informed = true;
+        reportReceived = true;
         holdings = Holdings.NONE;
     }
 
@@ -364,6 +366,6 @@ final class LegacyPeerState implements OnlyPeer {
      * then declared this node dead, and only this node can end the dual ownership.
      */
     Holdings takenWithoutContact(Moment now, Duration timeout) {
-        return peer.oneWayFor(now, timeout) ? deafClaim : Holdings.NONE;
+        return peer.isOneWayFor(now, timeout) ? oneWayHoldings : Holdings.NONE;
     }
 }

@@ -11,8 +11,8 @@ import heartbeat4j.core.voting.ClaimState;
 import java.util.Map;
 
 /**
- * Places a bundle beside a peer that uses Heartbeat 3's protocol. Such a peer takes only what it
- * has agreed to take, so a move is first offered, and an unowned bundle is not left to it.
+ * Places a bundle when the peer uses Heartbeat 3's protocol. Such a peer takes only what it has
+ * agreed to take, so a move is first offered, and an unowned bundle is not left to it.
  */
 final class LegacyPlacement extends BundlePlacement {
     private final GroupName name;
@@ -30,9 +30,9 @@ final class LegacyPlacement extends BundlePlacement {
     }
 
     @Override
-    public void observe(Moment now, boolean occupied) {
+    public void beginEvaluation(Moment now, boolean mayRunOnPeer) {
         offers.remove(name);
-        super.observe(now, occupied);
+        super.beginEvaluation(now, mayRunOnPeer);
     }
 
     @Override

@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 final class LegacyResourceSets {
     /** A handover that placement proposes and the peer must agree to. */
-    record Offer(Holdings scope, MoveReason motive, String because) {}
+    record Offer(Holdings scope, MoveReason moveReason, String reason) {}
 
     private final ResourceSets sets;
     private final HealthComparison health;
@@ -39,7 +39,7 @@ final class LegacyResourceSets {
     /** One offer for each set that should move to the peer now. */
     List<Offer> offers() {
         List<Offer> offers = new ArrayList<>();
-        for (Candidacy each : sets.within(Holdings.ALL)) {
+        for (Candidacy each : sets.candidaciesIn(Holdings.ALL)) {
             Move move = dueMoves.get(each.name());
             if (move != null) {
                 offers.add(new Offer(sets.resourceSet(each), move.reason(), move.detail()));
@@ -49,78 +49,78 @@ final class LegacyResourceSets {
     }
 
     /** The bundle name of the local or the foreign set. */
-    GroupName name(Holdings resourceSet) {
-        return sets.within(resourceSet).getFirst().name();
+    GroupName bundleName(Holdings resourceSet) {
+        return sets.candidaciesIn(resourceSet).getFirst().name();
     }
 
     /** The sets that this node holds and is not releasing. */
-    Holdings kept() {
-        return sets.where(LegacyResourceSets::kept);
+    Holdings keptSets() {
+        return sets.setsMatching(LegacyResourceSets::isKept);
     }
 
-    private static boolean kept(Candidacy each) {
+    private static boolean isKept(Candidacy each) {
         return each.stance() == Stance.OWNING || each.stance() == Stance.FOUND;
     }
 
     /** The sets that this node is releasing and has yet to stop. */
-    Holdings releasing() {
-        return sets.where(each -> each.stance() == Stance.RELEASING);
+    Holdings releasingSets() {
+        return sets.setsMatching(each -> each.stance() == Stance.RELEASING);
     }
 
-    /** See {@link Candidacy#unstarted}. */
-    Holdings unstarted() {
-        return sets.where(Candidacy::unstarted);
+    /** See {@link Candidacy#hasWithdrawableClaim}. */
+    Holdings withdrawableSets() {
+        return sets.setsMatching(Candidacy::hasWithdrawableClaim);
     }
 
     /** The sets in which a group recently failed to start here. */
-    Holdings startFailed() {
-        return sets.where(each -> each.claim().startFailed());
+    Holdings setsWithFailedStart() {
+        return sets.setsMatching(each -> each.claim().hasRecentStartFailure());
     }
 
     /** The sets for which the peer has the lower health penalty. */
-    Holdings healthierOnPeer() {
-        return sets.where(each -> health.lead(sets.peer().name(), each.claim()) > 0);
+    Holdings setsHealthierOnPeer() {
+        return sets.setsMatching(each -> health.advantage(sets.peer().name(), each.claim()) > 0);
     }
 
     /** The sets for which the peer has the higher health penalty. */
-    Holdings healthierHere() {
-        return sets.where(each -> health.lead(sets.peer().name(), each.claim()) < 0);
+    Holdings setsHealthierHere() {
+        return sets.setsMatching(each -> health.advantage(sets.peer().name(), each.claim()) < 0);
     }
 
     /** Whether the peer was fenced and no newer generation has been seen. */
-    boolean peerOff() {
-        return sets.peer().off();
+    boolean isPeerConfirmedOff() {
+        return sets.peer().isConfirmedOff();
     }
 
     /** Whether this node no longer has to wait for the peer to stop anything. */
-    boolean peerGone(Moment now) {
-        return sets.peer().gone(now);
+    boolean isPeerGone(Moment now) {
+        return sets.peer().isGone(now);
     }
 
     /** Releases these sets to a peer that does not wait until they have stopped. */
-    void cede(Moment now, Holdings scope, String because) {
-        releaseKept(now, scope, Optional.empty(), because);
+    void releaseToPeer(Moment now, Holdings scope, String reason) {
+        releaseKept(now, scope, Optional.empty(), reason);
     }
 
     /** Releases these sets to a peer that waits for them; a group that fails to stop is kept. */
-    void handOver(Moment now, Holdings scope, String because) {
+    void handOver(Moment now, Holdings scope, String reason) {
         Handover to = new Handover(sets.peer().name(), /* manual= */ true, Duration.ZERO);
-        releaseKept(now, scope, Optional.of(to), because);
+        releaseKept(now, scope, Optional.of(to), reason);
     }
 
-    private void releaseKept(Moment now, Holdings scope, Optional<Handover> to, String because) {
-        sets.within(scope).stream()
-                .filter(LegacyResourceSets::kept)
-                .forEach(each -> each.release(now, to, releaseReason(each), because));
+    private void releaseKept(Moment now, Holdings scope, Optional<Handover> to, String reason) {
+        sets.candidaciesIn(scope).stream()
+                .filter(LegacyResourceSets::isKept)
+                .forEach(each -> each.release(now, to, releaseReason(each), reason));
     }
 
     /** Ignores recent start failures of these sets, because the peer will not take them. */
-    void tryAgain(Moment now, Holdings scope) {
-        sets.within(scope).forEach(each -> each.tryAgain(now));
+    void retryFailedStarts(Moment now, Holdings scope) {
+        sets.candidaciesIn(scope).forEach(each -> each.retryFailedStart(now));
     }
 
     private static OwnershipReason releaseReason(Candidacy candidacy) {
-        return candidacy.claim().failedHere()
+        return candidacy.claim().hasFailedGroup()
                 ? OwnershipReason.FAILED_START
                 : OwnershipReason.LEGACY_PEER;
     }

@@ -29,9 +29,9 @@ final class LegacyVotes implements Standby.OwnershipOps {
     /** A Heartbeat 3 peer that is stable this long without its local groups will not take them. */
     private static final Duration ORPHAN_TIMEOUT = Duration.ofSeconds(10);
 
-    private final LegacyResourceSets sides;
+    private final LegacyResourceSets resourceSets;
     private final ResourceTable resources;
-    private final LegacyPeerState other;
+    private final LegacyPeerState peerState;
     private final Heartbeat3Quirks quirks;
     private final Consumer<String> reporter;
     private Policy policy;
@@ -45,23 +45,23 @@ final class LegacyVotes implements Standby.OwnershipOps {
     private Moment orphanedSince = Moment.NEVER;
 
     /** The sets handed over to this node that the ownership protocol has not yet acquired. */
-    private Holdings given = Holdings.NONE;
+    private Holdings handedOver = Holdings.NONE;
 
     /** The sets in a handover that an operator has moved here. */
-    private Holdings manual = Holdings.NONE;
+    private Holdings manualSets = Holdings.NONE;
 
     LegacyVotes(
             Policy policy,
-            LegacyResourceSets sides,
+            LegacyResourceSets resourceSets,
             ResourceTable resources,
-            LegacyPeerState other,
+            LegacyPeerState peerState,
             Heartbeat3Quirks quirks,
             Consumer<String> reporter,
             Moment now) {
         this.policy = policy;
-        this.sides = sides;
+        this.resourceSets = resourceSets;
         this.resources = resources;
-        this.other = other;
+        this.peerState = peerState;
         this.quirks = quirks;
         this.reporter = reporter;
         this.now = now;
@@ -72,43 +72,45 @@ final class LegacyVotes implements Standby.OwnershipOps {
         policy = changed;
     }
 
-    void beginStep(Moment moment, StallDetector pulse) {
+    void beginStep(Moment moment, StallDetector stallDetector) {
         now = moment;
-        stallFree = now.reached(pulse.detectFrom());
+        stallFree = now.hasReached(stallDetector.detectionResumesAt());
         stalledAt = stallFree ? stalledAt : now;
     }
 
     /** The peer has started, died or returned. */
-    void forget() {
+    void reset() {
         peerJoined = false;
-        given = Holdings.NONE;
-        manual = Holdings.NONE;
+        handedOver = Holdings.NONE;
+        manualSets = Holdings.NONE;
         orphanedSince = Moment.NEVER;
     }
 
     /** Marks the sets of the coming handover that must stay here. */
-    void expect(Holdings toStay) {
-        manual = toStay;
+    void setManualSets(Holdings toStay) {
+        manualSets = toStay;
     }
 
-    Holdings mine() {
-        return sides.kept().plus(given);
+    Holdings ownHoldings() {
+        return resourceSets.keptSets().plus(handedOver);
     }
 
     /**
      * Whether the peer's report acknowledges a heartbeat that is too recent for a takeover, and was
      * sent after this node's last stall.
      */
-    private boolean current() {
+    private boolean isReportCurrent() {
         return stallFree
-                && other.informed()
-                && other.acknowledgesUs(now, policy.timing().deadtime())
-                && other.acknowledgedSince(stalledAt);
+                && peerState.hasValidReport()
+                && peerState.acknowledgesUs(now, policy.timing().deadtime())
+                && peerState.hasAcknowledgedSince(stalledAt);
     }
 
     /** Whether a joining node may rely on the peer's report. */
-    boolean introduced() {
-        return current() && other.reportReliable() && !other.outdated();
+    boolean isReportUsableForJoin() {
+        return isReportCurrent()
+                && peerState.isReportReliable()
+                && !peerState.mayReportBeOutdated();
     }
 
     // ---- input to the ownership protocol ----
@@ -119,114 +121,144 @@ final class LegacyVotes implements Standby.OwnershipOps {
      * @param joins this node was not stable before this step
      */
     LegacyPeerReport translate(Phase phase, boolean joins, Standby standby) {
-        boolean idle = standby.idle();
-        given = given.minus(sides.kept());
-        if (other.absent()) {
+        boolean idle = standby.isIdle();
+        handedOver = handedOver.minus(resourceSets.keptSets());
+        if (peerState.isAbsent()) {
             return new LegacyPeerReport(
-                    /* informed= */ false, /* ready= */ false, other.gone(), List.of(), _ -> true);
+                    /* acknowledgesUs= */ false,
+                    /* ready= */ false,
+                    peerState.isGone(),
+                    List.of(),
+                    _ -> true);
         }
-        if (quirks.groupwise()) {
-            return groupwise(phase);
+        if (quirks.usesGroupRequests()) {
+            return translateGroupRequests(phase);
         }
-        if (!(phase.decided() ? other.informed() : introduced())) {
-            return unreported(phase);
+        if (!(phase.isDecided() ? peerState.hasValidReport() : isReportUsableForJoin())) {
+            return translateWithoutReport(phase);
         }
-        Holdings theirs = other.holdings().swapped();
-        given = given.minus(theirs);
-        boolean calm = phase.stable() && idle && current() && other.ready();
-        if (calm) {
+        Holdings peerHoldings = peerState.holdings().swapped();
+        handedOver = handedOver.minus(peerHoldings);
+        boolean bothStable = phase.isStable() && idle && isReportCurrent() && peerState.isReady();
+        if (bothStable) {
             yieldUnstarted();
         }
-        Holdings free = joins && introduced() ? sides.kept().plus(Holdings.LOCAL) : orphans(calm);
+        Holdings free =
+                joins && isReportUsableForJoin()
+                        ? resourceSets.keptSets().plus(Holdings.LOCAL)
+                        : orphanedSets(bothStable);
         // An unstable heartbeat4j peer may be stopping what a previous daemon left running.
-        Stance has = other.claims() && !other.stable() ? Stance.FOUND : Stance.OWNING;
-        boolean starts = phase.stable() && current() && (standby.moves() || !other.outdated());
-        peerJoined |= other.ready() || !idle;
+        Stance heldStance =
+                peerState.sendsClaims() && !peerState.isStable() ? Stance.FOUND : Stance.OWNING;
+        boolean mayStart =
+                phase.isStable()
+                        && isReportCurrent()
+                        && (standby.isMovingGroups() || !peerState.mayReportBeOutdated());
+        peerJoined |= peerState.isReady() || !idle;
         return new LegacyPeerReport(
-                /* informed= */ true,
-                peerJoined && !other.leaving(),
-                /* left= */ false,
-                entries(theirs, has, free.plus(given).minus(theirs)),
-                _ -> starts);
+                /* acknowledgesUs= */ true,
+                peerJoined && !peerState.isLeaving(),
+                /* shutDown= */ false,
+                entries(peerHoldings, heldStance, free.plus(handedOver).minus(peerHoldings)),
+                _ -> mayStart);
     }
 
-    /** The peer may run anything; sets that it holds without receiving this node are taken over. */
-    private LegacyPeerReport unreported(Phase phase) {
+    /**
+     * Without a report, the peer may be running anything. Sets that it holds while it receives no
+     * heartbeats from this node count as taken over by it.
+     */
+    private LegacyPeerReport translateWithoutReport(Phase phase) {
         Holdings taken =
-                other.takenWithoutContact(now, policy.timing().keepalives(Peer.RECONNECT_BEATS))
+                peerState
+                        .takenWithoutContact(now, policy.timing().keepalives(Peer.RECONNECT_BEATS))
                         .swapped();
-        boolean doubled = phase.stable() && !taken.disjoint(sides.kept());
+        boolean heldByBoth = phase.isStable() && !taken.isDisjointFrom(resourceSets.keptSets());
         return new LegacyPeerReport(
-                /* informed= */ false,
+                /* acknowledgesUs= */ false,
                 /* ready= */ false,
-                /* left= */ false,
-                doubled ? entries(taken, Stance.OWNING, Holdings.NONE) : List.of(),
+                /* shutDown= */ false,
+                heldByBoth ? entries(taken, Stance.OWNING, Holdings.NONE) : List.of(),
                 _ -> false);
     }
 
     /** Without resource reports, each node owns its local groups and requests them individually. */
-    private LegacyPeerReport groupwise(Phase phase) {
-        if (!phase.stable()) {
-            return unreported(phase);
+    private LegacyPeerReport translateGroupRequests(Phase phase) {
+        if (!phase.isStable()) {
+            return translateWithoutReport(phase);
         }
-        keepOnly(quirks.holdings(sides.kept()));
-        Holdings theirs = Holdings.FOREIGN.minus(sides.kept()).minus(sides.releasing());
-        boolean known = stallFree && !other.doubted();
-        Set<GroupName> awaited = quirks.awaited();
+        keepOnly(quirks.wantedHoldings(resourceSets.keptSets()));
+        Holdings peerHoldings =
+                Holdings.FOREIGN.minus(resourceSets.keptSets()).minus(resourceSets.releasingSets());
+        boolean known = stallFree && !peerState.isRestartExpected();
+        Set<GroupName> awaited = quirks.awaitedGroups();
         return new LegacyPeerReport(
-                /* informed= */ true,
+                /* acknowledgesUs= */ true,
                 /* ready= */ true,
-                /* left= */ false,
-                entries(theirs, Stance.OWNING, sides.kept().plus(Holdings.LOCAL)),
+                /* shutDown= */ false,
+                entries(peerHoldings, Stance.OWNING, resourceSets.keptSets().plus(Holdings.LOCAL)),
                 group -> known && !awaited.contains(group));
     }
 
     /** Releases all other sets to the peer, as Heartbeat 1's failback requires. */
     void keepOnly(Holdings kept) {
-        sides.cede(
+        resourceSets.releaseToPeer(
                 now,
                 Holdings.ALL.minus(kept),
-                other.name() + " has returned and takes back its local groups");
+                peerState.name() + " has returned and takes back its local groups");
     }
 
     /** Heartbeat 3 never yields what it took from a node that it believed dead. */
     private void yieldUnstarted() {
-        if (other.isHeartbeat3()
-                && other.holdings().foreign()
-                && resources.released(Holdings.LOCAL)
-                && resources.failed(Holdings.LOCAL).isEmpty()) {
-            sides.cede(
+        if (peerState.isHeartbeat3()
+                && peerState.holdings().includesForeign()
+                && resources.isReleased(Holdings.LOCAL)
+                && resources.firstFailed(Holdings.LOCAL).isEmpty()) {
+            resourceSets.releaseToPeer(
                     now,
                     Holdings.LOCAL,
-                    other.name() + " took over first, and nothing has been started on this node");
+                    peerState.name()
+                            + " took over first, and nothing has been started on this node");
         }
     }
 
-    /** A stable peer does not take this node's set unasked, and Heartbeat 3 not even its own. */
-    private Holdings orphans(boolean calm) {
+    /**
+     * The sets that this node may take because the peer will not. A stable peer takes this node's
+     * local set only on request, and a stable Heartbeat 3 does not even take its own set.
+     */
+    private Holdings orphanedSets(boolean bothStable) {
         boolean lost =
-                calm && other.isHeartbeat3() && !mine().foreign() && !other.holdings().local();
+                bothStable
+                        && peerState.isHeartbeat3()
+                        && !ownHoldings().includesForeign()
+                        && !peerState.holdings().includesLocal();
         orphanedSince = lost ? Moment.earlier(orphanedSince, now) : Moment.NEVER;
-        return other.outdated()
+        return peerState.mayReportBeOutdated()
                 ? Holdings.NONE
-                : Holdings.of(calm, lost && now.reached(orphanedSince.plus(ORPHAN_TIMEOUT)));
+                : Holdings.of(
+                        bothStable, lost && now.hasReached(orphanedSince.plus(ORPHAN_TIMEOUT)));
     }
 
-    private List<OwnershipReport.Entry> entries(Holdings theirs, Stance has, Holdings free) {
-        sides.tryAgain(now, free);
-        Holdings unfit = other.peer().health().failedStarts().swapped();
+    private List<OwnershipReport.Entry> entries(
+            Holdings peerHoldings, Stance heldStance, Holdings free) {
+        resourceSets.retryFailedStarts(now, free);
+        Holdings failedOnPeer = peerState.peer().health().failedStarts().swapped();
         List<OwnershipReport.Entry> entries = new ArrayList<>();
-        for (Holdings side : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
-            Stance lacks = side.disjoint(unfit) ? Stance.IDLE : Stance.UNFIT;
+        for (Holdings resourceSet : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
+            Stance notHeldStance =
+                    resourceSet.isDisjointFrom(failedOnPeer) ? Stance.IDLE : Stance.UNFIT;
             // Only the peer's heartbeats show that it hands a set over because of a failed start.
-            boolean stays = !side.disjoint(manual.minus(unfit));
+            boolean stays = !resourceSet.isDisjointFrom(manualSets.minus(failedOnPeer));
             Handover toUs = new Handover(policy.self(), stays, Duration.ZERO);
             entries.add(
                     new OwnershipReport.Entry(
-                            sides.name(side),
-                            side.disjoint(theirs) ? lacks : has,
-                            Optional.of(side.disjoint(free) ? other.name() : policy.self()),
-                            Optional.of(toUs).filter(_ -> !side.disjoint(given))));
+                            resourceSets.bundleName(resourceSet),
+                            resourceSet.isDisjointFrom(peerHoldings) ? notHeldStance : heldStance,
+                            Optional.of(
+                                    resourceSet.isDisjointFrom(free)
+                                            ? peerState.name()
+                                            : policy.self()),
+                            Optional.of(toUs)
+                                    .filter(_ -> !resourceSet.isDisjointFrom(handedOver))));
         }
         return entries;
     }
@@ -234,33 +266,34 @@ final class LegacyVotes implements Standby.OwnershipOps {
     // ---- handover effects ----
 
     @Override
-    public Holdings release(Holdings ofMine) {
-        Holdings held = mine().common(ofMine);
-        given = given.minus(ofMine);
-        manual = Holdings.NONE;
-        sides.handOver(now, ofMine, other.name() + " has agreed to take over");
+    public Holdings release(Holdings scope) {
+        Holdings held = ownHoldings().intersect(scope);
+        handedOver = handedOver.minus(scope);
+        manualSets = Holdings.NONE;
+        resourceSets.handOver(now, scope, peerState.name() + " has agreed to take over");
         return held;
     }
 
     @Override
-    public void take(Holdings asMine) {
-        given = given.plus(asMine);
+    public void take(Holdings scope) {
+        handedOver = handedOver.plus(scope);
     }
 
     @Override
-    public boolean released(Holdings ofMine) {
-        return resources.released(ofMine);
+    public boolean isReleased(Holdings scope) {
+        return resources.isReleased(scope);
     }
 
     @Override
-    public boolean settled(Holdings ofMine) {
-        Holdings open = given.common(ofMine).minus(sides.kept());
-        return (open == Holdings.NONE || blocked(open)) && resources.settled(ofMine);
+    public boolean isSettled(Holdings scope) {
+        Holdings notAcquired = handedOver.intersect(scope).minus(resourceSets.keptSets());
+        return (notAcquired == Holdings.NONE || isBlocked(notAcquired))
+                && resources.isSettled(scope);
     }
 
     @Override
-    public boolean blocked(Holdings ofMine) {
-        return resources.firstBlocked(ofMine).isPresent();
+    public boolean isBlocked(Holdings scope) {
+        return resources.firstBlocked(scope).isPresent();
     }
 
     @Override

@@ -7,14 +7,14 @@ enum PingBalance {
     SAME(" reaches the same number"),
     WE_REACH_FEWER(" reaches more");
 
-    private final String otherReaches;
+    private final String peerDescription;
 
-    PingBalance(String otherReaches) {
-        this.otherReaches = otherReaches;
+    PingBalance(String peerDescription) {
+        this.peerDescription = peerDescription;
     }
 
     /** What follows the other node's name in a sentence. */
-    String otherReaches() {
-        return otherReaches;
+    String peerDescription() {
+        return peerDescription;
     }
 }

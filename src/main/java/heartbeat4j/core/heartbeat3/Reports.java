@@ -20,119 +20,131 @@ final class Reports {
 
     private final Transmitter transmitter;
     private final ResourceTable resources;
-    private final LegacyPeerState other;
-    private Optional<Body.ResourceReport> last = Optional.empty();
+    private final LegacyPeerState peerState;
+    private Optional<Body.ResourceReport> lastReport = Optional.empty();
     private boolean wasIdle = true;
     private boolean wasAcknowledged;
     private Moment repeatAt = Moment.NEVER;
-    private long reports;
-    private long reportsSeen;
+    private long reportCount;
+    private long previousReportCount;
 
-    Reports(Transmitter transmitter, ResourceTable resources, LegacyPeerState other) {
+    Reports(Transmitter transmitter, ResourceTable resources, LegacyPeerState peerState) {
         this.transmitter = transmitter;
         this.resources = resources;
-        this.other = other;
+        this.peerState = peerState;
     }
 
     /** Forces another report, even if nothing has changed. */
-    void again() {
-        last = Optional.empty();
+    void forceNextReport() {
+        lastReport = Optional.empty();
     }
 
     /** A report was retransmitted on request, and may arrive after newer ones. */
-    void repeated(Moment now) {
+    void scheduleRepeat(Moment now) {
         repeatAt = now.plus(REPEAT_AFTER);
     }
 
     /** Whether the last report said that this node is stable. */
-    boolean reportedStable() {
-        return last.flatMap(Body.ResourceReport::stable).orElse(false);
+    boolean hasReportedStable() {
+        return lastReport.flatMap(Body.ResourceReport::stable).orElse(false);
     }
 
     /**
      * Reports changes. Heartbeat 3 sends no reports during a handover, and reports stable after it.
      * Until such a peer has reported its resources, any report would be taken as a claim to them.
      */
-    void settle(Moment now, Holdings mine, Phase phase, boolean idle) {
+    void reportChanges(Moment now, Holdings ownHoldings, Phase phase, boolean idle) {
         if (idle && !wasIdle) {
-            again();
+            forceNextReport();
         }
         wasIdle = idle;
-        boolean early = phase instanceof Phase.Starting && (!other.informed() || other.outdated());
-        if (!toHeartbeat3()) {
-            report(mine, phase, idle, "");
+        boolean early =
+                phase instanceof Phase.Starting
+                        && (!peerState.hasValidReport() || peerState.mayReportBeOutdated());
+        if (!isPeerHeartbeat3()) {
+            report(ownHoldings, phase, idle, "");
             repeatAt = Moment.NEVER;
         } else if (idle && !early) {
-            reportToHeartbeat3(now, mine, phase);
-        } else if (now.reached(repeatAt)) {
-            repeated(now);
+            reportToHeartbeat3(now, ownHoldings, phase);
+        } else if (now.hasReached(repeatAt)) {
+            scheduleRepeat(now);
         }
     }
 
-    private void reportToHeartbeat3(Moment now, Holdings mine, Phase phase) {
+    private void reportToHeartbeat3(Moment now, Holdings ownHoldings, Phase phase) {
         // The peer never requests messages from before the first heartbeat that it received.
-        boolean heard = other.peer().acknowledged() > 0;
-        if (heard && !wasAcknowledged) {
-            repeated(now);
+        boolean acknowledged = peerState.peer().acknowledgedSequence() > 0;
+        if (acknowledged && !wasAcknowledged) {
+            scheduleRepeat(now);
         }
-        wasAcknowledged = heard;
-        boolean again = now.reached(repeatAt);
-        if (again) {
-            again();
+        wasAcknowledged = acknowledged;
+        boolean repeatDue = now.hasReached(repeatAt);
+        if (repeatDue) {
+            forceNextReport();
             repeatAt = Moment.NEVER;
         }
-        report(mine, phase, /* idle= */ true, "");
-        if (reports != reportsSeen && !again) {
-            repeated(now);
+        report(ownHoldings, phase, /* idle= */ true, "");
+        if (reportCount != previousReportCount && !repeatDue) {
+            scheduleRepeat(now);
         }
-        reportsSeen = reports;
+        previousReportCount = reportCount;
     }
 
     /** Reports the holdings, unless they are unchanged and {@code info} is empty. */
-    void report(Holdings mine, Phase phase, boolean idle, String info) {
-        Holdings said =
-                info.isEmpty() && toHeartbeat3() ? holdingsForHeartbeat3(mine, phase) : mine;
-        boolean stable = phase.stable() && idle;
-        boolean told =
-                last.filter(r -> r.holdings() == said && r.stable().equals(Optional.of(stable)))
+    void report(Holdings ownHoldings, Phase phase, boolean idle, String info) {
+        Holdings reported =
+                info.isEmpty() && isPeerHeartbeat3()
+                        ? holdingsForHeartbeat3(ownHoldings, phase)
+                        : ownHoldings;
+        boolean stable = phase.isStable() && idle;
+        boolean alreadyReported =
+                lastReport
+                        .filter(
+                                r ->
+                                        r.holdings() == reported
+                                                && r.stable().equals(Optional.of(stable)))
                         .isPresent();
-        Optional<Body.Claim> claim = claim(mine, phase, idle);
-        if (claim.isEmpty() || (told && info.isEmpty())) {
+        Optional<Body.Claim> claim = claim(ownHoldings, phase, idle);
+        if (claim.isEmpty() || (alreadyReported && info.isEmpty())) {
             return;
         }
         Body.ResourceReport report =
-                new Body.ResourceReport(said, /* full= */ true, Optional.of(stable), info, claim);
-        last = Optional.of(report);
-        reports++;
+                new Body.ResourceReport(
+                        reported, /* full= */ true, Optional.of(stable), info, claim);
+        lastReport = Optional.of(report);
+        reportCount++;
         transmitter.send(report);
     }
 
-    private boolean toHeartbeat3() {
-        return other.isHeartbeat3();
+    private boolean isPeerHeartbeat3() {
+        return peerState.isHeartbeat3();
     }
 
     /**
      * Heartbeat 3 acts on the report immediately, so groups that are still stopping are reported as
      * held, unless the peer already holds them.
      */
-    private Holdings holdingsForHeartbeat3(Holdings mine, Phase phase) {
+    private Holdings holdingsForHeartbeat3(Holdings ownHoldings, Phase phase) {
         return phase instanceof Phase.Starting
-                ? mine.plus(resources.held()).minus(other.holdings().swapped())
-                : mine.plus(resources.held());
+                ? ownHoldings.plus(resources.heldSets()).minus(peerState.holdings().swapped())
+                : ownHoldings.plus(resources.heldSets());
     }
 
     /**
      * What this node holds or may still be running. Empty until the resources have been probed;
      * never empty on an active node, which would be mistaken for Heartbeat 3.
      */
-    Optional<Body.Claim> claim(Holdings mine, Phase phase, boolean idle) {
-        if (!phase.joined() && !resources.probed()) {
+    Optional<Body.Claim> claim(Holdings ownHoldings, Phase phase, boolean idle) {
+        if (!phase.joined() && !resources.isInitialProbeDone()) {
             return Optional.empty();
         }
-        return Optional.of(other.peer().claim(mine.plus(resources.held()), phase.stable() && idle));
+        return Optional.of(
+                peerState
+                        .peer()
+                        .claim(ownHoldings.plus(resources.heldSets()), phase.isStable() && idle));
     }
 
-    /** Valid only while {@link #settle} is being called. */
+    /** Valid only while {@link #reportChanges} is being called. */
     Moment wakeAt() {
         return repeatAt;
     }

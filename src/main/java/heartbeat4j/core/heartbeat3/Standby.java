@@ -52,31 +52,31 @@ public final class Standby {
         record Asked(Holdings scope, Moment deadline) implements State {}
 
         /** Releasing; of the scope this node held no more than {@code given}. */
-        record Releasing(Holdings scope, Holdings given, Moment deadline, long since)
+        record Releasing(Holdings scope, Holdings given, Moment deadline, long sinceSequence)
                 implements State {}
 
-        record Released(Holdings scope, Moment deadline, long since) implements State {}
+        record Released(Holdings scope, Moment deadline, long sinceSequence) implements State {}
 
         /** Waiting for the peer to release, which Heartbeat 3 announces. */
-        record Agreed(Holdings scope, Moment deadline, long since, boolean announced)
+        record Agreed(Holdings scope, Moment deadline, long sinceSequence, boolean announced)
                 implements State {}
 
-        record Taking(Holdings scope, long since) implements State {}
+        record Taking(Holdings scope, long sinceSequence) implements State {}
     }
 
     /** The effects of the exchange on ownership. */
     interface OwnershipOps {
         /** Releases these sets; returns those that were held. */
-        Holdings release(Holdings ofMine);
+        Holdings release(Holdings scope);
 
-        void take(Holdings asMine);
+        void take(Holdings scope);
 
-        boolean released(Holdings ofMine);
+        boolean isReleased(Holdings scope);
 
-        boolean settled(Holdings ofMine);
+        boolean isSettled(Holdings scope);
 
         /** Whether a group in these sets fails to stop, and so cannot be handed over. */
-        boolean blocked(Holdings ofMine);
+        boolean isBlocked(Holdings scope);
 
         /** Reports the current holdings to the peer. */
         void report(String info);
@@ -103,7 +103,7 @@ public final class Standby {
         this.outbox = outbox;
     }
 
-    boolean idle() {
+    boolean isIdle() {
         return state instanceof State.Idle;
     }
 
@@ -111,19 +111,19 @@ public final class Standby {
      * Whether a Heartbeat 3 peer is stopping or starting the groups, and would start them a second
      * time if this node shut down now.
      */
-    boolean binds(LegacyPeerState other) {
-        boolean amidst =
+    boolean mustDelayShutdown(LegacyPeerState peerState) {
+        boolean peerIsActing =
                 switch (state) {
                     case State.Idle _, State.Asked _, State.Releasing _ -> false;
                     case State.Released _, State.Agreed _, State.Taking _ -> true;
                 };
-        return amidst && other.isHeartbeat3();
+        return peerIsActing && peerState.isHeartbeat3();
     }
 
     /**
      * Whether both nodes have agreed, so that groups are stopping or starting here, or have been.
      */
-    boolean moves() {
+    boolean isMovingGroups() {
         return switch (state) {
             case State.Idle _, State.Asked _, State.Agreed _ -> false;
             case State.Releasing _, State.Released _, State.Taking _ -> true;
@@ -131,18 +131,18 @@ public final class Standby {
     }
 
     /** Whether the peer may be waiting for a step that this node has not sent. */
-    boolean owesStep() {
-        return unanswered || !(idle() || state instanceof State.Released);
+    boolean mayPeerBeWaiting() {
+        return unanswered || !(isIdle() || state instanceof State.Released);
     }
 
-    void delaysShutdown() {
-        outbox.decide(
+    void logShutdownDelay() {
+        outbox.logDecision(
                 WARN, "Shutdown delayed until current resource activity finishes.", describe());
     }
 
     /** The sets that the peer has yet to stop before this node takes them. */
-    Holdings coming() {
-        return state instanceof State.Agreed at ? at.scope().swapped() : Holdings.NONE;
+    Holdings incomingSets() {
+        return state instanceof State.Agreed current ? current.scope().swapped() : Holdings.NONE;
     }
 
     String describe() {
@@ -160,274 +160,292 @@ public final class Standby {
     /**
      * Starts as the releasing node; the caller has checked that both nodes are ready.
      *
-     * @param why the reason for a heartbeat4j peer, see {@link HandoverReason}
+     * @param handoverReason the reason for a heartbeat4j peer, see {@link HandoverReason}
      */
     void begin(
             Moment now,
             Holdings scope,
             NodeName self,
-            String because,
-            Optional<HandoverReason> why) {
+            String reason,
+            Optional<HandoverReason> handoverReason) {
         enter(new State.Asked(scope, now.plus(ANSWER_LIMIT)));
-        outbox.decide(INFO, "%s wants to go standby [%s]".formatted(self, scope.word()), because);
+        outbox.logDecision(
+                INFO, "%s wants to go standby [%s]".formatted(self, scope.word()), reason);
         transmitter.sendForScript(
                 new Body.AskResources(scope, Step.ME),
                 Optional.empty(),
                 NodeUuid.UNKNOWN,
-                why.stream().map(HandoverReason::text).toList());
+                handoverReason.stream().map(HandoverReason::text).toList());
     }
 
     /**
      * Handles a step from the peer.
      *
      * @param mayAgree both nodes are settled enough for this node to start taking over
-     * @param weYield this node yields if both nodes requested a handover at once
+     * @param shouldYield this node yields if both nodes requested a handover at once
      * @return false if the peer's request was refused, so an earlier step of the peer may still
      *     arrive
      */
     boolean receive(
             Moment now,
-            LegacyPeerState other,
+            LegacyPeerState peerState,
             Message message,
             Body.AskResources request,
             boolean mayAgree,
-            boolean weYield) {
+            boolean shouldYield) {
         long sequence = message.header().sequence();
         switch (request.step()) {
             case ME -> {
-                return requestedByPeer(now, other, message, request.scope(), mayAgree, weYield);
+                return onPeerRequest(
+                        now, peerState, message, request.scope(), mayAgree, shouldYield);
             }
-            case OTHER -> otherAgreed(now, other, sequence, request, mayAgree);
-            case DONE -> otherDone(other, sequence, request, mayAgree);
+            case OTHER -> onPeerAgreed(now, peerState, sequence, request, mayAgree);
+            case DONE -> onPeerDone(peerState, sequence, request, mayAgree);
             case NOT -> {
                 if (state instanceof State.Asked) {
-                    close(WARN, "Standby request refused", other.name() + " cannot take over now");
+                    close(
+                            WARN,
+                            "Standby request refused",
+                            peerState.name() + " cannot take over now");
                 }
             }
         }
         return true;
     }
 
-    private boolean requestedByPeer(
+    private boolean onPeerRequest(
             Moment now,
-            LegacyPeerState other,
+            LegacyPeerState peerState,
             Message message,
             Holdings scope,
             boolean mayAgree,
-            boolean weYield) {
-        boolean free = idle() ? mayAgree : state instanceof State.Asked && weYield;
+            boolean shouldYield) {
+        boolean free = isIdle() ? mayAgree : state instanceof State.Asked && shouldYield;
         if (!free) {
-            outbox.decide(
+            outbox.logDecision(
                     WARN,
                     "standby message [me] from %s ignored.  %s"
                             .formatted(
-                                    other.name(),
-                                    idle() ? "Other side is in flux." : "Standby in progress."),
-                    idle() ? "one of the two nodes is not stable" : "this node is " + describe());
-            refuse(other, scope);
+                                    peerState.name(),
+                                    isIdle() ? "Other side is in flux." : "Standby in progress."),
+                    isIdle() ? "one of the two nodes is not stable" : "this node is " + describe());
+            refuse(peerState, scope);
             return false;
         }
-        Duration limit = other.isHeartbeat3() ? RELEASE_LIMIT : STEP_LIMIT;
+        Duration limit = peerState.isHeartbeat3() ? RELEASE_LIMIT : STEP_LIMIT;
         enter(
                 new State.Agreed(
                         scope,
                         now.plus(limit),
                         message.header().sequence(),
-                        !other.isHeartbeat3()));
-        outbox.decide(
+                        !peerState.isHeartbeat3()));
+        outbox.logDecision(
                 INFO,
-                "%s wants to go standby [%s]".formatted(other.name(), scope.word()),
+                "%s wants to go standby [%s]".formatted(peerState.name(), scope.word()),
                 HandoverReason.of(message)
-                        .map(HandoverReason::because)
+                        .map(HandoverReason::description)
                         .orElse("requested by an operator or by auto_failback on the peer"));
         transmitter.send(new Body.AskResources(scope, Step.OTHER));
         return true;
     }
 
     /** Heartbeat 3 knows no refusal; it times out after {@link #ANSWER_LIMIT}. */
-    private void refuse(LegacyPeerState other, Holdings scope) {
-        if (other.claims()) {
-            transmitter.sendTo(other.peer(), new Body.AskResources(scope, Step.NOT));
+    private void refuse(LegacyPeerState peerState, Holdings scope) {
+        if (peerState.sendsClaims()) {
+            transmitter.sendTo(peerState.peer(), new Body.AskResources(scope, Step.NOT));
         }
     }
 
     /** Refuses a request that is late or for another generation, so that the peer need not wait. */
-    void rejectStale(LegacyPeerState other, Body.AskResources request) {
+    void rejectStale(LegacyPeerState peerState, Body.AskResources request) {
         if (request.step() == Step.ME) {
-            refuse(other, request.scope());
+            refuse(peerState, request.scope());
         }
     }
 
-    private void otherAgreed(
+    private void onPeerAgreed(
             Moment now,
-            LegacyPeerState other,
+            LegacyPeerState peerState,
             long sequence,
             Body.AskResources request,
             boolean mayAgree) {
         // A Heartbeat 3 peer that has agreed waits for an hour, however late its answer arrives.
-        boolean late = idle() && other.isHeartbeat3() && mayAgree;
+        boolean late = isIdle() && peerState.isHeartbeat3() && mayAgree;
         boolean asked = state instanceof State.Asked(Holdings scope, _) && scope == request.scope();
         if (asked || late) {
             Holdings given = ownership.release(request.scope());
             enter(new State.Releasing(request.scope(), given, now.plus(STEP_LIMIT), sequence));
             ownership.report("standby");
         } else {
-            ignored("other", other);
+            logIgnored("other", peerState);
         }
     }
 
-    private void otherDone(
-            LegacyPeerState other, long sequence, Body.AskResources request, boolean mayAgree) {
+    private void onPeerDone(
+            LegacyPeerState peerState, long sequence, Body.AskResources request, boolean mayAgree) {
         Holdings scope = request.scope();
-        boolean agreed = state instanceof State.Agreed(Holdings was, _, _, _) && was == scope;
+        boolean agreed =
+                state instanceof State.Agreed(Holdings agreedScope, _, _, _)
+                        && agreedScope == scope;
         // A Heartbeat 3 peer that has released waits for an hour, and runs nothing meanwhile.
-        boolean late = idle() && other.isHeartbeat3() && other.releasing() && mayAgree;
+        boolean late = isIdle() && peerState.isHeartbeat3() && peerState.isReleasing() && mayAgree;
         if (agreed || late) {
-            other.released(sequence, scope);
+            peerState.recordReleased(sequence, scope);
             enter(new State.Taking(scope, sequence));
-            outbox.decide(
+            outbox.logDecision(
                     INFO,
-                    "standby: acquire [%s] resources from %s".formatted(scope.word(), other.name()),
+                    "standby: acquire [%s] resources from %s"
+                            .formatted(scope.word(), peerState.name()),
                     "it has stopped them");
             ownership.take(scope.swapped());
         } else if (state instanceof State.Released(Holdings given, _, _) && given == scope) {
-            other.took(sequence, scope.swapped());
-            completed(other, scope);
-        } else if (!idle()) {
-            ignored("done", other);
+            peerState.recordTaken(sequence, scope.swapped());
+            complete(peerState, scope);
+        } else if (!isIdle()) {
+            logIgnored("done", peerState);
         }
         // A "done" while idle is normal. A heartbeat4j peer's report may have overtaken it, and
         // Heartbeat 3 repeats it after taking over from a node that shuts down.
     }
 
-    private void completed(LegacyPeerState other, Holdings scope) {
+    private void complete(LegacyPeerState peerState, Holdings scope) {
         close(
                 INFO,
                 "Other node completed standby takeover of %s resources.".formatted(scope.word()),
-                other.name() + " has started them");
+                peerState.name() + " has started them");
     }
 
-    private void ignored(String describe, LegacyPeerState other) {
-        outbox.announce(
+    private void logIgnored(String stepName, LegacyPeerState peerState) {
+        outbox.log(
                 ERROR,
                 "Ignored standby message '%s' from %s in state %s"
-                        .formatted(describe, other.name(), describe()));
+                        .formatted(stepName, peerState.name(), describe()));
     }
 
     /** Advances when scripts have finished, and closes an exchange that the peer has abandoned. */
-    void settle(Moment now, LegacyPeerState other) {
+    void advance(Moment now, LegacyPeerState peerState) {
         switch (state) {
             case State.Idle _ -> {}
             case State.Asked(_, Moment deadline) -> {
-                if (now.reached(deadline)) {
+                if (now.hasReached(deadline)) {
                     unanswered = true;
                     close(
                             WARN,
                             "No reply to standby request.  Standby request cancelled.",
                             "%s did not respond within %s"
-                                    .formatted(other.name(), Formats.seconds(ANSWER_LIMIT)));
+                                    .formatted(peerState.name(), Formats.seconds(ANSWER_LIMIT)));
                 }
             }
-            case State.Releasing releasing -> settleReleasing(now, other, releasing);
-            case State.Released(Holdings scope, Moment deadline, long since) -> {
-                if (other.reportedHoldingAfter(since, scope.swapped())) {
-                    completed(other, scope);
+            case State.Releasing releasing -> advanceReleasing(now, peerState, releasing);
+            case State.Released(Holdings scope, Moment deadline, long sinceSequence) -> {
+                if (peerState.hasReportedHoldingAfter(sinceSequence, scope.swapped())) {
+                    complete(peerState, scope);
                 } else {
-                    closedByOther(now, other, deadline, since);
+                    closeIfAbandoned(now, peerState, deadline, sinceSequence);
                 }
             }
-            case State.Agreed agreed -> settleAgreed(now, other, agreed);
-            case State.Taking(Holdings scope, long since) -> settleTaking(other, scope, since);
+            case State.Agreed agreed -> advanceAgreed(now, peerState, agreed);
+            case State.Taking(Holdings scope, long sinceSequence) ->
+                    advanceTaking(peerState, scope, sinceSequence);
         }
     }
 
-    private void settleTaking(LegacyPeerState other, Holdings scope, long since) {
-        if (ownership.settled(scope.swapped())) {
+    private void advanceTaking(LegacyPeerState peerState, Holdings scope, long sinceSequence) {
+        if (ownership.isSettled(scope.swapped())) {
             enter(new State.Idle());
-            if (other.isHeartbeat3()) {
+            if (peerState.isHeartbeat3()) {
                 // Keep Heartbeat 3's message order, or its audit finds groups without an owner.
                 ownership.report("");
             }
-            outbox.announce(
-                    INFO, "Standby resource acquisition done [%s].".formatted(scope.word()));
+            outbox.log(INFO, "Standby resource acquisition done [%s].".formatted(scope.word()));
             transmitter.send(new Body.AskResources(scope, Step.DONE));
-        } else if (other.reportedHoldingAfter(since, scope)) {
+        } else if (peerState.hasReportedHoldingAfter(sinceSequence, scope)) {
             close(
                     WARN,
                     "Standby resource acquisition cancelled.",
-                    other.name() + " declared this node dead and has taken the resources back");
+                    peerState.name() + " declared this node dead and has taken the resources back");
         }
     }
 
-    private void settleAgreed(Moment now, LegacyPeerState other, State.Agreed at) {
-        if (other.releasing() && !at.announced()) {
+    private void advanceAgreed(Moment now, LegacyPeerState peerState, State.Agreed current) {
+        if (peerState.isReleasing() && !current.announced()) {
             enter(
                     new State.Agreed(
-                            at.scope(), now.plus(STEP_LIMIT), at.since(), /* announced= */ true));
+                            current.scope(),
+                            now.plus(STEP_LIMIT),
+                            current.sinceSequence(),
+                            /* announced= */ true));
         } else {
-            closedByOther(now, other, at.deadline(), at.since());
+            closeIfAbandoned(now, peerState, current.deadline(), current.sinceSequence());
         }
     }
 
-    private void settleReleasing(Moment now, LegacyPeerState other, State.Releasing at) {
-        if (closedByOther(now, other, at.deadline(), at.since())) {
+    private void advanceReleasing(Moment now, LegacyPeerState peerState, State.Releasing current) {
+        if (closeIfAbandoned(now, peerState, current.deadline(), current.sinceSequence())) {
             return;
         }
-        if (ownership.released(at.scope())) {
-            enter(new State.Released(at.scope(), at.deadline(), at.since()));
-            outbox.announce(
-                    INFO, "Local standby process completed [%s].".formatted(at.scope().word()));
-            transmitter.send(new Body.AskResources(at.scope(), Step.DONE));
-        } else if (ownership.blocked(at.scope())) {
+        if (ownership.isReleased(current.scope())) {
+            enter(new State.Released(current.scope(), current.deadline(), current.sinceSequence()));
+            outbox.log(
+                    INFO,
+                    "Local standby process completed [%s].".formatted(current.scope().word()));
+            transmitter.send(new Body.AskResources(current.scope(), Step.DONE));
+        } else if (ownership.isBlocked(current.scope())) {
             close(ERROR, "Standby request cancelled.", "a resource failed to stop on this node");
-            ownership.take(at.given());
+            ownership.take(current.given());
             onCancel.run();
         }
     }
 
-    private boolean closedByOther(Moment now, LegacyPeerState other, Moment deadline, long since) {
-        if (now.reached(deadline)) {
+    private boolean closeIfAbandoned(
+            Moment now, LegacyPeerState peerState, Moment deadline, long sinceSequence) {
+        if (now.hasReached(deadline)) {
             close(WARN, "Standby request cancelled.", "timed out waiting for the peer");
             return true;
         }
-        if (other.claims()
-                && other.informed()
-                && other.stable()
-                && other.reportSequence() > since) {
-            close(WARN, "Standby request cancelled.", other.name() + " has abandoned the handover");
+        if (peerState.sendsClaims()
+                && peerState.hasValidReport()
+                && peerState.isStable()
+                && peerState.reportSequence() > sinceSequence) {
+            close(
+                    WARN,
+                    "Standby request cancelled.",
+                    peerState.name() + " has abandoned the handover");
             return true;
         }
         return false;
     }
 
     /** Cancels the exchange: the peer died, shut down or restarted, or this node is stopping. */
-    void cancel(String because) {
+    void cancel(String reason) {
         unanswered = false;
-        if (!idle()) {
-            close(INFO, "Cancelling pending standby operation", because);
+        if (!isIdle()) {
+            close(INFO, "Cancelling pending standby operation", reason);
         }
     }
 
     /** The only place where the state changes; a late Heartbeat 3 step may enter it halfway. */
     private void enter(State next) {
-        boolean follows =
+        boolean legal =
                 switch (next) {
                     case State.Idle _ -> true;
-                    case State.Asked _ -> idle();
-                    case State.Releasing _ -> idle() || state instanceof State.Asked;
+                    case State.Asked _ -> isIdle();
+                    case State.Releasing _ -> isIdle() || state instanceof State.Asked;
                     case State.Released _ -> state instanceof State.Releasing;
                     case State.Agreed _ ->
-                            idle() || state instanceof State.Asked || state instanceof State.Agreed;
-                    case State.Taking _ -> idle() || state instanceof State.Agreed;
+                            isIdle()
+                                    || state instanceof State.Asked
+                                    || state instanceof State.Agreed;
+                    case State.Taking _ -> isIdle() || state instanceof State.Agreed;
                 };
-        check(follows, "illegal handover transition from %s to %s", state, next);
+        check(legal, "illegal handover transition from %s to %s", state, next);
         state = next;
-        unanswered &= !moves();
+        unanswered &= !isMovingGroups();
     }
 
-    private void close(Notice.Level level, String line, String because) {
+    private void close(Notice.Level level, String line, String reason) {
         enter(new State.Idle());
-        outbox.decide(level, line, because);
+        outbox.logDecision(level, line, reason);
     }
 
     Moment wakeAt() {

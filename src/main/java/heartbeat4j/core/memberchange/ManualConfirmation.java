@@ -12,7 +12,7 @@ public final class ManualConfirmation {
 
     /** Logs an operator's confirmation that the node is off. */
     public static void log(Outbox outbox, NodeName node) {
-        outbox.decide(
+        outbox.logDecision(
                 WARN,
                 "Fencing of node %s confirmed by an operator".formatted(node),
                 "manual confirmation that the node is off");

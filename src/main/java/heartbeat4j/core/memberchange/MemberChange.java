@@ -55,13 +55,13 @@ public final class MemberChange {
     private Moment now;
 
     /** The first heartbeat that carries the present settings. */
-    private long changedFrom = 1;
+    private long changeSequence = 1;
 
     private MemberReport report;
-    private List<MemberObstacle> logged = List.of();
+    private List<MemberObstacle> loggedObstacles = List.of();
 
     /**
-     * Derived by {@link #settle}: this node is to become a witness once its groups have stopped.
+     * Derived by {@link #evaluate}: this node is to become a witness once its groups have stopped.
      */
     private boolean evictsGroups;
 
@@ -75,7 +75,7 @@ public final class MemberChange {
         this.outbox = outbox;
         this.ledger = new MemberLedger(policy);
         this.view = new MemberView(now, policy, ledger, transmitter);
-        this.report = MemberReport.settled(ledger.configured());
+        this.report = MemberReport.settled(ledger.configuredList());
     }
 
     /** Restores what a previous daemon or generation has stored; call before the first step. */
@@ -87,15 +87,15 @@ public final class MemberChange {
 
     public void setPolicy(Policy changed) {
         policy = changed;
-        changedFrom = transmitter.lastSent() + 1;
+        changeSequence = transmitter.lastSent() + 1;
         acceptedByOperator = false;
         ledger.setPolicy(changed);
         view.setPolicy(changed);
     }
 
     /** Reads any authentic message, whether or not ha.cf lists its sender. */
-    public void received(Moment moment, Message message) {
-        view.received(moment, message);
+    public void onMessage(Moment moment, Message message) {
+        view.onMessage(moment, message);
     }
 
     /**
@@ -106,7 +106,7 @@ public final class MemberChange {
      */
     public boolean admit(Message message) {
         if (message.body() instanceof Body.ShutdownDone && view.mayBeReplayed(message.header())) {
-            outbox.decide(
+            outbox.logDecision(
                     WARN,
                     "Ignoring a shutdown notice from '%s'.".formatted(message.header().source()),
                     "its sender has not acknowledged this daemon, so the notice may be a replay");
@@ -123,7 +123,7 @@ public final class MemberChange {
      * @param stallFreeSince silence proves something only from then on
      * @param local this node's own state
      */
-    public void settle(Moment moment, Moment stallFreeSince, LocalState local) {
+    public void evaluate(Moment moment, Moment stallFreeSince, LocalState local) {
         now = moment;
         view.expire(now, stallFreeSince);
         if (ledger.isChanging() || ledger.hasForeignPeer()) {
@@ -135,14 +135,14 @@ public final class MemberChange {
         boolean agreed =
                 acceptedByOperator
                         || (ledger.isChanging() && local != LocalState.IN_TRANSITION && isAgreed());
-        evictsGroups = agreed && !ledger.configured().mayOwn(policy.self());
+        evictsGroups = agreed && !ledger.configuredList().mayOwn(policy.self());
         if (agreed && (!evictsGroups || local == LocalState.IDLE)) {
             complete();
         }
         publish();
     }
 
-    /** What {@link #settle} needs to know about this node. */
+    /** What {@link #evaluate} needs to know about this node. */
     public enum LocalState {
         /** It has not joined yet, or is leaving. */
         IN_TRANSITION,
@@ -150,45 +150,62 @@ public final class MemberChange {
         HOLDING_GROUPS
     }
 
-    /** M5: without any fencing, the guarantee never went beyond waiting for a silent node. */
+    /**
+     * M5: stops waiting for silent nodes that have timed out. This applies only without any
+     * fencing, where a timeout is all that the cluster guarantees.
+     */
     private void releaseSilentNodes() {
-        for (NodeName node : unaccounted()) {
+        for (NodeName node : unaccountedNodes()) {
             if (ledger.trustsSilenceOf(node) && view.hasTimedOut(now, node)) {
-                ledger.record(node, ledger.peer(node).with(Activity.SILENT));
+                ledger.record(node, ledger.peerRecord(node).with(Activity.SILENT));
             }
         }
     }
 
-    /** M2. Until then no node can rely on the new list, so a mistake can simply be changed back. */
+    /**
+     * M2: whether enough nodes have the new list for this node to accept it. Until then no node can
+     * rely on that list, so an incorrect edit can simply be reverted.
+     */
     private boolean mayAccept() {
-        MemberList list = ledger.configured();
+        MemberList list = ledger.configuredList();
         if (ledger.isEmpty()) {
-            return !list.quorum() || view.live().stream().anyMatch(beat -> !view.differs(beat));
+            return !list.quorum()
+                    || view.liveHeartbeats().stream()
+                            .anyMatch(heartbeat -> !view.hasDifferentSettings(heartbeat));
         }
-        SortedSet<NodeName> informed = selfAnd(beat -> !view.differs(beat) && knowsOfChange(beat));
-        return list.quorum() ? list.isMajority(informed) : informed.size() > 1;
+        SortedSet<NodeName> withNewList =
+                selfAndPeersMatching(
+                        heartbeat ->
+                                !view.hasDifferentSettings(heartbeat) && knowsOfChange(heartbeat));
+        return list.quorum() ? list.isMajority(withNewList) : withNewList.size() > 1;
     }
 
     /** M3: nothing runs under the former settings, and nothing can start under them. */
     private boolean isAgreed() {
-        SortedSet<NodeName> agreeing = selfAnd(this::agrees);
-        return view.live().stream().noneMatch(this::isDifferingMember)
+        SortedSet<NodeName> agreeing = selfAndPeersMatching(this::agrees);
+        return view.liveHeartbeats().stream().noneMatch(this::isDifferingMember)
                 && ledger.nodes().stream()
                         .allMatch(
                                 it ->
                                         agreeing.contains(it)
-                                                || !ledger.peer(it).activity().mayRunGroups())
+                                                || !ledger.peerRecord(it).activity().mayRunGroups())
                 && ledger.formerLists().stream().allMatch(list -> isRetired(list, agreeing))
                 && (ledger.formerLists().isEmpty() || hasNewMajority());
     }
 
     /** The running groups need the votes of the new list from the moment it is in force. */
     private boolean hasNewMajority() {
-        MemberList list = ledger.configured();
-        return !list.quorum() || list.isMajority(selfAnd(beat -> agrees(beat) && beat.hasJoined()));
+        MemberList list = ledger.configuredList();
+        return !list.quorum()
+                || list.isMajority(
+                        selfAndPeersMatching(
+                                heartbeat -> agrees(heartbeat) && heartbeat.hasJoined()));
     }
 
-    /** Without quorum, any single node of the list could start a group. */
+    /**
+     * Whether no group can start under the former list any more. Without quorum, any single node of
+     * the list could start one, so all must have agreed or be removed and silent.
+     */
     private boolean isRetired(MemberList former, SortedSet<NodeName> agreeing) {
         if (former.quorum()) {
             return former.isMajority(agreeing);
@@ -197,40 +214,51 @@ public final class MemberChange {
                 .allMatch(
                         node ->
                                 ledger.isRemoved(node)
-                                        ? view.live(node).isEmpty()
+                                        ? view.liveHeartbeat(node).isEmpty()
                                         : agreeing.contains(node));
     }
 
-    /** The peer may have voted for a node that this one believes idle, so its knowledge counts. */
-    private boolean agrees(MemberHeartbeat beat) {
-        return !view.differs(beat)
-                && knowsOfChange(beat)
-                && beat.stage() != Stage.PROPOSED
-                && beat.unaccounted().stream().allMatch(this::hasSameSettings);
+    /**
+     * Whether the peer has accepted the same settings, and waits for no node that lacks them. The
+     * peer may have voted for a node that this one considers idle.
+     */
+    private boolean agrees(MemberHeartbeat heartbeat) {
+        return !view.hasDifferentSettings(heartbeat)
+                && knowsOfChange(heartbeat)
+                && heartbeat.stage() != Stage.PROPOSED
+                && heartbeat.unaccountedNodes().stream().allMatch(this::hasSameSettings);
     }
 
-    /** Heartbeat 3 acknowledges no heartbeats. */
-    private boolean knowsOfChange(MemberHeartbeat beat) {
-        return beat.report().isEmpty()
-                || (view.acknowledged(beat) >= changedFrom && isRecent(view.acknowledgedAt(beat)));
+    /**
+     * Whether the peer has acknowledged a recent heartbeat with the present settings. This is
+     * assumed for Heartbeat 3 and earlier releases, which send no member report.
+     */
+    private boolean knowsOfChange(MemberHeartbeat heartbeat) {
+        return heartbeat.report().isEmpty()
+                || (view.acknowledgedSequence(heartbeat) >= changeSequence
+                        && isRecent(view.acknowledgedAt(heartbeat)));
     }
 
     private boolean isRecent(Moment sentAt) {
-        return !now.reached(sentAt.plus(policy.tiebreakHold()));
+        return !now.hasReached(sentAt.plus(policy.tiebreakHold()));
     }
 
     private boolean hasSameSettings(NodeName node) {
         return node.equals(policy.self())
-                || view.live(node).filter(it -> !view.differs(it)).isPresent();
+                || view.liveHeartbeat(node)
+                        .filter(it -> !view.hasDifferentSettings(it))
+                        .isPresent();
     }
 
-    private boolean isDifferingMember(MemberHeartbeat beat) {
-        return !ledger.isRemoved(beat.sender()) && view.differs(beat);
+    private boolean isDifferingMember(MemberHeartbeat heartbeat) {
+        return !ledger.isRemoved(heartbeat.sender()) && view.hasDifferentSettings(heartbeat);
     }
 
-    private SortedSet<NodeName> selfAnd(Predicate<MemberHeartbeat> rule) {
+    private SortedSet<NodeName> selfAndPeersMatching(Predicate<MemberHeartbeat> filter) {
         SortedSet<NodeName> nodes = new TreeSet<>(List.of(policy.self()));
-        view.live().stream().filter(rule).forEach(beat -> nodes.add(beat.sender()));
+        view.liveHeartbeats().stream()
+                .filter(filter)
+                .forEach(heartbeat -> nodes.add(heartbeat.sender()));
         return nodes;
     }
 
@@ -243,8 +271,10 @@ public final class MemberChange {
         ledger.complete();
         view.setPolicy(policy);
         evictsGroups = false;
-        outbox.decide(
-                INFO, "The changed cluster settings are in force: " + ledger.configured(), reason);
+        outbox.logDecision(
+                INFO,
+                "The changed cluster settings are in force: " + ledger.configuredList(),
+                reason);
     }
 
     /** Stores what the next heartbeat promises, and prepares that heartbeat. */
@@ -252,7 +282,7 @@ public final class MemberChange {
         ledger.store(outbox);
         report = buildReport();
         // Right after a reload of the nodes, every peer is still silent for this generation.
-        if (view.hasListened(now)) {
+        if (view.hasListenedLongEnough(now)) {
             logObstacles();
         }
     }
@@ -260,54 +290,58 @@ public final class MemberChange {
     private void logObstacles() {
         List<MemberObstacle> obstacles = obstacles();
         for (MemberObstacle obstacle : obstacles) {
-            if (!logged.contains(obstacle)) {
+            if (!loggedObstacles.contains(obstacle)) {
                 String remedy =
                         obstacle.kind() == MemberObstacle.Kind.NODE_UNACCOUNTED
                                 ? "; if it is off, run \"ha fence-confirm %s\""
                                         .formatted(obstacle.node())
                                 : "";
-                outbox.decide(WARN, "No group is started", obstacle.text() + remedy);
+                outbox.logDecision(WARN, "No group is started", obstacle.text() + remedy);
             }
         }
-        if (obstacles.isEmpty() && !logged.isEmpty()) {
-            outbox.decide(
+        if (obstacles.isEmpty() && !loggedObstacles.isEmpty()) {
+            outbox.logDecision(
                     INFO, "Groups may be started again", "no node has other cluster settings");
         }
-        logged = obstacles;
+        loggedObstacles = obstacles;
     }
 
     private MemberReport buildReport() {
         if (!isUnsettled()) {
             boolean same = report.stage() == Stage.SETTLED && report.echoes().isEmpty();
-            return same && report.members().equals(ledger.configured())
+            return same && report.members().equals(ledger.configuredList())
                     ? report
-                    : MemberReport.settled(ledger.configured());
+                    : MemberReport.settled(ledger.configuredList());
         }
         SortedMap<NodeName, Generation> stopped = new TreeMap<>();
-        for (MemberHeartbeat beat : view.live()) {
-            for (NodeName node : beat.unaccounted()) {
+        for (MemberHeartbeat heartbeat : view.liveHeartbeats()) {
+            for (NodeName node : heartbeat.unaccountedNodes()) {
                 ledger.stoppedGeneration(node).ifPresent(it -> stopped.put(node, it));
             }
         }
         return new MemberReport(
-                ledger.configured(),
+                ledger.configuredList(),
                 stage(),
-                unaccounted(),
-                view.live().stream().map(MemberHeartbeat::echo).toList(),
+                unaccountedNodes(),
+                view.liveHeartbeats().stream().map(MemberHeartbeat::echo).toList(),
                 stopped);
     }
 
-    /** A peer's mere report of a difference is not repeated, or two nodes would hold each other. */
+    /**
+     * The stage that this node reports. It does not repeat a difference that only a peer reports,
+     * or two nodes would block each other's starts forever.
+     */
     private Stage stage() {
         if (ledger.isChanging()) {
             return ledger.hasAccepted() ? Stage.ACCEPTED : Stage.PROPOSED;
         }
         boolean holding =
-                knowsUnprotectedNode() || view.live().stream().anyMatch(this::isDifferingMember);
+                knowsUnprotectedNode()
+                        || view.liveHeartbeats().stream().anyMatch(this::isDifferingMember);
         return holding ? Stage.HOLDING : Stage.SETTLED;
     }
 
-    private SortedSet<NodeName> unaccounted() {
+    private SortedSet<NodeName> unaccountedNodes() {
         SortedSet<NodeName> nodes = ledger.nodes();
         nodes.removeIf(node -> !isUnaccounted(node));
         return nodes;
@@ -316,13 +350,14 @@ public final class MemberChange {
     // ---- what the ownership rules know ----
 
     /** Records that a member has shut down or is confirmed off. */
-    public void memberStopped(NodeName node, Generation generation) {
-        view.recordStopped(node, MemberView.newer(generation, ledger.peer(node).generation()));
+    public void onMemberStopped(NodeName node, Generation generation) {
+        view.recordStopped(
+                node, MemberView.newerOf(generation, ledger.peerRecord(node).generation()));
     }
 
     /** Records that the ordinary rules have released the groups of a silent member. */
-    public void memberReleased(NodeName node) {
-        PeerRecord known = ledger.peer(node);
+    public void onMemberReleased(NodeName node) {
+        PeerRecord known = ledger.peerRecord(node);
         if (known.activity() == Activity.ACTIVE && !ledger.isChanging()) {
             ledger.record(node, known.with(Activity.IDLE));
         }
@@ -331,11 +366,13 @@ public final class MemberChange {
     /** Adds the generations of the unaccounted nodes: fencing an earlier one proves nothing. */
     public SortedMap<NodeName, Generation> withUnaccounted(SortedMap<NodeName, Generation> known) {
         SortedMap<NodeName, Generation> generations = new TreeMap<>(known);
-        unaccounted()
+        unaccountedNodes()
                 .forEach(
                         node ->
                                 generations.merge(
-                                        node, ledger.peer(node).generation(), MemberView::newer));
+                                        node,
+                                        ledger.peerRecord(node).generation(),
+                                        MemberView::newerOf));
         return generations;
     }
 
@@ -343,17 +380,17 @@ public final class MemberChange {
 
     /** Whether the node is not in ha.cf, but may still run groups. */
     public boolean awaitsRemovedNode(NodeName node) {
-        return ledger.concerns(node) && ledger.isRemoved(node) && isUnaccounted(node);
+        return ledger.tracks(node) && ledger.isRemoved(node) && isUnaccounted(node);
     }
 
     /** Applies an operator's confirmation that a removed node is off. */
     public CommandResult confirmRemovedNode(NodeName node) {
-        if (view.live(node).filter(it -> isRecent(it.receivedAt())).isPresent()) {
+        if (view.liveHeartbeat(node).filter(it -> isRecent(it.receivedAt())).isPresent()) {
             return CommandResult.refused(
                     "%s is still sending heartbeats; stop heartbeat there".formatted(node));
         }
         ManualConfirmation.log(outbox, node);
-        view.recordStopped(node, ledger.peer(node).generation());
+        view.recordStopped(node, ledger.peerRecord(node).generation());
         return CommandResult.accepted();
     }
 
@@ -363,17 +400,17 @@ public final class MemberChange {
             return CommandResult.refused(
                     "this node remembers no other cluster settings than those in ha.cf");
         }
-        for (NodeName node : unaccounted()) {
-            if (view.live(node).isPresent() && !hasSameSettings(node)) {
+        for (NodeName node : unaccountedNodes()) {
+            if (view.liveHeartbeat(node).isPresent() && !hasSameSettings(node)) {
                 return CommandResult.refused(
                         "%s is alive and may run groups under other settings; stop heartbeat there"
                                         .formatted(node)
                                 + " or give it the same ha.cf");
             }
         }
-        unaccounted().stream()
-                .filter(node -> view.live(node).isEmpty())
-                .forEach(node -> ledger.record(node, ledger.peer(node).with(Activity.IDLE)));
+        unaccountedNodes().stream()
+                .filter(node -> view.liveHeartbeat(node).isEmpty())
+                .forEach(node -> ledger.record(node, ledger.peerRecord(node).with(Activity.IDLE)));
         List.copyOf(ledger.omittingPeers()).forEach(ledger::removeOmittingPeer);
         acceptedByOperator = true;
         return CommandResult.accepted();
@@ -406,15 +443,18 @@ public final class MemberChange {
     public boolean hasRemovedOwner() {
         return report.stage() != Stage.SETTLED
                 && (!view.unlistedOwners().isEmpty()
-                        || view.live().stream()
+                        || view.liveHeartbeats().stream()
                                 .anyMatch(
                                         it ->
                                                 ledger.isRemoved(it.sender())
                                                         && it.reportsRunningGroups()));
     }
 
-    /** M1. Backing is no election, so nothing starts while a group may still rely on it. */
-    public boolean holdsStarts() {
+    /**
+     * M1: whether no group may start. The block lasts until the last backing (see {@link
+     * #supportedAt}) has expired, because backing lets a group continue without an election.
+     */
+    public boolean blocksStarts() {
         return report.stage() != Stage.SETTLED
                 || view.hasUnsettledMember()
                 || isRecent(view.lastBackedAt());
@@ -422,19 +462,19 @@ public final class MemberChange {
 
     /** Whether the node may run groups that neither votes nor this node's settings protect. */
     public boolean isUnaccounted(NodeName node) {
-        Activity activity = ledger.peer(node).activity();
+        Activity activity = ledger.peerRecord(node).activity();
         return activity == Activity.FOREIGN
                 || (activity == Activity.ACTIVE && ledger.isChanging() && !hasSameSettings(node));
     }
 
     /** Whether that live node's ha.cf no longer lists this node, so that it ignores its claims. */
     public boolean isIgnoredBy(NodeName node) {
-        return view.live(node).filter(it -> it.omits(policy.self())).isPresent();
+        return view.liveHeartbeat(node).filter(it -> it.omits(policy.self())).isPresent();
     }
 
     /** While starts are held, the node's newest heartbeat, unless it may be a replay. */
     public Optional<MemberHeartbeat> currentHeartbeat(NodeName node) {
-        return view.live(node).filter(it -> holdsStarts() && view.isCurrent(it));
+        return view.liveHeartbeat(node).filter(it -> blocksStarts() && view.isCurrent(it));
     }
 
     public boolean evictsGroups() {
@@ -449,10 +489,10 @@ public final class MemberChange {
      * @return {@link Moment#NEVER} if no list needs a majority
      */
     public Moment supportedAt(Function<NodeName, Moment> votedAt) {
-        return majorityAt(node -> Moment.later(view.backedAt(node), votedAt.apply(node)));
+        return majorityAnsweredAt(node -> Moment.later(view.backedAt(node), votedAt.apply(node)));
     }
 
-    private Moment majorityAt(Function<NodeName, Moment> answeredAt) {
+    private Moment majorityAnsweredAt(Function<NodeName, Moment> answeredAt) {
         Moment oldest = Moment.NEVER;
         for (MemberList list : ledger.lists()) {
             if (list.quorum()) {
@@ -478,7 +518,8 @@ public final class MemberChange {
 
     /** Whether the peer is silent, and last reported groups under other or changing settings. */
     public boolean isSilentForeignOwner(NodeName peer) {
-        return view.live(peer).isEmpty() && ledger.peer(peer).activity() == Activity.FOREIGN;
+        return view.liveHeartbeat(peer).isEmpty()
+                && ledger.peerRecord(peer).activity() == Activity.FOREIGN;
     }
 
     /**
@@ -488,26 +529,28 @@ public final class MemberChange {
     public boolean mayFence(NodeName node) {
         if (node.equals(policy.self()) && ledger.isChanging()) {
             return isRecent(
-                    majorityAt(
+                    majorityAnsweredAt(
                             peer ->
-                                    view.live(peer)
+                                    view.liveHeartbeat(peer)
                                             .map(view::acknowledgedAt)
                                             .orElse(Moment.LONG_AGO)));
         }
         Predicate<MemberHeartbeat> changing =
-                beat -> beat.stage().isChanging() && !ledger.isRemoved(beat.sender());
+                heartbeat ->
+                        heartbeat.stage().isChanging() && !ledger.isRemoved(heartbeat.sender());
         return !isUnsettled()
-                || view.live(node).filter(changing).isPresent()
-                || (!ledger.isChanging() && view.live().stream().noneMatch(changing));
+                || view.liveHeartbeat(node).filter(changing).isPresent()
+                || (!ledger.isChanging() && view.liveHeartbeats().stream().noneMatch(changing));
     }
 
     /** M4: a live node that would stop its groups if this node fell silent during the change. */
-    public Optional<NodeName> dependentOwner() {
+    public Optional<NodeName> findDependentOwner() {
         if (!isUnsettled()) {
             return Optional.empty();
         }
-        List<NodeName> others = view.live().stream().map(MemberHeartbeat::sender).toList();
-        return view.live().stream()
+        List<NodeName> others =
+                view.liveHeartbeats().stream().map(MemberHeartbeat::sender).toList();
+        return view.liveHeartbeats().stream()
                 .filter(MemberHeartbeat::mayHoldGroups)
                 .map(MemberHeartbeat::sender)
                 .filter(
@@ -521,7 +564,7 @@ public final class MemberChange {
                 .findFirst();
     }
 
-    /** The part of this node's next heartbeat. */
+    /** The member report for this node's next heartbeat. */
     public MemberReport report() {
         return report;
     }
@@ -530,7 +573,7 @@ public final class MemberChange {
     public List<MemberObstacle> obstacles() {
         return isUnsettled()
                 ? new MemberObstacles(policy.self(), ledger, view)
-                        .list(unaccounted(), selfAnd(this::agrees))
+                        .list(unaccountedNodes(), selfAndPeersMatching(this::agrees))
                 : List.of();
     }
 

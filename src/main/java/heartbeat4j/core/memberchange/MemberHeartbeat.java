@@ -25,14 +25,14 @@ import java.util.stream.Stream;
  * The newest heartbeat of a present or former member, as {@link MemberChange} reads it. Nothing
  * here depends on group names, which differ between a pair and a larger cluster.
  *
- * @param receivedSince when the first heartbeat of this generation arrived
+ * @param firstReceivedAt when the first heartbeat of this generation arrived
  */
 public record MemberHeartbeat(
         NodeName sender,
         Generation generation,
         long sequence,
         Moment receivedAt,
-        Moment receivedSince,
+        Moment firstReceivedAt,
         Body.Status status) {
     /** Absent from Heartbeat 3 and from releases up to 4.1.0. */
     Optional<MemberReport> report() {
@@ -43,7 +43,7 @@ public record MemberHeartbeat(
         return report().map(MemberReport::stage).orElse(Stage.SETTLED);
     }
 
-    Set<NodeName> unaccounted() {
+    Set<NodeName> unaccountedNodes() {
         return report().<Set<NodeName>>map(MemberReport::unaccounted)
                 .orElse(Collections.emptySet());
     }
@@ -52,7 +52,7 @@ public record MemberHeartbeat(
         return status.state().equals(Peer.ACTIVE);
     }
 
-    boolean has(Protection protection) {
+    boolean hasProtection(Protection protection) {
         return switch (protection) {
             case FENCE_DEVICE -> status.fence().hasDevice();
             case SELF_FENCE -> status.fence().selfFence() != SelfFenceState.OFF;
@@ -60,7 +60,7 @@ public record MemberHeartbeat(
     }
 
     boolean isGuarded() {
-        return has(Protection.FENCE_DEVICE) || has(Protection.SELF_FENCE);
+        return hasProtection(Protection.FENCE_DEVICE) || hasProtection(Protection.SELF_FENCE);
     }
 
     /** Whether the sender runs or requests a group, or cannot tell yet. */
@@ -70,13 +70,13 @@ public record MemberHeartbeat(
             return stage().isChanging()
                     || report().map(it -> it.members().mayOwn(sender)).orElse(true);
         }
-        return status.admin().filter(AdminReport::unprobed).isPresent()
+        return status.admin().filter(AdminReport::hasUnprobedTargets).isPresent()
                 || status.files().held().filter(held -> !held.runs().isEmpty()).isPresent()
                 || reportsStance(Stance::holdsVotes);
     }
 
     boolean reportsRunningGroups() {
-        return reportsStance(Stance::occupies);
+        return reportsStance(Stance::mayRun);
     }
 
     /** Whether the sender owns a group, and has none that it has merely found running. */
@@ -91,15 +91,15 @@ public record MemberHeartbeat(
                 .isPresent();
     }
 
-    private boolean reportsStance(Predicate<Stance> rule) {
+    private boolean reportsStance(Predicate<Stance> filter) {
         if (status.ownership().isEmpty()) {
             return false;
         }
         OwnershipReport ownership = status.ownership().get();
-        return ownership.entries().stream().anyMatch(entry -> rule.test(entry.stance()))
+        return ownership.entries().stream().anyMatch(entry -> filter.test(entry.stance()))
                 || ownership.runs().stream()
                         .flatMap(runs -> runs.all().stream())
-                        .anyMatch(run -> rule.test(run.stance()));
+                        .anyMatch(run -> filter.test(run.stance()));
     }
 
     /** Whether the sender reports an ha.cf that does not list the node. */
@@ -117,7 +117,7 @@ public record MemberHeartbeat(
 
     /** Whether the sender has received that generation of a node, in either protocol of a pair. */
     boolean acknowledges(NodeName node, Generation ofGeneration) {
-        return acknowledged(node, ofGeneration) > 0
+        return acknowledgedSequence(node, ofGeneration) > 0
                 || (status.ownership().isEmpty()
                         && !omits(node)
                         && status.claim()
@@ -126,7 +126,7 @@ public record MemberHeartbeat(
     }
 
     /** The newest heartbeat of that generation of a node that the sender has received, or 0. */
-    long acknowledged(NodeName node, Generation ofGeneration) {
+    long acknowledgedSequence(NodeName node, Generation ofGeneration) {
         return Stream.concat(
                         report().stream().flatMap(it -> it.echoes().stream()),
                         status.ownership().stream().flatMap(it -> it.echoes().stream()))
@@ -137,7 +137,7 @@ public record MemberHeartbeat(
     }
 
     /** The silence that the sender asks its peers to tolerate. */
-    Duration silenceMax() {
+    Duration toleratedSilence() {
         return Durations.longer(
                 Duration.ofMillis(status.deadtimeMillis().orElse(0)),
                 status.ownership().map(OwnershipReport::voteTimeout).orElse(Duration.ZERO));

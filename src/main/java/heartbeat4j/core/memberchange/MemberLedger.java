@@ -37,7 +37,7 @@ final class MemberLedger {
     private MemberList configured;
     private SortedSet<Protection> configuredProtections;
 
-    /** Derived from the fields above by {@link #compare}, because every step needs it. */
+    /** Derived from the fields above by {@link #updateChanging}, because every step needs it. */
     private boolean changing;
 
     /** What has been modified since the last {@link #store}. */
@@ -56,14 +56,17 @@ final class MemberLedger {
         setPolicy(policy);
     }
 
-    /** Lists that do not name this node come from a copy of another host's disk. */
+    /**
+     * Restores the stored state, unless one of its lists omits this node: such a state comes from a
+     * copy of another host's disk.
+     */
     void restore(MemberState state) {
         if (state.lists().stream().allMatch(list -> list.nodes().contains(self))) {
             lists.addAll(state.lists());
             protections.addAll(state.protections());
             peers.putAll(state.peers());
             omittingPeers.addAll(state.omittingPeers());
-            compare();
+            updateChanging();
         }
     }
 
@@ -72,18 +75,19 @@ final class MemberLedger {
         configuredProtections = Protection.of(policy);
         // A further protection makes nothing less safe, so it needs no agreement.
         if (protections.addAll(configuredProtections)) {
-            modified(Unstored.KNOWLEDGE);
+            markModified(Unstored.KNOWLEDGE);
         }
-        compare();
-        // M5: the timeout of a node that may only be hung does not meet the stronger guarantee.
+        updateChanging();
+        // M5: once fencing is configured, a timeout no longer proves that a node has stopped,
+        // because it may only be hung.
         for (NodeName node : nodes()) {
-            if (peer(node).activity() == Activity.SILENT && !trustsSilenceOf(node)) {
-                record(node, peer(node).with(Activity.FOREIGN));
+            if (peerRecord(node).activity() == Activity.SILENT && !trustsSilenceOf(node)) {
+                record(node, peerRecord(node).with(Activity.FOREIGN));
             }
         }
     }
 
-    private void compare() {
+    private void updateChanging() {
         changing =
                 !lists.isEmpty()
                         && (!lists.equals(List.of(configured)) || !droppedProtections().isEmpty());
@@ -92,7 +96,7 @@ final class MemberLedger {
     // ---- the settings ----
 
     /** The member list in ha.cf. */
-    MemberList configured() {
+    MemberList configuredList() {
         return configured;
     }
 
@@ -130,9 +134,9 @@ final class MemberLedger {
     /** Records that the list in ha.cf may come into force. */
     void accept() {
         if (!hasAccepted() && lists.size() < LISTS_MAX) {
-            modified(lists.isEmpty() ? Unstored.KNOWLEDGE : Unstored.PROMISE);
+            markModified(lists.isEmpty() ? Unstored.KNOWLEDGE : Unstored.PROMISE);
             lists.add(configured);
-            compare();
+            updateChanging();
         }
     }
 
@@ -151,8 +155,8 @@ final class MemberLedger {
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(node -> peers.remove(node));
-        modified(Unstored.PROMISE);
-        compare();
+        markModified(Unstored.PROMISE);
+        updateChanging();
     }
 
     // ---- the peers ----
@@ -162,24 +166,27 @@ final class MemberLedger {
     }
 
     /** Whether the node is a peer in ha.cf or in a stored list, or may still run groups. */
-    boolean concerns(NodeName node) {
+    boolean tracks(NodeName node) {
         return !node.equals(self)
                 && (!isRemoved(node)
                         || lists.stream().anyMatch(list -> list.nodes().contains(node))
-                        || peer(node).activity() == Activity.FOREIGN);
+                        || peerRecord(node).activity() == Activity.FOREIGN);
     }
 
-    /** All nodes that this ledger {@link #concerns}. */
+    /** All nodes that this ledger {@link #tracks}. */
     SortedSet<NodeName> nodes() {
         SortedSet<NodeName> nodes = new TreeSet<>(configured.nodes());
         lists.forEach(list -> nodes.addAll(list.nodes()));
         nodes.addAll(peers.keySet());
-        nodes.removeIf(node -> !concerns(node));
+        nodes.removeIf(node -> !tracks(node));
         return nodes;
     }
 
-    /** Unknown is not stopped: a node without a record is active if it was allowed to be. */
-    PeerRecord peer(NodeName node) {
+    /**
+     * The record of the node. A node without one is assumed to be active if a stored list allows it
+     * to own groups.
+     */
+    PeerRecord peerRecord(NodeName node) {
         PeerRecord known = peers.get(node);
         if (known != null) {
             return known;
@@ -193,14 +200,14 @@ final class MemberLedger {
     }
 
     void record(NodeName node, PeerRecord changed) {
-        boolean wasIdle = !peer(node).activity().mayRunGroups();
+        boolean wasIdle = !peerRecord(node).activity().mayRunGroups();
         if (!changed.equals(peers.put(node, changed))) {
             // After a power cut, a stale idle record would let a change complete while the node
             // runs groups.
             boolean returned =
                     wasIdle && changed.activity().mayRunGroups() && !protections.isEmpty();
             boolean promised = changing || returned || changed.activity() == Activity.FOREIGN;
-            modified(promised ? Unstored.PROMISE : Unstored.KNOWLEDGE);
+            markModified(promised ? Unstored.PROMISE : Unstored.KNOWLEDGE);
         }
     }
 
@@ -211,13 +218,13 @@ final class MemberLedger {
 
     void addOmittingPeer(NodeName node) {
         if (needsListingBy(node) && omittingPeers.add(node)) {
-            modified(Unstored.PROMISE);
+            markModified(Unstored.PROMISE);
         }
     }
 
     void removeOmittingPeer(NodeName node) {
         if (omittingPeers.remove(node)) {
-            modified(Unstored.KNOWLEDGE);
+            markModified(Unstored.KNOWLEDGE);
         }
     }
 
@@ -237,12 +244,12 @@ final class MemberLedger {
 
     /** Whether silence can prove that the node runs nothing, as it does without any fencing. */
     boolean trustsSilenceOf(NodeName node) {
-        return protections.isEmpty() && !peer(node).guarded();
+        return protections.isEmpty() && !peerRecord(node).guarded();
     }
 
     /** The generation of a removed node that is known to have ended. */
     Optional<Generation> stoppedGeneration(NodeName node) {
-        return Optional.of(peer(node))
+        return Optional.of(peerRecord(node))
                 .filter(it -> isRemoved(node) && isStopped(it))
                 .map(PeerRecord::generation);
     }
@@ -253,7 +260,7 @@ final class MemberLedger {
 
     // ---- storing ----
 
-    private void modified(Unstored kind) {
+    private void markModified(Unstored kind) {
         unstored = kind.compareTo(unstored) > 0 ? kind : unstored;
     }
 

@@ -24,25 +24,28 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
     List<MemberObstacle> list(SortedSet<NodeName> unaccounted, SortedSet<NodeName> agreeing) {
         List<MemberObstacle> obstacles = new ArrayList<>();
         for (NodeName node : ledger.nodes()) {
-            of(node, unaccounted.contains(node)).ifPresent(obstacles::add);
+            obstacleOf(node, unaccounted.contains(node)).ifPresent(obstacles::add);
         }
         view.unlistedOwners().forEach(node -> obstacles.add(removedButAlive(node)));
         if (obstacles.isEmpty()) {
-            view.live().stream()
-                    .filter(beat -> !ledger.isRemoved(beat.sender()) && isHolding(beat))
-                    .forEach(beat -> obstacles.add(heldByPeer(beat)));
+            view.liveHeartbeats().stream()
+                    .filter(
+                            heartbeat ->
+                                    !ledger.isRemoved(heartbeat.sender())
+                                            && blocksStarts(heartbeat))
+                    .forEach(heartbeat -> obstacles.add(blockedByPeer(heartbeat)));
         }
         if (obstacles.isEmpty() && ledger.isChanging()) {
-            obstacles.add(pending(agreeing));
+            obstacles.add(pendingChange(agreeing));
         }
         return obstacles;
     }
 
-    private Optional<MemberObstacle> of(NodeName node, boolean unaccounted) {
-        Optional<MemberHeartbeat> live = view.live(node);
+    private Optional<MemberObstacle> obstacleOf(NodeName node, boolean unaccounted) {
+        Optional<MemberHeartbeat> live = view.liveHeartbeat(node);
         if (ledger.omittingPeers().contains(node)
                 && !ledger.isRemoved(node)
-                && live.filter(view::differs).isEmpty()) {
+                && live.filter(view::hasDifferentSettings).isEmpty()) {
             String text = "%s has reported an ha.cf that does not list this node";
             return Optional.of(
                     new MemberObstacle(Kind.OMITTED_BY_PEER, node, text.formatted(node)));
@@ -59,8 +62,11 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
                             .anyMatch(it -> !it.quorum() && it.nodes().contains(node));
             return Optional.of(removedButAlive(node)).filter(_ -> unaccounted || needsNoMajority);
         }
-        return live.filter(view::differs)
-                .map(beat -> new MemberObstacle(Kind.MEMBERS_DIFFER, node, difference(beat)));
+        return live.filter(view::hasDifferentSettings)
+                .map(
+                        heartbeat ->
+                                new MemberObstacle(
+                                        Kind.MEMBERS_DIFFER, node, describeDifference(heartbeat)));
     }
 
     private static MemberObstacle removedButAlive(NodeName node) {
@@ -70,51 +76,57 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
                 node + " was removed from ha.cf, but is alive and may run groups");
     }
 
-    private String difference(MemberHeartbeat beat) {
-        if (!view.hasOtherList(beat)) {
+    private String describeDifference(MemberHeartbeat heartbeat) {
+        if (!view.hasOtherList(heartbeat)) {
             return "%s still has %s, which was removed from this node's ha.cf"
                     .formatted(
-                            beat.sender(), view.keptProtection(beat).orElseThrow().description());
+                            heartbeat.sender(),
+                            view.keptProtection(heartbeat).orElseThrow().description());
         }
         return "%s has %s, but this node has \"%s\""
                 .formatted(
-                        beat.sender(),
-                        beat.report()
+                        heartbeat.sender(),
+                        heartbeat
+                                .report()
                                 .map(it -> "\"" + it.members() + "\"")
                                 .orElse("other node, witness or quorum directives"),
-                        ledger.configured());
+                        ledger.configuredList());
     }
 
     /** While both nodes are changing, they wait for the same thing unless the peer names a node. */
-    private boolean isHolding(MemberHeartbeat beat) {
-        return ledger.isChanging() ? !awaitedBy(beat).isEmpty() : beat.stage() != Stage.SETTLED;
+    private boolean blocksStarts(MemberHeartbeat heartbeat) {
+        return ledger.isChanging()
+                ? !awaitedBy(heartbeat).isEmpty()
+                : heartbeat.stage() != Stage.SETTLED;
     }
 
-    private List<NodeName> awaitedBy(MemberHeartbeat beat) {
-        return beat.unaccounted().stream()
+    private List<NodeName> awaitedBy(MemberHeartbeat heartbeat) {
+        return heartbeat.unaccountedNodes().stream()
                 .filter(
                         node ->
                                 !node.equals(self)
-                                        && view.live(node)
-                                                .filter(it -> !view.differs(it))
+                                        && view.liveHeartbeat(node)
+                                                .filter(it -> !view.hasDifferentSettings(it))
                                                 .isEmpty())
                 .toList();
     }
 
-    private MemberObstacle heldByPeer(MemberHeartbeat beat) {
+    private MemberObstacle blockedByPeer(MemberHeartbeat heartbeat) {
         String cause =
-                beat.stage().isChanging()
+                heartbeat.stage().isChanging()
                         ? "has not completed a change of the cluster settings"
                         : "reports a node with other cluster settings";
         String awaited =
-                awaitedBy(beat).isEmpty()
+                awaitedBy(heartbeat).isEmpty()
                         ? ""
-                        : "; it waits for " + names(awaitedBy(beat).stream());
+                        : "; it waits for " + joinNames(awaitedBy(heartbeat).stream());
         return new MemberObstacle(
-                Kind.PEER_HOLDS_STARTS, beat.sender(), beat.sender() + " " + cause + awaited);
+                Kind.PEER_HOLDS_STARTS,
+                heartbeat.sender(),
+                heartbeat.sender() + " " + cause + awaited);
     }
 
-    private MemberObstacle pending(SortedSet<NodeName> agreeing) {
+    private MemberObstacle pendingChange(SortedSet<NodeName> agreeing) {
         String change =
                 ledger.formerLists().isEmpty()
                         ? "the removal of "
@@ -126,8 +138,9 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
                                         ledger.formerLists().stream()
                                                 .map(MemberList::toString)
                                                 .collect(Collectors.joining("\" and \"")),
-                                        ledger.configured());
-        String missing = names(ledger.nodes().stream().filter(node -> !agreeing.contains(node)));
+                                        ledger.configuredList());
+        String missing =
+                joinNames(ledger.nodes().stream().filter(node -> !agreeing.contains(node)));
         return new MemberObstacle(
                 Kind.MEMBER_CHANGE_PENDING,
                 self,
@@ -136,7 +149,7 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
                         + (missing.isEmpty() ? "" : "; no agreement from " + missing));
     }
 
-    private static String names(Stream<NodeName> nodes) {
+    private static String joinNames(Stream<NodeName> nodes) {
         return nodes.map(NodeName::text).collect(Collectors.joining(", "));
     }
 }

@@ -58,16 +58,16 @@ final class MemberView {
     /** Call after the ledger's settings have changed. */
     void setPolicy(Policy changed) {
         policy = changed;
-        newest.keySet().removeIf(node -> !ledger.concerns(node));
+        newest.keySet().removeIf(node -> !ledger.tracks(node));
         live.keySet().retainAll(newest.keySet());
         backedAt.keySet().retainAll(newest.keySet());
         unsettled.clear();
-        live.values().forEach(this::classify);
+        live.values().forEach(this::updateUnsettled);
     }
 
     // ---- input ----
 
-    void received(Moment now, Message message) {
+    void onMessage(Moment now, Message message) {
         Message.Header header = message.header();
         NodeName sender = header.source();
         MemberHeartbeat last = newest.get(sender);
@@ -76,98 +76,116 @@ final class MemberView {
         }
         if (message.body() instanceof Body.Status status
                 && (last == null || last.precedes(header.generation(), header.sequence()))) {
-            boolean continues = last != null && last.generation().equals(header.generation());
-            Moment since = continues ? last.receivedSince() : now;
-            MemberHeartbeat beat =
+            boolean sameGeneration = last != null && last.generation().equals(header.generation());
+            Moment since = sameGeneration ? last.firstReceivedAt() : now;
+            MemberHeartbeat heartbeat =
                     new MemberHeartbeat(
                             sender, header.generation(), header.sequence(), now, since, status);
-            if (ledger.concerns(sender)) {
-                read(beat);
+            if (ledger.tracks(sender)) {
+                applyHeartbeat(heartbeat);
             } else {
-                readUnlisted(beat);
+                applyUnlistedHeartbeat(heartbeat);
             }
         } else if (message.body() instanceof Body.ShutdownDone) {
-            learnStopped(sender, header.generation());
+            recordStoppedIfRemoved(sender, header.generation());
         }
     }
 
-    private void read(MemberHeartbeat beat) {
-        newest.put(beat.sender(), beat);
-        live.put(beat.sender(), beat);
-        classify(beat);
-        recordOmission(beat);
-        recordActivity(beat);
-        if (beat.unaccounted().contains(policy.self())) {
-            backedAt.merge(beat.sender(), acknowledgedAt(beat), Moment::later);
+    private void applyHeartbeat(MemberHeartbeat heartbeat) {
+        newest.put(heartbeat.sender(), heartbeat);
+        live.put(heartbeat.sender(), heartbeat);
+        updateUnsettled(heartbeat);
+        recordOmission(heartbeat);
+        recordActivity(heartbeat);
+        if (heartbeat.unaccountedNodes().contains(policy.self())) {
+            backedAt.merge(heartbeat.sender(), acknowledgedAt(heartbeat), Moment::later);
         }
-        beat.report().ifPresent(report -> report.stopped().forEach(this::learnStopped));
+        heartbeat
+                .report()
+                .ifPresent(report -> report.stopped().forEach(this::recordStoppedIfRemoved));
     }
 
-    /** M6. A sender that does not list this node either may belong to another cluster. */
-    private void readUnlisted(MemberHeartbeat beat) {
+    /**
+     * M6: tracks a sender that this node does not list. It is ignored if it does not list this node
+     * either, because it may belong to another cluster.
+     */
+    private void applyUnlistedHeartbeat(MemberHeartbeat heartbeat) {
         boolean ended =
-                ledger.stoppedGeneration(beat.sender())
-                        .filter(it -> it.compareTo(beat.generation()) >= 0)
+                ledger.stoppedGeneration(heartbeat.sender())
+                        .filter(it -> it.compareTo(heartbeat.generation()) >= 0)
                         .isPresent();
-        if (!ended && beat.report().isPresent() && !beat.omits(policy.self())) {
-            unlisted.received(beat, beat.receivedAt().plus(voteTimeout()));
+        if (!ended && heartbeat.report().isPresent() && !heartbeat.omits(policy.self())) {
+            unlisted.onHeartbeat(heartbeat, heartbeat.receivedAt().plus(voteTimeout()));
         }
     }
 
-    /** M7. Other nodes in ha.cf mean a new generation, so an older one proves nothing. */
-    private void recordOmission(MemberHeartbeat beat) {
-        if (beat.omits(policy.self())) {
-            if (beat.generation().compareTo(ledger.peer(beat.sender()).generation()) >= 0) {
-                ledger.addOmittingPeer(beat.sender());
+    /**
+     * M7: records whether the sender's ha.cf omits this node. A change of the node list begins a
+     * new generation, so an omission by an older generation is ignored.
+     */
+    private void recordOmission(MemberHeartbeat heartbeat) {
+        if (heartbeat.omits(policy.self())) {
+            if (heartbeat.generation().compareTo(ledger.peerRecord(heartbeat.sender()).generation())
+                    >= 0) {
+                ledger.addOmittingPeer(heartbeat.sender());
             }
-        } else if (ledger.omittingPeers().contains(beat.sender()) && isCurrent(beat)) {
-            ledger.removeOmittingPeer(beat.sender());
+        } else if (ledger.omittingPeers().contains(heartbeat.sender()) && isCurrent(heartbeat)) {
+            ledger.removeOmittingPeer(heartbeat.sender());
         }
     }
 
-    private void classify(MemberHeartbeat beat) {
-        if (beat.stage() != Stage.SETTLED || differs(beat)) {
-            unsettled.add(beat.sender());
+    private void updateUnsettled(MemberHeartbeat heartbeat) {
+        if (heartbeat.stage() != Stage.SETTLED || hasDifferentSettings(heartbeat)) {
+            unsettled.add(heartbeat.sender());
         } else {
-            unsettled.remove(beat.sender());
+            unsettled.remove(heartbeat.sender());
         }
     }
 
     /** A heartbeat that may be delayed or replayed can only make the record more cautious. */
-    private void recordActivity(MemberHeartbeat beat) {
-        boolean idleWitness = !ledger.configured().mayOwn(beat.sender()) && !beat.mayHoldGroups();
-        Activity seen = idleWitness ? Activity.IDLE : Activity.ACTIVE;
-        if (beat.stage().isChanging() || differs(beat)) {
-            seen = beat.mayHoldGroups() ? Activity.FOREIGN : Activity.IDLE;
+    private void recordActivity(MemberHeartbeat heartbeat) {
+        boolean idleWitness =
+                !ledger.configuredList().mayOwn(heartbeat.sender()) && !heartbeat.mayHoldGroups();
+        Activity activity = idleWitness ? Activity.IDLE : Activity.ACTIVE;
+        if (heartbeat.stage().isChanging() || hasDifferentSettings(heartbeat)) {
+            activity = heartbeat.mayHoldGroups() ? Activity.FOREIGN : Activity.IDLE;
         }
-        PeerRecord known = ledger.peer(beat.sender());
-        PeerRecord reported = new PeerRecord(seen, beat.generation(), beat.isGuarded());
+        PeerRecord known = ledger.peerRecord(heartbeat.sender());
+        PeerRecord reported =
+                new PeerRecord(activity, heartbeat.generation(), heartbeat.isGuarded());
         // Heartbeats follow a shutdown notice, and may be in flight when a node is powered off.
         boolean ended =
                 known.activity() == Activity.STOPPED
-                        && known.generation().equals(beat.generation());
-        if (reported.equals(known) || (ended && !(seen.mayRunGroups() && beat.mayHoldGroups()))) {
+                        && known.generation().equals(heartbeat.generation());
+        if (reported.equals(known)
+                || (ended && !(activity.mayRunGroups() && heartbeat.mayHoldGroups()))) {
             return;
         }
-        if (isCurrent(beat)) {
-            ledger.record(beat.sender(), reported);
+        if (isCurrent(heartbeat)) {
+            ledger.record(heartbeat.sender(), reported);
         } else {
-            boolean cautious = seen == Activity.FOREIGN || !known.activity().mayRunGroups();
+            boolean moreCautious = activity == Activity.FOREIGN || !known.activity().mayRunGroups();
             ledger.record(
-                    beat.sender(),
+                    heartbeat.sender(),
                     new PeerRecord(
-                            cautious ? seen : known.activity(),
-                            newer(known.generation(), beat.generation()),
-                            known.guarded() || beat.isGuarded()));
+                            moreCautious ? activity : known.activity(),
+                            newerOf(known.generation(), heartbeat.generation()),
+                            known.guarded() || heartbeat.isGuarded()));
         }
     }
 
-    /** As for votes: it acknowledges this generation, or has reported for a vote timeout. */
-    boolean isCurrent(MemberHeartbeat beat) {
-        return beat.acknowledges(policy.self(), transmitter.generation())
-                || (beat.receivedAt().reached(beat.receivedSince().plus(voteTimeout()))
-                        && !(beat.canAcknowledge()
-                                && isSuperseded(beat.sender(), beat.generation())));
+    /**
+     * Whether the heartbeat counts as neither delayed nor replayed: it acknowledges this
+     * generation, or its sender has been reporting for a vote timeout. The latter does not suffice
+     * for a superseded generation that is able to acknowledge.
+     */
+    boolean isCurrent(MemberHeartbeat heartbeat) {
+        return heartbeat.acknowledges(policy.self(), transmitter.generation())
+                || (heartbeat
+                                .receivedAt()
+                                .hasReached(heartbeat.firstReceivedAt().plus(voteTimeout()))
+                        && !(heartbeat.canAcknowledge()
+                                && isSuperseded(heartbeat.sender(), heartbeat.generation())));
     }
 
     /**
@@ -175,38 +193,38 @@ final class MemberView {
      * corrects the record with its first current heartbeat.
      */
     boolean isSuperseded(NodeName node, Generation generation) {
-        return generation.compareTo(ledger.peer(node).generation()) < 0;
+        return generation.compareTo(ledger.peerRecord(node).generation()) < 0;
     }
 
     /** Whether the heartbeats that preceded this message of a member may be a recording. */
     boolean mayBeReplayed(Message.Header header) {
-        MemberHeartbeat beat = newest.get(header.source());
-        if (beat == null
-                || ledger.isRemoved(beat.sender())
-                || !beat.generation().equals(header.generation())) {
+        MemberHeartbeat heartbeat = newest.get(header.source());
+        if (heartbeat == null
+                || ledger.isRemoved(heartbeat.sender())
+                || !heartbeat.generation().equals(header.generation())) {
             // The membership table does not pass such a message to the ownership rules.
             return false;
         }
-        return beat.canAcknowledge()
-                ? !isCurrent(beat)
-                : isSuperseded(beat.sender(), beat.generation());
+        return heartbeat.canAcknowledge()
+                ? !isCurrent(heartbeat)
+                : isSuperseded(heartbeat.sender(), heartbeat.generation());
     }
 
-    private void learnStopped(NodeName node, Generation generation) {
-        if (ledger.concerns(node) && ledger.isRemoved(node)) {
+    private void recordStoppedIfRemoved(NodeName node, Generation generation) {
+        if (ledger.tracks(node) && ledger.isRemoved(node)) {
             recordStopped(node, generation);
         }
     }
 
     /** Records that this generation of the node has ended, unless a newer one is known. */
     void recordStopped(NodeName node, Generation generation) {
-        PeerRecord known = ledger.peer(node);
+        PeerRecord known = ledger.peerRecord(node);
         if (generation.compareTo(known.generation()) >= 0) {
             ledger.record(node, new PeerRecord(Activity.STOPPED, generation, known.guarded()));
         }
     }
 
-    static Generation newer(Generation one, Generation other) {
+    static Generation newerOf(Generation one, Generation other) {
         return one.compareTo(other) > 0 ? one : other;
     }
 
@@ -215,30 +233,33 @@ final class MemberView {
     /** Forgets the heartbeats that have expired; silence counts from this node's last stall. */
     void expire(Moment now, Moment stallFreeSince) {
         listeningSince = stallFreeSince;
-        live.values().removeIf(beat -> now.reached(expiresAt(beat)));
+        live.values().removeIf(heartbeat -> now.hasReached(expiresAt(heartbeat)));
         unsettled.retainAll(live.keySet());
         unlisted.expire(now);
     }
 
     /** A vote that came with the heartbeat stays valid after its sender has stopped. */
-    private Moment expiresAt(MemberHeartbeat beat) {
-        if (ledger.peer(beat.sender()).activity() == Activity.STOPPED) {
-            boolean votes = ledger.configured().quorum() && !ledger.isRemoved(beat.sender());
-            return votes ? beat.receivedAt().plus(policy.tiebreakHold()) : beat.receivedAt();
+    private Moment expiresAt(MemberHeartbeat heartbeat) {
+        if (ledger.peerRecord(heartbeat.sender()).activity() == Activity.STOPPED) {
+            boolean voteCounts =
+                    ledger.configuredList().quorum() && !ledger.isRemoved(heartbeat.sender());
+            return voteCounts
+                    ? heartbeat.receivedAt().plus(policy.tiebreakHold())
+                    : heartbeat.receivedAt();
         }
-        return Moment.later(beat.receivedAt(), listeningSince)
-                .plus(Durations.longer(voteTimeout(), beat.silenceMax()));
+        return Moment.later(heartbeat.receivedAt(), listeningSince)
+                .plus(Durations.longer(voteTimeout(), heartbeat.toleratedSilence()));
     }
 
     /** Whether the node has been silent for its vote timeout, or for initdead since the start. */
     boolean hasTimedOut(Moment now, NodeName node) {
         return !live.containsKey(node)
-                && (newest.containsKey(node) || now.reached(initialWaitEnd()));
+                && (newest.containsKey(node) || now.hasReached(initialWaitEnd()));
     }
 
     /** Whether a heartbeat of every live peer should have arrived since this generation began. */
-    boolean hasListened(Moment now) {
-        return now.reached(startedAt.plus(policy.timing().keepalives(2)));
+    boolean hasListenedLongEnough(Moment now) {
+        return now.hasReached(startedAt.plus(policy.timing().keepalives(2)));
     }
 
     private Moment initialWaitEnd() {
@@ -246,27 +267,30 @@ final class MemberView {
                 startedAt.plus(policy.timing().initdead()), listeningSince.plus(voteTimeout()));
     }
 
-    /** The same in a pair, whose peer may already be one of three. */
+    /**
+     * The vote timeout of a larger cluster. A pair uses it too, because its peer may already list
+     * three nodes.
+     */
     private Duration voteTimeout() {
         return policy.tiebreakWait();
     }
 
     /** The next time after now at which silence changes something. */
     Moment wakeAt(Moment now) {
-        Moment wake = now.reached(initialWaitEnd()) ? Moment.NEVER : initialWaitEnd();
-        for (MemberHeartbeat beat : live.values()) {
-            wake = Moment.earlier(wake, expiresAt(beat));
+        Moment wake = now.hasReached(initialWaitEnd()) ? Moment.NEVER : initialWaitEnd();
+        for (MemberHeartbeat heartbeat : live.values()) {
+            wake = Moment.earlier(wake, expiresAt(heartbeat));
         }
         return Moment.earlier(wake, unlisted.wakeAt());
     }
 
     // ---- queries ----
 
-    Collection<MemberHeartbeat> live() {
+    Collection<MemberHeartbeat> liveHeartbeats() {
         return live.values();
     }
 
-    Optional<MemberHeartbeat> live(NodeName node) {
+    Optional<MemberHeartbeat> liveHeartbeat(NodeName node) {
         return Optional.ofNullable(live.get(node));
     }
 
@@ -281,40 +305,44 @@ final class MemberView {
     }
 
     /** Whether the sender has another member list, or a protection that this node has dropped. */
-    boolean differs(MemberHeartbeat beat) {
-        return hasOtherList(beat) || (ledger.isChanging() && keptProtection(beat).isPresent());
+    boolean hasDifferentSettings(MemberHeartbeat heartbeat) {
+        return hasOtherList(heartbeat)
+                || (ledger.isChanging() && keptProtection(heartbeat).isPresent());
     }
 
     /**
      * An earlier release sends only a checksum, which also covers the order of the nodes. A
      * mismatch may therefore be harmless, and counts only while this node changes its list.
      */
-    boolean hasOtherList(MemberHeartbeat beat) {
-        if (beat.report().isPresent()) {
-            return ledger.isRemoved(beat.sender())
-                    || !beat.report().get().members().equals(ledger.configured());
+    boolean hasOtherList(MemberHeartbeat heartbeat) {
+        if (heartbeat.report().isPresent()) {
+            return ledger.isRemoved(heartbeat.sender())
+                    || !heartbeat.report().get().members().equals(ledger.configuredList());
         }
-        return ledger.isRemoved(beat.sender())
+        return ledger.isRemoved(heartbeat.sender())
                 || (ledger.isChanging()
                         && !ledger.formerLists().isEmpty()
-                        && !ConfigChecksums.haveSameMembers(policy, beat.status().files()));
+                        && !ConfigChecksums.haveSameMembers(policy, heartbeat.status().files()));
     }
 
     /** A protection that the sender's groups rely on, and that this node no longer has. */
-    Optional<Protection> keptProtection(MemberHeartbeat beat) {
+    Optional<Protection> keptProtection(MemberHeartbeat heartbeat) {
         return ledger.droppedProtections().stream()
-                .filter(it -> beat.has(it) && ledger.configured().mayOwn(beat.sender()))
+                .filter(
+                        it ->
+                                heartbeat.hasProtection(it)
+                                        && ledger.configuredList().mayOwn(heartbeat.sender()))
                 .findFirst();
     }
 
     /** The newest heartbeat of this generation that the sender has received, or 0. */
-    long acknowledged(MemberHeartbeat beat) {
-        return beat.acknowledged(policy.self(), transmitter.generation());
+    long acknowledgedSequence(MemberHeartbeat heartbeat) {
+        return heartbeat.acknowledgedSequence(policy.self(), transmitter.generation());
     }
 
     /** When this node sent the newest heartbeat that the sender has received. */
-    Moment acknowledgedAt(MemberHeartbeat beat) {
-        Moment sentAt = transmitter.beatAt(acknowledged(beat));
+    Moment acknowledgedAt(MemberHeartbeat heartbeat) {
+        Moment sentAt = transmitter.heartbeatSentAt(acknowledgedSequence(heartbeat));
         return sentAt.equals(Moment.NEVER) ? Moment.LONG_AGO : sentAt;
     }
 

@@ -23,25 +23,25 @@ final class UnlistedOwners {
     /** For each node that runs groups, when its report expires. */
     private final Map<NodeName, Moment> expiries = new TreeMap<>();
 
-    void received(MemberHeartbeat beat, Moment expiry) {
-        MemberHeartbeat last = newest.get(beat.sender());
+    void onHeartbeat(MemberHeartbeat heartbeat, Moment expiry) {
+        MemberHeartbeat last = newest.get(heartbeat.sender());
         boolean accepted =
                 last == null
                         ? newest.size() < SENDERS_MAX
-                        : last.precedes(beat.generation(), beat.sequence());
+                        : last.precedes(heartbeat.generation(), heartbeat.sequence());
         if (!accepted) {
             return;
         }
-        newest.put(beat.sender(), beat);
-        if (beat.reportsRunningGroups()) {
-            expiries.put(beat.sender(), expiry);
-        } else if (beat.status().ownership().isPresent()) {
-            expiries.remove(beat.sender());
+        newest.put(heartbeat.sender(), heartbeat);
+        if (heartbeat.reportsRunningGroups()) {
+            expiries.put(heartbeat.sender(), expiry);
+        } else if (heartbeat.status().ownership().isPresent()) {
+            expiries.remove(heartbeat.sender());
         }
     }
 
     void expire(Moment now) {
-        expiries.values().removeIf(now::reached);
+        expiries.values().removeIf(now::hasReached);
     }
 
     Set<NodeName> nodes() {

@@ -24,7 +24,7 @@ public final class ClientPrograms {
         this.outbox = outbox;
     }
 
-    public void changed(List<String> signedOn) {
+    public void setSignedOn(List<String> signedOn) {
         names = List.copyOf(signedOn);
     }
 
@@ -33,21 +33,21 @@ public final class ClientPrograms {
         return new Body.ClientAnswer(query.client(), query.asker(), state);
     }
 
-    public void received(Message message) {
-        if (message.body().numbered()) {
+    public void onMessage(Message message) {
+        if (message.body().isSequenced()) {
             boolean changed =
                     !(message.body() instanceof Body.Status status)
-                            || stateChanged(message.header().source(), status.state());
+                            || updateState(message.header().source(), status.state());
             outbox.add(new Action.NotifyClients(new ClientEvent.Received(message, changed)));
         }
     }
 
-    public void nodeDied(NodeName node) {
+    public void onNodeDied(NodeName node) {
         lastStates.put(node, Peer.DEAD);
         outbox.add(new Action.NotifyClients(new ClientEvent.NodeDied(node, "")));
     }
 
-    private boolean stateChanged(NodeName node, String state) {
+    private boolean updateState(NodeName node, String state) {
         return !state.equals(lastStates.put(node, state));
     }
 }

@@ -15,38 +15,38 @@ public final class CommonSilence {
 
     private final Membership membership;
     private final PingMonitor pings;
-    private final StallDetector stalls;
+    private final StallDetector stallDetector;
     private boolean noticed;
 
-    public CommonSilence(Membership membership, PingMonitor pings, StallDetector stalls) {
+    public CommonSilence(Membership membership, PingMonitor pings, StallDetector stallDetector) {
         this.membership = membership;
         this.pings = pings;
-        this.stalls = stalls;
+        this.stallDetector = stallDetector;
     }
 
     /** Called when no input is waiting. */
     public void check(Moment now) {
-        boolean silent = now.reached(from());
+        boolean silent = now.hasReached(allSilentAt());
         if (silent && !noticed) {
-            stalls.health().allSilent(now);
+            stallDetector.health().recordAllSilent(now);
         }
         noticed = silent;
     }
 
     /** When every live peer and ping node will have been silent for half of its timeout. */
-    private Moment from() {
+    private Moment allSilentAt() {
         List<Moment> missedFrom = new ArrayList<>(pings.suspectFrom());
         for (Peer peer : membership.peers()) {
-            if (peer.alive()) {
+            if (peer.isAlive()) {
                 missedFrom.add(peer.suspectFrom());
             }
         }
         return missedFrom.size() < WATCHED_MIN
                 ? Moment.NEVER
-                : Moment.later(stalls.detectFrom(), Collections.max(missedFrom));
+                : Moment.later(stallDetector.detectionResumesAt(), Collections.max(missedFrom));
     }
 
     public Moment wakeAt() {
-        return noticed ? Moment.NEVER : from();
+        return noticed ? Moment.NEVER : allSilentAt();
     }
 }

@@ -23,9 +23,9 @@ public final class LocalHealth {
     public static final int WORST = HealthReport.HEALTH_MAX;
 
     /** The number of deadtimes without a fault that take one step back. */
-    private static final int CLEAN_DEADTIMES = 5;
+    private static final int RECOVERY_DEADTIMES = 5;
 
-    private static final Duration CLEAN_MIN = Duration.ofSeconds(10);
+    private static final Duration RECOVERY_PERIOD_MIN = Duration.ofSeconds(10);
 
     /** So long after its start, the JVM may still stall the event loop to load and compile code. */
     static final Duration WARM_UP = Duration.ofSeconds(3);
@@ -34,77 +34,80 @@ public final class LocalHealth {
     static final Duration WARM_UP_DEADTIME = Duration.ofMillis(250);
 
     private final TreeSet<LinkName> withoutCarrier = new TreeSet<>();
-    private boolean unplugged;
+    private boolean noCarrier;
     private int steps;
     private int loggedScore;
     private Moment since = Moment.NEVER;
     private Moment lastFaultAt = Moment.LONG_AGO;
     private String lastFault = "";
-    private Optional<Moment> warmAt = Optional.empty();
+    private Optional<Moment> warmUpEndsAt = Optional.empty();
 
     /** Call for a daemon's first generation only. */
-    public void processStarted(Moment now) {
-        warmAt = Optional.of(now.plus(WARM_UP));
+    public void onProcessStarted(Moment now) {
+        warmUpEndsAt = Optional.of(now.plus(WARM_UP));
     }
 
     /** The deadtime that this node advertises, and by which it evaluates its own delays. */
     public Duration deadtime(Duration configured) {
-        return warmAt.isPresent() ? Durations.longer(configured, WARM_UP_DEADTIME) : configured;
+        return warmUpEndsAt.isPresent()
+                ? Durations.longer(configured, WARM_UP_DEADTIME)
+                : configured;
     }
 
     // ---- signs of a local fault ----
 
     /** Records an event loop delay long enough to affect peers or address leases. */
-    void late(Moment now, Duration late) {
-        raise(now, "event loop was %s late".formatted(Formats.tenths(late)));
+    void recordStall(Moment now, Duration delay) {
+        raise(now, "event loop was %s late".formatted(Formats.tenths(delay)));
     }
 
     /** Records that all peers and ping nodes have fallen silent at once. */
-    void allSilent(Moment now) {
+    void recordAllSilent(Moment now) {
         raise(now, "all other nodes fell silent at once");
     }
 
-    private void raise(Moment now, String because) {
+    private void raise(Moment now, String reason) {
         steps = Math.min(steps + 1, WORST);
         since = now;
         lastFaultAt = now;
-        lastFault = because;
+        lastFault = reason;
     }
 
     /** Records the carrier state of a local heartbeat link. */
-    public void carrier(LinkName link, boolean present, List<LinkName> links) {
+    public void setCarrier(LinkName link, boolean present, List<LinkName> links) {
         if (present || !links.contains(link)) {
             withoutCarrier.remove(link);
         } else {
             withoutCarrier.add(link);
         }
-        unplugged = !links.isEmpty() && withoutCarrier.containsAll(links);
+        noCarrier = !links.isEmpty() && withoutCarrier.containsAll(links);
     }
 
     /** Whether no heartbeat link has a carrier, so that nothing can be received. */
-    public boolean unplugged() {
-        return unplugged;
+    public boolean hasNoCarrier() {
+        return noCarrier;
     }
 
     // ---- derived state ----
 
     /** Lowers the level for each period that has passed without a fault. */
-    public void settle(Moment now, Timing timing) {
-        if (warmAt.isPresent() && now.reached(warmAt.get())) {
-            warmAt = Optional.empty();
+    public void decay(Moment now, Timing timing) {
+        if (warmUpEndsAt.isPresent() && now.hasReached(warmUpEndsAt.get())) {
+            warmUpEndsAt = Optional.empty();
         }
-        while (steps > 0 && now.reached(since.plus(clean(timing)))) {
+        while (steps > 0 && now.hasReached(since.plus(recoveryPeriod(timing)))) {
             steps--;
-            since = since.plus(clean(timing));
+            since = since.plus(recoveryPeriod(timing));
         }
     }
 
-    static Duration clean(Timing timing) {
-        return Durations.longer(Durations.times(timing.deadtime(), CLEAN_DEADTIMES), CLEAN_MIN);
+    static Duration recoveryPeriod(Timing timing) {
+        return Durations.longer(
+                Durations.multiply(timing.deadtime(), RECOVERY_DEADTIMES), RECOVERY_PERIOD_MIN);
     }
 
     public Moment wakeAt(Timing timing) {
-        return steps > 0 ? since.plus(clean(timing)) : Moment.NEVER;
+        return steps > 0 ? since.plus(recoveryPeriod(timing)) : Moment.NEVER;
     }
 
     /** 0 is healthy. Peers prefer to hand groups to nodes whose score is no worse than theirs. */
@@ -113,12 +116,12 @@ public final class LocalHealth {
     }
 
     /** Why the peer is a worse place for a group than this node, if its score is higher. */
-    public Optional<String> worse(Peer other) {
-        int theirs = other.health().health();
-        return theirs > score()
+    public Optional<String> degradedPeerReason(Peer peer) {
+        int peerScore = peer.health().health();
+        return peerScore > score()
                 ? Optional.of(
                         "the local health of %s is degraded (level %d, here %d)"
-                                .formatted(other.name(), theirs, score()))
+                                .formatted(peer.name(), peerScore, score()))
                 : Optional.empty();
     }
 
@@ -127,25 +130,25 @@ public final class LocalHealth {
      * as one step only: the peer at the other end of the only cable may have lost power.
      */
     private int extensionSteps() {
-        return Math.min(steps + (unplugged ? 1 : 0), WORST);
+        return Math.min(steps + (noCarrier ? 1 : 0), WORST);
     }
 
     /** The timeout for peers, extended according to local health. */
-    Duration extended(Duration limit) {
-        return extended(deadtime(limit), extensionSteps());
+    Duration extendTimeout(Duration timeout) {
+        return extendTimeout(deadtime(timeout), extensionSteps());
     }
 
-    private static Duration extended(Duration limit, int steps) {
-        return steps == 0 ? limit : Durations.part(Durations.times(limit, 2 + steps), 2);
+    private static Duration extendTimeout(Duration timeout, int steps) {
+        return steps == 0 ? timeout : Durations.divide(Durations.multiply(timeout, 2 + steps), 2);
     }
 
     /**
      * How much later than this node a peer may declare a node dead, given this node's timeout and
      * the peer's timeout and score; never negative.
      */
-    public Duration behind(Duration limit, Duration theirs, int score) {
-        Duration latest = extended(theirs, Math.max(score, score()));
-        return Durations.longer(latest.minus(extended(limit)), Duration.ZERO);
+    public Duration detectionLag(Duration timeout, Duration peerTimeout, int score) {
+        Duration latest = extendTimeout(peerTimeout, Math.max(score, score()));
+        return Durations.longer(latest.minus(extendTimeout(timeout)), Duration.ZERO);
     }
 
     /**
@@ -182,7 +185,7 @@ public final class LocalHealth {
                         ? ""
                         : "; deadtime %s instead of %s"
                                 .formatted(
-                                        Formats.seconds(extended(timing.deadtime())),
+                                        Formats.seconds(extendTimeout(timing.deadtime())),
                                         Formats.seconds(timing.deadtime()));
         return "local health is degraded (level %d of %d): %s%s"
                 .formatted(score(), WORST, String.join(", ", signs), extended);

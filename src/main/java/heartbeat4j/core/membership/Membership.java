@@ -40,9 +40,10 @@ public final class Membership {
         /**
          * The message is discarded.
          *
-         * @param why one of a few constants, which are the keys of the counters in the status JSON
+         * @param reason one of a few constants, which are the keys of the counters in the status
+         *     JSON
          */
-        record Ignored(String why) implements Arrival {}
+        record Ignored(String reason) implements Arrival {}
 
         /**
          * The message is to be processed.
@@ -79,32 +80,32 @@ public final class Membership {
     private final Map<NodeName, Peer> peers = new LinkedHashMap<>();
     private final TreeSet<NodeName> unknownNodes = new TreeSet<>();
     private final TreeSet<NodeName> dismissed = new TreeSet<>();
-    private final TreeMap<String, Long> ignored = new TreeMap<>();
+    private final TreeMap<String, Long> ignoredCounts = new TreeMap<>();
     private final Outbox outbox;
     private final Transmitter transmitter;
     private final long ackEvery;
     private Policy policy;
     private boolean communicationUp;
     private LocalHealth health = new LocalHealth();
-    private final Duration initialLimit;
+    private final Duration initialTimeout;
 
     public Membership(
             Policy policy,
             Transmitter transmitter,
             Outbox outbox,
             Moment now,
-            Duration initialLimit,
+            Duration initialTimeout,
             SortedMap<NodeName, PreviousGeneration.PeerMemory> remembered) {
         this.policy = policy;
         this.transmitter = transmitter;
         this.outbox = outbox;
-        this.initialLimit = initialLimit;
+        this.initialTimeout = initialTimeout;
         this.ackEvery = Math.clamp((long) ACK_EVERY * policy.peers().size(), 1, ACK_EVERY_MAX);
         long seed = transmitter.generation().number();
         for (NodeName name : policy.peers()) {
             seed = seed * 31 + name.text().length();
             Peer peer = new Peer(name, now, policy.timing().deadtime(), new Jitter(seed));
-            Optional.ofNullable(remembered.get(name)).ifPresent(peer::remember);
+            Optional.ofNullable(remembered.get(name)).ifPresent(peer::restore);
             peers.put(name, peer);
         }
     }
@@ -114,9 +115,9 @@ public final class Membership {
     }
 
     /** What each known peer last advertised, for this node's next generation. */
-    public SortedMap<NodeName, PreviousGeneration.PeerMemory> remember() {
+    public SortedMap<NodeName, PreviousGeneration.PeerMemory> peerMemories() {
         SortedMap<NodeName, PreviousGeneration.PeerMemory> all = new TreeMap<>();
-        peers().stream().filter(Peer::known).forEach(peer -> all.put(peer.name(), peer.memory()));
+        peers().stream().filter(Peer::isKnown).forEach(peer -> all.put(peer.name(), peer.memory()));
         return all;
     }
 
@@ -124,7 +125,7 @@ public final class Membership {
         health = own;
     }
 
-    public void audit() {
+    public void checkInvariants() {
         for (Peer peer : peers.values()) {
             int missing = peer.window().missingCount();
             check(missing <= ReceiveWindow.MISSING_MAX, "%d missing sequence numbers", missing);
@@ -178,55 +179,56 @@ public final class Membership {
     }
 
     /** Whether the node has sent heartbeats and is not dead. */
-    boolean alive(NodeName name) {
+    boolean isAlive(NodeName name) {
         Peer peer = peers.get(name);
-        return peer != null && peer.alive();
+        return peer != null && peer.isAlive();
     }
 
-    public Arrival arrived(Moment now, Message message, LinkName link) {
-        Arrival arrival = evaluate(now, message, link);
-        if (arrival instanceof Arrival.Ignored(String why)) {
-            ignored.merge(why, 1L, Long::sum);
+    public Arrival receive(Moment now, Message message, LinkName link) {
+        Arrival arrival = classify(now, message, link);
+        if (arrival instanceof Arrival.Ignored(String reason)) {
+            ignoredCounts.merge(reason, 1L, Long::sum);
         }
         return arrival;
     }
 
     /** The number of discarded messages, by reason. */
-    public SortedMap<String, Long> ignored() {
-        return new TreeMap<>(ignored);
+    public SortedMap<String, Long> ignoredCounts() {
+        return new TreeMap<>(ignoredCounts);
     }
 
-    private Arrival evaluate(Moment now, Message message, LinkName link) {
+    private Arrival classify(Moment now, Message message, LinkName link) {
         Message.Header header = message.header();
         if (header.source().equals(policy.self())) {
             return new Arrival.Ignored(OWN_PACKET);
         }
         Peer peer = peers.get(header.source());
         if (peer == null || dismissed.contains(header.source())) {
-            return unknownNode(header.source());
+            return rejectUnknownNode(header.source());
         }
         boolean byName = header.destination().map(policy.self()::equals).orElse(true);
         if (header.sequence() == 0) {
             return new Arrival.Accepted(peer, byName, PeerChange.NONE);
         }
         String state = peer.state();
-        Duration silence = now.since(peer.lastStatus());
-        Peer.Receipt heard = peer.receive(now, message, link, policy.timing().retransmitDelay());
-        if (heard.change() == PeerChange.RESTARTED) {
-            outbox.announce(INFO, "Heartbeat restart on node " + peer.name());
-            transmitter.peerRestarted(peer);
+        Duration silence = now.since(peer.lastHeartbeatAt());
+        Peer.Receipt receipt = peer.receive(now, message, link, policy.timing().retransmitDelay());
+        if (receipt.change() == PeerChange.RESTARTED) {
+            outbox.log(INFO, "Heartbeat restart on node " + peer.name());
+            transmitter.onPeerRestarted(peer);
         }
-        if (heard.linkCameUp()) {
-            outbox.announce(INFO, "Link %s:%s up.".formatted(peer.name(), link));
+        if (receipt.linkCameUp()) {
+            outbox.log(INFO, "Link %s:%s up.".formatted(peer.name(), link));
             outbox.add(new Action.NotifyLink(peer.name(), link, /* up= */ true));
         }
-        if (heard.classification() == Peer.Classification.HEARTBEAT) {
-            logSilence(peer, silence, heard.change());
+        if (receipt.classification() == Peer.Classification.HEARTBEAT) {
+            logSilence(peer, silence, receipt.change());
             reportState(peer, state, message);
         }
-        return switch (heard.classification()) {
-            case HEARTBEAT, MESSAGE -> accept(peer, message, toUs(header, byName), heard.change());
-            case OLD_GENERATION -> replayed(peer, header);
+        return switch (receipt.classification()) {
+            case HEARTBEAT, MESSAGE ->
+                    accept(peer, message, isAddressedToUs(header, byName), receipt.change());
+            case OLD_GENERATION -> rejectReplay(peer, header);
             case BEFORE_A_HEARTBEAT ->
                     new Arrival.Ignored("before the first heartbeat of its life");
             case ARRIVED_BEFORE -> new Arrival.Ignored("arrived before");
@@ -236,24 +238,24 @@ public final class Membership {
 
     private Arrival accept(Peer peer, Message message, boolean toUs, PeerChange change) {
         acknowledge(peer, message.header().sequence());
-        if (toUs && message.body() instanceof Body.ShutdownDone && peer.leave()) {
+        if (toUs && message.body() instanceof Body.ShutdownDone && peer.recordShutdown()) {
             outbox.record(new StateChange.PeerLeft(peer.name()));
             reportGone(peer);
         }
         return new Arrival.Accepted(peer, toUs, change);
     }
 
-    private Arrival replayed(Peer peer, Message.Header header) {
-        outbox.announce(
+    private Arrival rejectReplay(Peer peer, Message.Header header) {
+        outbox.log(
                 WARN,
                 "should_drop_message: attempted replay attack [%s]? [gen = %s, curgen = %s]"
                         .formatted(peer.name(), header.generation(), peer.generation()));
         return new Arrival.Ignored("of an older life");
     }
 
-    private Arrival unknownNode(NodeName name) {
+    private Arrival rejectUnknownNode(NodeName name) {
         if (unknownNodes.size() < UNKNOWN_NODES_MAX && unknownNodes.add(name)) {
-            outbox.announce(
+            outbox.log(
                     ERROR,
                     "process_status_message: bad node [%s] in message: it is not among the"
                                     .formatted(name)
@@ -263,8 +265,8 @@ public final class Membership {
     }
 
     /** The uuid decides where it is given, as in Heartbeat; otherwise the name. */
-    private boolean toUs(Message.Header header, boolean byName) {
-        return header.destinationUuid().known()
+    private boolean isAddressedToUs(Message.Header header, boolean byName) {
+        return header.destinationUuid().isKnown()
                 ? header.destinationUuid().equals(transmitter.uuid())
                 : byName;
     }
@@ -272,21 +274,21 @@ public final class Membership {
     private void acknowledge(Peer peer, long sequence) {
         if (sequence % ackEvery == transmitter.generation().number() % ackEvery) {
             peer.window()
-                    .acknowledgementDue()
+                    .takeDueAcknowledgement()
                     .ifPresent(upTo -> transmitter.sendTo(peer, new Body.Ack(upTo)));
         }
     }
 
     private void logSilence(Peer peer, Duration silence, PeerChange change) {
         if (change == PeerChange.RETURNED) {
-            outbox.decide(
+            outbox.logDecision(
                     CRIT,
                     "Cluster node %s returning after partition.".formatted(peer.name()),
                     "it was silent for %s but has not restarted"
                             .formatted(Formats.seconds(silence)));
         } else if (change == PeerChange.NONE
-                && silence.compareTo(health.extended(policy.timing().warntime())) > 0) {
-            outbox.announce(
+                && silence.compareTo(health.extendTimeout(policy.timing().warntime())) > 0) {
+            outbox.log(
                     WARN,
                     "Late heartbeat: Node %s: interval %d ms"
                             .formatted(peer.name(), silence.toMillis()));
@@ -295,7 +297,7 @@ public final class Membership {
 
     private void reportState(Peer peer, String before, Message heartbeat) {
         if (!peer.state().equals(before)) {
-            outbox.decide(
+            outbox.logDecision(
                     INFO,
                     "Status update for node %s: status %s".formatted(peer.name(), peer.state()),
                     "");
@@ -305,40 +307,43 @@ public final class Membership {
     }
 
     /** Declares peers dead whose timeout has expired; called when no input is waiting. */
-    public List<Peer> evaluate(Moment now, StallDetector stalls) {
+    public List<Peer> detectFailures(Moment now, StallDetector stallDetector) {
         List<Peer> died = new ArrayList<>();
         for (Peer peer : peers.values()) {
-            if (!peer.dead() && now.reached(deathOf(peer, stalls))) {
-                die(now, peer);
+            if (!peer.isDead() && now.hasReached(deadlineOf(peer, stallDetector))) {
+                declareDead(now, peer);
                 died.add(peer);
             }
-            checkLinks(now, peer, stalls);
+            checkLinks(now, peer, stallDetector);
         }
         return died;
     }
 
     /** When the peer will be declared dead if it stays silent. */
-    public Moment deathOf(Peer peer, StallDetector stalls) {
-        return Moment.later(peer.lastStatus().plus(limitFor(peer)), stalls.detectFrom());
+    public Moment deadlineOf(Peer peer, StallDetector stallDetector) {
+        return Moment.later(
+                peer.lastHeartbeatAt().plus(timeoutFor(peer)), stallDetector.detectionResumesAt());
     }
 
-    public Duration limitFor(Peer peer) {
-        Duration initial = communicationUp ? Duration.ZERO : peer.startupWait(initialLimit);
-        return health.extended(Durations.longer(initial, peer.deadtime()));
+    public Duration timeoutFor(Peer peer) {
+        Duration initial = communicationUp ? Duration.ZERO : peer.startupWait(initialTimeout);
+        return health.extendTimeout(Durations.longer(initial, peer.deadtime()));
     }
 
-    private void die(Moment now, Peer peer) {
-        boolean told = peer.die(now);
-        outbox.decide(
+    private void declareDead(Moment now, Peer peer) {
+        boolean announcedShutdown = peer.markDead(now);
+        outbox.logDecision(
                 WARN,
                 "node %s: is dead".formatted(peer.name()),
                 "no heartbeat was received for %s; the timeout is %s"
                         .formatted(
-                                Formats.seconds(now.since(peer.lastStatus())),
-                                Formats.seconds(limitFor(peer))));
-        if (!told) {
+                                Formats.seconds(now.since(peer.lastHeartbeatAt())),
+                                Formats.seconds(timeoutFor(peer))));
+        if (!announcedShutdown) {
             Optional<Duration> silence =
-                    peer.heard() ? Optional.of(now.since(peer.lastStatus())) : Optional.empty();
+                    peer.hasBeenSeen()
+                            ? Optional.of(now.since(peer.lastHeartbeatAt()))
+                            : Optional.empty();
             outbox.record(new StateChange.PeerDead(peer.name(), silence));
             reportGone(peer);
         }
@@ -352,15 +357,15 @@ public final class Membership {
         outbox.add(new Action.RunHandler("status", Transmitter.synthetic(peer.name(), dead)));
     }
 
-    private void checkLinks(Moment now, Peer peer, StallDetector stalls) {
-        if (!now.reached(stalls.detectFrom())) {
+    private void checkLinks(Moment now, Peer peer, StallDetector stallDetector) {
+        if (!now.hasReached(stallDetector.detectionResumesAt())) {
             return;
         }
         for (Map.Entry<LinkName, Peer.LinkState> link : peer.links().entrySet()) {
             Peer.LinkState reception = link.getValue();
-            if (reception.up() && reception.silentFor(now, limitFor(peer))) {
-                reception.lost();
-                outbox.announce(WARN, "Link %s:%s dead.".formatted(peer.name(), link.getKey()));
+            if (reception.isUp() && reception.isSilentFor(now, timeoutFor(peer))) {
+                reception.markDown();
+                outbox.log(WARN, "Link %s:%s dead.".formatted(peer.name(), link.getKey()));
                 outbox.add(new Action.NotifyLink(peer.name(), link.getKey(), /* up= */ false));
             }
         }
@@ -372,10 +377,10 @@ public final class Membership {
         Duration deadtime = policy.timing().deadtime();
         Duration timeout = deadtime.plus(deadtime);
         for (Peer peer : peers.values()) {
-            if (peer.dead()) {
+            if (peer.isDead()) {
                 continue;
             }
-            for (long sequence : peer.window().requestsDue(now, delay, timeout)) {
+            for (long sequence : peer.window().takeDueRequests(now, delay, timeout)) {
                 transmitter.sendTo(peer, new Body.Retransmit(sequence, sequence));
             }
         }
@@ -384,26 +389,28 @@ public final class Membership {
     /** Records when every configured node has sent a heartbeat or is dead. */
     public void updateCommunicationUp() {
         if (!communicationUp) {
-            communicationUp = peers.values().stream().allMatch(p -> p.heard() || p.dead());
+            communicationUp = peers.values().stream().allMatch(p -> p.hasBeenSeen() || p.isDead());
         }
     }
 
     /** True once {@link #updateCommunicationUp} has found every node known; stays true. */
-    public boolean communicationUp() {
+    public boolean isCommunicationUp() {
         return communicationUp;
     }
 
-    public Moment wakeAt(StallDetector stalls) {
+    public Moment wakeAt(StallDetector stallDetector) {
         Moment wake = Moment.NEVER;
         for (Peer peer : peers.values()) {
-            if (!peer.dead()) {
-                wake = Moment.earlier(wake, deathOf(peer, stalls));
+            if (!peer.isDead()) {
+                wake = Moment.earlier(wake, deadlineOf(peer, stallDetector));
                 wake = Moment.earlier(wake, peer.window().wakeAt());
             }
             for (Peer.LinkState link : peer.links().values()) {
-                if (link.up()) {
-                    Moment lost = link.lastReceived().plus(limitFor(peer));
-                    wake = Moment.earlier(wake, Moment.later(lost, stalls.detectFrom()));
+                if (link.isUp()) {
+                    Moment lost = link.lastReceived().plus(timeoutFor(peer));
+                    wake =
+                            Moment.earlier(
+                                    wake, Moment.later(lost, stallDetector.detectionResumesAt()));
                 }
             }
         }

@@ -59,20 +59,20 @@ public final class Peer {
             lastReceived = since;
         }
 
-        public boolean up() {
+        public boolean isUp() {
             return up;
         }
 
         /** Whether nothing was received on the link for that long. */
-        public boolean silentFor(Moment now, Duration limit) {
-            return now.reached(lastReceived.plus(limit));
+        public boolean isSilentFor(Moment now, Duration limit) {
+            return now.hasReached(lastReceived.plus(limit));
         }
 
         Moment lastReceived() {
             return lastReceived;
         }
 
-        void lost() {
+        void markDown() {
             up = false;
         }
     }
@@ -87,19 +87,19 @@ public final class Peer {
     /** Cached from the state, because it is read for each group and node. */
     private boolean dead;
 
-    private boolean heard;
+    private boolean seen;
     private boolean remembered;
-    private boolean left;
+    private boolean shutdownAnnounced;
     private boolean departed;
     private boolean advertisesReception;
     private Moment oneWaySince = Moment.NEVER;
-    private Moment lastStatus;
-    private long lastStatusSequence;
+    private Moment lastHeartbeatAt;
+    private long lastHeartbeatSequence;
     private Duration deadtime;
-    private long acknowledged;
+    private long acknowledgedSequence;
     private AddressReport addresses = AddressReport.NONE;
     private PeerEndpoints endpoints = PeerEndpoints.NONE;
-    private FencingState fence = FencingState.NONE;
+    private FencingState fencingState = FencingState.NONE;
     private HealthReport health = HealthReport.HEALTHY;
     private Optional<AdminReport> admin = Optional.empty();
     private Optional<ServiceReport> services = Optional.empty();
@@ -108,13 +108,13 @@ public final class Peer {
 
     public Peer(NodeName name, Moment now, Duration deadtime, Jitter jitter) {
         this.name = name;
-        this.lastStatus = now;
+        this.lastHeartbeatAt = now;
         this.deadtime = deadtime;
         this.window = new ReceiveWindow(jitter);
     }
 
     /** Restores what an earlier generation of this node knew about the peer. */
-    void remember(PreviousGeneration.PeerMemory memory) {
+    void restore(PreviousGeneration.PeerMemory memory) {
         remembered = true;
         deadtime = memory.deadtime();
         addresses = memory.addresses();
@@ -124,8 +124,8 @@ public final class Peer {
     /** Marks it dead from the start, as the daemon before a planned restart knew it to be. */
     public void inherit(RestartState.AbsentPeer absent) {
         beginGeneration(absent.generation());
-        lastStatusSequence = absent.beat();
-        lastStatus = absent.silentSince();
+        lastHeartbeatSequence = absent.beat();
+        lastHeartbeatAt = absent.silentSince();
         departed = absent.reason() == RestartState.Reason.SHUT_DOWN;
         enter(DEAD);
     }
@@ -135,12 +135,12 @@ public final class Peer {
         startupWait = Optional.of(wait);
     }
 
-    public boolean startupWaitLimited() {
+    public boolean isStartupWaitLimited() {
         return startupWait.isPresent();
     }
 
     Duration startupWait(Duration initdead) {
-        return heard ? initdead : Durations.shorter(initdead, startupWait.orElse(initdead));
+        return seen ? initdead : Durations.shorter(initdead, startupWait.orElse(initdead));
     }
 
     /** What this node's next generation must know about the peer. */
@@ -164,22 +164,22 @@ public final class Peer {
         return state;
     }
 
-    public boolean dead() {
+    public boolean isDead() {
         return dead;
     }
 
     /** Whether this generation has received its heartbeats, and it is not dead. */
-    public boolean alive() {
-        return heard && !dead();
+    public boolean isAlive() {
+        return seen && !isDead();
     }
 
-    public boolean heard() {
-        return heard;
+    public boolean hasBeenSeen() {
+        return seen;
     }
 
     /** Whether this or an earlier generation has received its heartbeats. */
-    public boolean known() {
-        return heard || remembered;
+    public boolean isKnown() {
+        return seen || remembered;
     }
 
     /** It reassembles segments and reports rollbacks, according to its last heartbeat. */
@@ -203,60 +203,60 @@ public final class Peer {
     }
 
     /** The fencing state from its last heartbeat. */
-    public FencingState fence() {
-        return fence;
+    public FencingState fencingState() {
+        return fencingState;
     }
 
     /** Records its shutdown notice, which heartbeats may still follow; true the first time. */
-    boolean leave() {
-        boolean first = !left;
-        left = true;
+    boolean recordShutdown() {
+        boolean first = !shutdownAnnounced;
+        shutdownAnnounced = true;
         return first;
     }
 
     /** Whether it has shut down cleanly. */
-    public boolean departed() {
-        return departed || left;
+    public boolean hasDeparted() {
+        return departed || shutdownAnnounced;
     }
 
     /** Records whether the peer reports receiving this generation's heartbeats. */
-    public void setReceivesUs(Moment now, boolean us) {
-        oneWaySince = us ? Moment.NEVER : Moment.earlier(oneWaySince, now);
+    public void setReceivesUs(Moment now, boolean receivesUs) {
+        oneWaySince = receivesUs ? Moment.NEVER : Moment.earlier(oneWaySince, now);
     }
 
     /** Whether it has reported for that long that it receives no heartbeats of this generation. */
-    public boolean oneWayFor(Moment now, Duration timeout) {
-        return !oneWaySince.equals(Moment.NEVER) && now.reached(oneWaySince.plus(timeout));
+    public boolean isOneWayFor(Moment now, Duration timeout) {
+        return !oneWaySince.equals(Moment.NEVER) && now.hasReached(oneWaySince.plus(timeout));
     }
 
     /** Whether it has stopped all resources and announced its shutdown, but is not yet dead. */
-    public boolean shuttingDown() {
-        return left;
+    public boolean isShuttingDown() {
+        return shutdownAnnounced;
     }
 
     public ReceiveWindow window() {
         return window;
     }
 
-    public Moment lastStatus() {
-        return lastStatus;
+    public Moment lastHeartbeatAt() {
+        return lastHeartbeatAt;
     }
 
-    public long lastStatusSequence() {
-        return lastStatusSequence;
+    public long lastHeartbeatSequence() {
+        return lastHeartbeatSequence;
     }
 
     /** This node's claim on resource sets, which acknowledges the peer's newest heartbeat. */
     public Body.Claim claim(Holdings held, boolean stable) {
-        return alive()
-                ? new Body.Claim(held, stable, generation, lastStatusSequence)
+        return isAlive()
+                ? new Body.Claim(held, stable, generation, lastHeartbeatSequence)
                 : new Body.Claim(held, stable, Generation.UNKNOWN, 0);
     }
 
     /** Whether a heartbeat with that generation and sequence number is newer than any received. */
-    public boolean isNewer(Generation life, long sequence) {
-        int later = life.compareTo(generation);
-        return later > 0 || (later == 0 && sequence > lastStatusSequence);
+    public boolean isNewer(Generation otherGeneration, long sequence) {
+        int generationOrder = otherGeneration.compareTo(generation);
+        return generationOrder > 0 || (generationOrder == 0 && sequence > lastHeartbeatSequence);
     }
 
     /** The silence after which it is declared dead, as advertised in its heartbeats. */
@@ -275,15 +275,15 @@ public final class Peer {
     }
 
     /** The time after its last heartbeat by which its addresses have expired; empty for never. */
-    public Optional<Duration> addressesGone() {
+    public Optional<Duration> addressExpiryDelay() {
         return lease().isPresent()
                 ? Optional.of(AddressLease.expiredAfter(lease().getAsInt()))
                 : Optional.empty();
     }
 
     /** As above, but empty if this node probes for addresses and so need not wait. */
-    public Optional<Duration> addressesGone(Policy policy) {
-        return policy.probesAddresses() ? Optional.empty() : addressesGone();
+    public Optional<Duration> addressExpiryDelay(Policy policy) {
+        return policy.probesAddresses() ? Optional.empty() : addressExpiryDelay();
     }
 
     /** The health report from its last heartbeat. */
@@ -293,17 +293,17 @@ public final class Peer {
 
     /** When it becomes suspect: half of its deadtime after its last heartbeat. */
     Moment suspectFrom() {
-        return lastStatus.plus(Durations.part(deadtime, 2));
+        return lastHeartbeatAt.plus(Durations.divide(deadtime, 2));
     }
 
     /** Whether it is alive and has been silent for less than half of its deadtime. */
-    public boolean recentlySeen(Moment now) {
-        return alive() && !now.reached(suspectFrom());
+    public boolean wasRecentlySeen(Moment now) {
+        return isAlive() && !now.hasReached(suspectFrom());
     }
 
     /** Whether it has never sent a heartbeat, is dead, or has been silent for that long. */
-    public boolean silentFor(Moment now, Duration limit) {
-        return !alive() || now.reached(lastStatus.plus(limit));
+    public boolean isSilentFor(Moment now, Duration limit) {
+        return !isAlive() || now.hasReached(lastHeartbeatAt.plus(limit));
     }
 
     public PeerEndpoints endpoints() {
@@ -311,17 +311,17 @@ public final class Peer {
     }
 
     /** Records the source address of its newest heartbeat, which arrives once on each link. */
-    public void receivedFrom(Message.Header header, String source) {
-        if (heard
-                && header.sequence() == lastStatusSequence
+    public void recordSource(Message.Header header, String source) {
+        if (seen
+                && header.sequence() == lastHeartbeatSequence
                 && header.source().equals(name)
                 && header.generation().equals(generation)) {
             endpoints = endpoints.withSource(source);
         }
     }
 
-    public long acknowledged() {
-        return acknowledged;
+    public long acknowledgedSequence() {
+        return acknowledgedSequence;
     }
 
     public Map<LinkName, LinkState> links() {
@@ -331,15 +331,19 @@ public final class Peer {
     /** The only entry for its sequenced messages; each is accepted once per generation. */
     public Receipt receive(Moment now, Message message, LinkName link, Duration retransmitDelay) {
         Message.Header header = message.header();
-        int life = header.generation().compareTo(generation);
-        if (life < 0 || (!(message.body() instanceof Body.Status) && (life > 0 || dead()))) {
+        int generationOrder = header.generation().compareTo(generation);
+        if (generationOrder < 0
+                || (!(message.body() instanceof Body.Status)
+                        && (generationOrder > 0 || isDead()))) {
             return new Receipt(
-                    life < 0 ? Classification.OLD_GENERATION : Classification.BEFORE_A_HEARTBEAT,
+                    generationOrder < 0
+                            ? Classification.OLD_GENERATION
+                            : Classification.BEFORE_A_HEARTBEAT,
                     PeerChange.NONE,
                     /* linkCameUp= */ false);
         }
         PeerChange change = PeerChange.NONE;
-        if (life > 0) {
+        if (generationOrder > 0) {
             change =
                     beginGeneration(header.generation())
                             ? PeerChange.FIRST_SEEN
@@ -349,16 +353,16 @@ public final class Peer {
         if (verdict == ReceiveWindow.Verdict.OLD) {
             return new Receipt(Classification.ARRIVED_BEFORE, change, /* linkCameUp= */ false);
         }
-        boolean linkCameUp = receivedOn(link, now);
+        boolean linkCameUp = recordReception(link, now);
         if (verdict == ReceiveWindow.Verdict.DUPLICATE) {
             return new Receipt(Classification.ARRIVED_ELSEWHERE, change, linkCameUp);
         }
-        uuid = header.uuid().known() ? header.uuid() : uuid;
+        uuid = header.uuid().isKnown() ? header.uuid() : uuid;
         // A heartbeat counts even if other messages have overtaken it.
         if (message.body() instanceof Body.Status status
-                && header.sequence() > lastStatusSequence) {
-            boolean returned = dead() && change == PeerChange.NONE;
-            heartbeat(now, header.sequence(), status);
+                && header.sequence() > lastHeartbeatSequence) {
+            boolean returned = isDead() && change == PeerChange.NONE;
+            recordHeartbeat(now, header.sequence(), status);
             endpoints = endpoints.withMacsOf(message);
             version = PeerVersion.of(message, status);
             return new Receipt(
@@ -367,15 +371,15 @@ public final class Peer {
         return new Receipt(Classification.MESSAGE, change, linkCameUp);
     }
 
-    private void heartbeat(Moment now, long sequence, Body.Status status) {
-        heard = true;
+    private void recordHeartbeat(Moment now, long sequence, Body.Status status) {
+        seen = true;
         departed = false;
-        lastStatus = now;
-        lastStatusSequence = sequence;
+        lastHeartbeatAt = now;
+        lastHeartbeatSequence = sequence;
         enter(status.state());
         status.deadtimeMillis().ifPresent(millis -> deadtime = Duration.ofMillis(millis));
         addresses = status.addresses();
-        fence = status.fence();
+        fencingState = status.fence();
         health = status.health();
         advertisesReception = status.reception().isPresent();
         admin = status.admin();
@@ -387,20 +391,23 @@ public final class Peer {
         dead = next.equals(DEAD);
     }
 
-    /** Restarts its timeout: the silence proves nothing, because no node was received. */
+    /**
+     * Restarts the peer's timeout. Its silence proves nothing, because this node has received
+     * nothing from any node.
+     */
     public void restartTimeout(Moment now) {
         window.forgetGaps(now);
-        lastStatus = now;
+        lastHeartbeatAt = now;
     }
 
     /** Whether it is alive and too far behind with its acknowledgements. */
-    public boolean lags(long lastSent) {
-        return alive() && lastSent - acknowledged > UNACKNOWLEDGED_MAX;
+    public boolean isLagging(long lastSent) {
+        return isAlive() && lastSent - acknowledgedSequence > UNACKNOWLEDGED_MAX;
     }
 
     public void acknowledge(long sequence, long lastSent) {
-        if (sequence > acknowledged && sequence <= lastSent) {
-            acknowledged = sequence;
+        if (sequence > acknowledgedSequence && sequence <= lastSent) {
+            acknowledgedSequence = sequence;
         }
     }
 
@@ -411,32 +418,32 @@ public final class Peer {
     private boolean beginGeneration(Generation next) {
         boolean first = generation.equals(Generation.UNKNOWN);
         if (first) {
-            window.firstContact();
+            window.onFirstContact();
         } else {
             window.beginGeneration();
         }
         generation = next;
-        left = false;
+        shutdownAnnounced = false;
         departed = false;
         oneWaySince = Moment.NEVER;
-        lastStatusSequence = 0;
-        acknowledged = 0;
+        lastHeartbeatSequence = 0;
+        acknowledgedSequence = 0;
         return first;
     }
 
     /** Marks it dead; returns true if it had announced its shutdown. */
-    public boolean die(Moment now) {
-        boolean said = left;
+    public boolean markDead(Moment now) {
+        boolean announced = shutdownAnnounced;
         enter(DEAD);
-        departed = left;
-        left = false;
+        departed = shutdownAnnounced;
+        shutdownAnnounced = false;
         oneWaySince = Moment.NEVER;
         window.forgetGaps(now);
-        return said;
+        return announced;
     }
 
     /** Returns true when the link was not up before. */
-    private boolean receivedOn(LinkName link, Moment now) {
+    private boolean recordReception(LinkName link, Moment now) {
         LinkState linkState = links.computeIfAbsent(link, _ -> new LinkState(now));
         linkState.lastReceived = now;
         boolean wasUp = linkState.up;

@@ -28,7 +28,7 @@ public final class PeerVersion {
     static String of(Message heartbeat, Body.Status status) {
         for (Message.Text text : heartbeat.extra()) {
             if (text.name().equals(FIELD)) {
-                return printable(text.value()) ? text.value() : "";
+                return isPrintable(text.value()) ? text.value() : "";
             }
         }
         if (status.admin().isPresent() || !status.state().equals(Peer.ACTIVE)) {
@@ -39,7 +39,7 @@ public final class PeerVersion {
                 : HEARTBEAT_3;
     }
 
-    private static boolean printable(String text) {
+    private static boolean isPrintable(String text) {
         boolean printable = text.length() <= LENGTH_MAX;
         for (int i = 0; printable && i < text.length(); i++) {
             printable = text.charAt(i) >= ' ' && text.charAt(i) <= '~';

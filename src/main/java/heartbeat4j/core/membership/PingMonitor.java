@@ -46,27 +46,30 @@ public final class PingMonitor {
             this.lastReply = since;
         }
 
-        boolean dead() {
+        boolean isDead() {
             return state.equals(Peer.DEAD);
         }
     }
 
     private final Outbox outbox;
-    private Duration initialLimit;
+    private Duration initialTimeout;
     private final Map<NodeName, Watched> watched = new LinkedHashMap<>();
     private PingNodes policy = PingNodes.NONE;
     private boolean allKnown;
 
-    /** Until all are known, the timeout is at least {@code initialLimit}, as it is for peers. */
-    public PingMonitor(PingNodes policy, Outbox outbox, Moment now, Duration initialLimit) {
+    /**
+     * Until each ping node has replied or is dead, the timeout is at least {@code initialTimeout},
+     * as it is for peers.
+     */
+    public PingMonitor(PingNodes policy, Outbox outbox, Moment now, Duration initialTimeout) {
         this.outbox = outbox;
-        this.initialLimit = initialLimit;
+        this.initialTimeout = initialTimeout;
         setPolicy(now, policy);
     }
 
     /** The network is known to be up, so deadping applies from the start. */
-    public void skipInitialLimit() {
-        initialLimit = Duration.ZERO;
+    public void skipInitialTimeout() {
+        initialTimeout = Duration.ZERO;
     }
 
     /** Applies a reload: existing ping nodes keep their state, and new ones get a full deadping. */
@@ -99,12 +102,12 @@ public final class PingMonitor {
             return Moment.LONG_AGO;
         }
         Moment at = new Moment(Long.parseLong(nanos));
-        return now.reached(at) ? at : Moment.LONG_AGO;
+        return now.hasReached(at) ? at : Moment.LONG_AGO;
     }
 
     /** When each replying ping node becomes suspect: half of deadping after its last reply. */
     List<Moment> suspectFrom() {
-        Duration half = Durations.part(policy.deadping(), 2);
+        Duration half = Durations.divide(policy.deadping(), 2);
         List<Moment> suspectFrom = new ArrayList<>();
         for (Watched node : watched.values()) {
             if (node.state.equals(PING)) {
@@ -114,7 +117,7 @@ public final class PingMonitor {
         return suspectFrom;
     }
 
-    public void replied(Moment now, NodeName name) {
+    public void onReply(Moment now, NodeName name) {
         Watched node = watched.get(name);
         if (node == null) {
             return; // A reload removed it while the reply was in flight.
@@ -125,9 +128,9 @@ public final class PingMonitor {
         }
         boolean first = node.state.equals(Peer.INIT);
         node.state = PING;
-        outbox.announce(INFO, "Link %s:%s up.".formatted(name, name));
+        outbox.log(INFO, "Link %s:%s up.".formatted(name, name));
         outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), /* up= */ true));
-        outbox.decide(
+        outbox.logDecision(
                 INFO,
                 "Status update for node %s: status ping".formatted(name),
                 first ? "it replies to ping" : "it replies to ping again");
@@ -138,17 +141,17 @@ public final class PingMonitor {
     }
 
     /** Declares ping nodes dead whose timeout has expired; called when no input is waiting. */
-    public void evaluate(Moment now, StallDetector stalls) {
+    public void detectFailures(Moment now, StallDetector stallDetector) {
         for (Watched node : watched.values()) {
-            if (!node.dead() && now.reached(deathOf(node, stalls))) {
-                die(now, node, stalls);
+            if (!node.isDead() && now.hasReached(deadlineOf(node, stallDetector))) {
+                declareDead(now, node, stallDetector);
             }
         }
     }
 
-    private Moment deathOf(Watched node, StallDetector stalls) {
-        Duration limit = stalls.health().extended(limit());
-        return Moment.later(node.lastReply.plus(limit), stalls.detectFrom());
+    private Moment deadlineOf(Watched node, StallDetector stallDetector) {
+        Duration timeout = stallDetector.health().extendTimeout(timeout());
+        return Moment.later(node.lastReply.plus(timeout), stallDetector.detectionResumesAt());
     }
 
     public boolean isAnyDead() {
@@ -160,23 +163,23 @@ public final class PingMonitor {
         return false;
     }
 
-    private Duration limit() {
-        return allKnown ? policy.deadping() : Durations.longer(policy.deadping(), initialLimit);
+    private Duration timeout() {
+        return allKnown ? policy.deadping() : Durations.longer(policy.deadping(), initialTimeout);
     }
 
-    private void die(Moment now, Watched node, StallDetector stalls) {
+    private void declareDead(Moment now, Watched node, StallDetector stallDetector) {
         NodeName name = node.node.name();
         boolean answeredBefore = node.state.equals(PING);
         node.state = Peer.DEAD;
-        outbox.decide(
+        outbox.logDecision(
                 WARN,
                 "node %s: is dead".formatted(name),
                 "no ping reply was received for %s; the timeout is %s"
                         .formatted(
                                 Formats.seconds(now.since(node.lastReply)),
-                                Formats.seconds(stalls.health().extended(limit()))));
+                                Formats.seconds(stallDetector.health().extendTimeout(timeout()))));
         if (answeredBefore) {
-            outbox.announce(INFO, "Link %s:%s dead.".formatted(name, name));
+            outbox.log(INFO, "Link %s:%s dead.".formatted(name, name));
             outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), /* up= */ false));
         }
         Body dead =
@@ -189,8 +192,8 @@ public final class PingMonitor {
         notifyClients(new ClientEvent.NodeDied(name, node.node.kind()));
     }
 
-    private void notifyClients(ClientEvent news) {
-        outbox.add(new Action.NotifyClients(news));
+    private void notifyClients(ClientEvent event) {
+        outbox.add(new Action.NotifyClients(event));
     }
 
     /** Records when each ping node has replied or is dead. */
@@ -202,7 +205,7 @@ public final class PingMonitor {
      * True once {@link #updateAllKnown} has found every ping node known; stays true. As in
      * Heartbeat, a node does not join earlier.
      */
-    public boolean allKnown() {
+    public boolean areAllKnown() {
         return allKnown;
     }
 
@@ -210,7 +213,7 @@ public final class PingMonitor {
         return watched.size();
     }
 
-    public int answering() {
+    public int reachableCount() {
         return (int) watched.values().stream().filter(n -> n.state.equals(PING)).count();
     }
 
@@ -231,11 +234,11 @@ public final class PingMonitor {
                 List.of(new Status.Link(new LinkName(name.text()), answers ? "up" : "dead")));
     }
 
-    public Moment wakeAt(StallDetector stalls) {
+    public Moment wakeAt(StallDetector stallDetector) {
         Moment wake = Moment.NEVER;
         for (Watched node : watched.values()) {
-            if (!node.dead()) {
-                wake = Moment.earlier(wake, deathOf(node, stalls));
+            if (!node.isDead()) {
+                wake = Moment.earlier(wake, deadlineOf(node, stallDetector));
             }
         }
         return wake;

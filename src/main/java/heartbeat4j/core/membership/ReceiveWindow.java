@@ -68,7 +68,7 @@ public final class ReceiveWindow {
     }
 
     /** Resets the window for the first contact with a sender that may have been up for long. */
-    void firstContact() {
+    void onFirstContact() {
         missing.clear();
         highest = NOTHING_YET;
         acknowledged = 0;
@@ -80,7 +80,7 @@ public final class ReceiveWindow {
      * message may still arrive, and be the only one that shows that the sender is back.
      */
     void forgetGaps(Moment now) {
-        missing.values().removeIf(it -> now.reached(it.since().plus(REORDER_MAX)));
+        missing.values().removeIf(it -> now.hasReached(it.since().plus(REORDER_MAX)));
         resynchronise = true;
     }
 
@@ -126,16 +126,16 @@ public final class ReceiveWindow {
      * @param timeout the minimum time for which a number is requested: as long as the sender may
      *     receive nothing from this node without declaring it dead
      */
-    List<Long> requestsDue(Moment now, Duration retransmitDelay, Duration timeout) {
+    List<Long> takeDueRequests(Moment now, Duration retransmitDelay, Duration timeout) {
         List<Long> due = new ArrayList<>();
         for (Map.Entry<Long, Missing> entry : missing.entrySet()) {
-            if (now.reached(entry.getValue().requestAt())) {
+            if (now.hasReached(entry.getValue().requestAt())) {
                 due.add(entry.getKey());
             }
         }
         for (long sequence : due) {
             Missing state = missing.get(sequence);
-            if (state.requests() >= REQUESTS_MAX && now.reached(state.since().plus(timeout))) {
+            if (state.requests() >= REQUESTS_MAX && now.hasReached(state.since().plus(timeout))) {
                 missing.remove(sequence);
             } else {
                 missing.put(sequence, state.requestedAgain(now.plus(retransmitDelay)));
@@ -150,7 +150,7 @@ public final class ReceiveWindow {
      * up. Later gaps do not delay it, because Heartbeat 3 retains unacknowledged messages and under
      * packet loss there is always some gap.
      */
-    OptionalLong acknowledgementDue() {
+    OptionalLong takeDueAcknowledgement() {
         long upTo = missing.isEmpty() ? highest : missing.firstKey() - 1;
         if (upTo <= acknowledged) {
             return OptionalLong.empty();
@@ -172,11 +172,11 @@ public final class ReceiveWindow {
     }
 
     /** Whether a message with a higher sequence number is known to be missing. */
-    public boolean missesAfter(long sequence) {
+    public boolean hasGapAfter(long sequence) {
         return missing.higherKey(sequence) != null;
     }
 
-    boolean complete() {
+    boolean isComplete() {
         return missing.isEmpty();
     }
 

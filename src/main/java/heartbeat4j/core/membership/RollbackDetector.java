@@ -50,7 +50,7 @@ public final class RollbackDetector {
     }
 
     /** Allows acting on a suspicion, but not on heartbeats recorded before this Unix time. */
-    public void daemonStartedAt(long unixSeconds) {
+    public void setDaemonStartTime(long unixSeconds) {
         startedAtSeconds = unixSeconds;
     }
 
@@ -59,10 +59,11 @@ public final class RollbackDetector {
      *
      * @param used generations of live peers that this node knows of but has not received itself
      */
-    public ReceptionReport reception(Collection<Peer> peers, List<OwnershipReport.Echo> used) {
+    public ReceptionReport receptionReport(
+            Collection<Peer> peers, List<OwnershipReport.Echo> used) {
         List<OwnershipReport.Echo> absent = new ArrayList<>(used);
         for (Peer peer : peers) {
-            if (peer.departed() && !peer.heard()) {
+            if (peer.hasDeparted() && !peer.hasBeenSeen()) {
                 // The previous daemon received the shutdown notice.
                 shutDown.put(peer.name(), peer.generation());
             }
@@ -70,8 +71,8 @@ public final class RollbackDetector {
                 // A generation that has shut down has no sequence numbers left.
                 absent.add(
                         new OwnershipReport.Echo(peer.name(), peer.generation(), Long.MAX_VALUE));
-            } else if (peer.dead() && !peer.generation().equals(Generation.UNKNOWN)) {
-                long highest = Math.max(peer.window().highest(), peer.lastStatusSequence());
+            } else if (peer.isDead() && !peer.generation().equals(Generation.UNKNOWN)) {
+                long highest = Math.max(peer.window().highest(), peer.lastHeartbeatSequence());
                 absent.add(new OwnershipReport.Echo(peer.name(), peer.generation(), highest));
             }
         }
@@ -83,7 +84,7 @@ public final class RollbackDetector {
      *
      * @return why this node must rejoin above {@link #floor}, if the message proves a rollback
      */
-    public Optional<String> proof(Moment now, Peer peer, Message message) {
+    public Optional<String> detectRollback(Moment now, Peer peer, Message message) {
         if (!(message.body() instanceof Body.Status status)) {
             if (message.body() instanceof Body.ShutdownDone) {
                 shutDown.put(peer.name(), peer.generation());
@@ -129,17 +130,20 @@ public final class RollbackDetector {
     }
 
     /** The peer cannot report a rollback, and has ignored this node ever since it started. */
-    public boolean suspects(Moment now, Peer peer, Timing timing) {
-        if (!undecided(peer)) {
+    public boolean suspectsRollback(Moment now, Peer peer, Timing timing) {
+        if (!isUndecided(peer)) {
             return false;
         }
         Moment since = unresponsiveSince.get(peer.name());
         Duration wait = Durations.longer(timing.deadtime(), timing.keepalives(RESPONSE_KEEPALIVES));
-        return since != null && peer.alive() && now.reached(since.plus(wait));
+        return since != null && peer.isAlive() && now.hasReached(since.plus(wait));
     }
 
-    /** The peer has neither accepted this generation nor a way to say that it rejects it. */
-    boolean undecided(Peer peer) {
+    /**
+     * Whether the peer has not responded to this generation, and runs a version that cannot report
+     * that it rejects it.
+     */
+    boolean isUndecided(Peer peer) {
         return !peer.advertisesReception() && !responded.contains(peer.name());
     }
 
@@ -149,7 +153,7 @@ public final class RollbackDetector {
      *
      * @return why this node should rejoin above {@link #floor}, if that may help
      */
-    public Optional<String> guess(Message.Header heartbeat) {
+    public Optional<String> assumeRollback(Message.Header heartbeat) {
         if (heartbeat.sentAt() <= Math.max(startedAtSeconds, transmitter.generation().number())) {
             return Optional.empty();
         }

@@ -45,7 +45,7 @@ public final class Roster {
     }
 
     /** Messages of these types change the roster, whoever sends them. */
-    public static boolean changes(String type) {
+    public static boolean isRosterChange(String type) {
         return TYPES.contains(type);
     }
 
@@ -66,17 +66,17 @@ public final class Roster {
 
     public void apply(Moment now, String type, List<Message.Text> texts) {
         switch (type) {
-            case "addnode" -> add(now, names(type, texts));
-            case "delnode" -> delete(names(type, texts));
+            case "addnode" -> add(now, parseNodeList(type, texts));
+            case "delnode" -> delete(parseNodeList(type, texts));
             case "setweight" ->
-                    known(texts)
+                    findMember(texts)
                             .ifPresent(
                                     node ->
                                             setWeight(
                                                     node,
                                                     Message.text(texts, "weight").orElse("")));
             case "setsite" ->
-                    known(texts)
+                    findMember(texts)
                             .ifPresent(
                                     node ->
                                             sites.put(
@@ -85,34 +85,34 @@ public final class Roster {
         }
     }
 
-    private List<NodeName> names(String type, List<Message.Text> texts) {
+    private List<NodeName> parseNodeList(String type, List<Message.Text> texts) {
         List<NodeName> names = new ArrayList<>();
         for (String word : Message.text(texts, "nodelist").orElse("").split("[ \t]+")) {
             if (NodeName.isValid(word)) {
                 names.add(NodeName.of(word));
             } else if (!word.isEmpty()) {
-                outbox.announce(ERROR, "%s: \"%s\" is not a valid node name".formatted(type, word));
+                outbox.log(ERROR, "%s: \"%s\" is not a valid node name".formatted(type, word));
             }
         }
         if (names.isEmpty()) {
-            outbox.announce(ERROR, type + ": node not found in msg");
+            outbox.log(ERROR, type + ": node not found in msg");
         }
         return names;
     }
 
     private void add(Moment now, List<NodeName> names) {
         for (NodeName name : names) {
-            outbox.announce(
+            outbox.log(
                     INFO, "hb_add_one_node: Adding new node[%s] to configuration.".formatted(name));
             if (nodes.contains(name) || nodes.size() == NODES_MAX) {
-                String why = nodes.contains(name) ? "already exists" : "exceeds the node limit";
-                outbox.announce(ERROR, "hb_add_one_node: node(%s) %s".formatted(name, why));
-                outbox.announce(ERROR, "Add node %s failed".formatted(name));
+                String reason = nodes.contains(name) ? "already exists" : "exceeds the node limit";
+                outbox.log(ERROR, "hb_add_one_node: node(%s) %s".formatted(name, reason));
+                outbox.log(ERROR, "Add node %s failed".formatted(name));
             } else {
                 nodes.add(name);
                 deleted.remove(name);
                 membership.admit(now, name);
-                outbox.decide(
+                outbox.logDecision(
                         INFO,
                         "node %s is a member that owns no resources".formatted(name),
                         "it was added at run time; only the nodes in ha.cf run resources");
@@ -122,14 +122,14 @@ public final class Roster {
 
     private void delete(List<NodeName> names) {
         for (NodeName name : names) {
-            if (name.equals(self) || membership.alive(name)) {
-                outbox.announce(WARN, "deletion failed: node %s is not dead".formatted(name));
+            if (name.equals(self) || membership.isAlive(name)) {
+                outbox.log(WARN, "deletion failed: node %s is not dead".formatted(name));
                 return;
             }
         }
         for (NodeName other : nodes) {
-            if (!other.equals(self) && !names.contains(other) && !membership.alive(other)) {
-                outbox.announce(
+            if (!other.equals(self) && !names.contains(other) && !membership.isAlive(other)) {
+                outbox.log(
                         ERROR,
                         "deletion failed. We don't have all required nodes alive (%s is dead)"
                                 .formatted(other));
@@ -140,17 +140,16 @@ public final class Roster {
     }
 
     private void delete(NodeName name) {
-        outbox.announce(INFO, "Removing node [%s] from configuration.".formatted(name));
+        outbox.log(INFO, "Removing node [%s] from configuration.".formatted(name));
         if (nodes.remove(name)) {
             deleted.add(name);
             membership.dismiss(name);
         } else {
-            outbox.announce(
-                    ERROR, "hb_remove_one_node: node %s not found in config".formatted(name));
+            outbox.log(ERROR, "hb_remove_one_node: node %s not found in config".formatted(name));
         }
     }
 
-    private Optional<NodeName> known(List<Message.Text> texts) {
+    private Optional<NodeName> findMember(List<Message.Text> texts) {
         String word = Message.text(texts, "node").orElse("");
         Optional<NodeName> node =
                 Optional.of(word)
@@ -158,7 +157,7 @@ public final class Roster {
                         .map(NodeName::of)
                         .filter(nodes::contains);
         if (node.isEmpty()) {
-            outbox.announce(ERROR, "there is no node \"%s\" in the cluster".formatted(word));
+            outbox.log(ERROR, "there is no node \"%s\" in the cluster".formatted(word));
         }
         return node;
     }
@@ -167,8 +166,7 @@ public final class Roster {
         if (word.matches("\\d{1,9}")) {
             weights.put(node, Integer.parseInt(word));
         } else {
-            outbox.announce(
-                    ERROR, "weight \"%s\" of node %s is not a number".formatted(word, node));
+            outbox.log(ERROR, "weight \"%s\" of node %s is not a number".formatted(word, node));
         }
     }
 }

@@ -22,10 +22,10 @@ import java.util.TreeMap;
 /** Diagnoses missing heartbeats: from a peer whose host is up, or from this node at a peer. */
 public final class SilentNodes {
     /** How long evidence is valid; the probes repeat every few seconds. */
-    private static final Duration FRESH = Duration.ofSeconds(20);
+    private static final Duration EVIDENCE_VALIDITY = Duration.ofSeconds(20);
 
     /** The number of heartbeats that may be missed without a warning. */
-    private static final int BEATS = 3;
+    private static final int MISSED_HEARTBEATS_MAX = 3;
 
     private static final String ONE_WAY =
             "the peer reports a one-way link failure: check its firewall and the route to it";
@@ -53,36 +53,40 @@ public final class SilentNodes {
      *
      * @param detail the value for the evidence's message; may be empty
      */
-    public void seen(Moment now, NodeName node, HostEvidence evidence, String detail) {
+    public void recordEvidence(Moment now, NodeName node, HostEvidence evidence, String detail) {
         evidenceByNode
                 .computeIfAbsent(node, _ -> new EnumMap<>(HostEvidence.class))
                 .put(evidence, new Seen(detail, now));
     }
 
     /** Notes outdated heartbeats of a dead peer, which the replay filter has rejected. */
-    public void rejected(Moment now, Message message, Collection<Peer> peers) {
+    public void onMessageRejected(Moment now, Message message, Collection<Peer> peers) {
         Message.Header header = message.header();
         for (Peer peer : peers) {
-            if (peer.dead()
+            if (peer.isDead()
                     && peer.name().equals(header.source())
                     && message.body() instanceof Body.Status
                     // A second copy of its last heartbeat is not outdated.
                     && !peer.isNewer(header.generation(), header.sequence() + 1)) {
-                seen(now, peer.name(), HostEvidence.OLD_GENERATION, peer.generation().toString());
+                recordEvidence(
+                        now,
+                        peer.name(),
+                        HostEvidence.OLD_GENERATION,
+                        peer.generation().toString());
             }
         }
     }
 
     /** Logs each diagnosis once for as long as it applies. */
-    public void settle(Moment now, Collection<Peer> peers, Timing timing) {
+    public void logDiagnoses(Moment now, Collection<Peer> peers, Timing timing) {
         for (Peer peer : peers) {
-            Optional<String> diagnosis = diagnosis(now, peer, timing);
+            Optional<String> diagnosis = diagnose(now, peer, timing);
             if (diagnosis.isEmpty()) {
                 logged.remove(peer.name());
             } else if (!diagnosis.get().equals(logged.put(peer.name(), diagnosis.get()))) {
-                outbox.decide(
+                outbox.logDecision(
                         WARN,
-                        peer.alive()
+                        peer.isAlive()
                                 ? "Node %s receives no heartbeats from this node."
                                         .formatted(peer.name())
                                 : "No heartbeats are received from node %s.".formatted(peer.name()),
@@ -91,18 +95,18 @@ public final class SilentNodes {
         }
     }
 
-    private Optional<String> diagnosis(Moment now, Peer peer, Timing timing) {
-        Duration timeout = timing.keepalives(BEATS);
-        if (rollback.suspects(now, peer, timing)) {
+    private Optional<String> diagnose(Moment now, Peer peer, Timing timing) {
+        Duration timeout = timing.keepalives(MISSED_HEARTBEATS_MAX);
+        if (rollback.suspectsRollback(now, peer, timing)) {
             return Optional.of(IGNORES);
         }
-        if (peer.alive()) {
-            return !rollback.undecided(peer)
-                            && peer.oneWayFor(now, Durations.longer(timeout, timing.deadtime()))
+        if (peer.isAlive()) {
+            return !rollback.isUndecided(peer)
+                            && peer.isOneWayFor(now, Durations.longer(timeout, timing.deadtime()))
                     ? Optional.of(ONE_WAY)
                     : Optional.empty();
         }
-        if (!now.reached(peer.lastStatus().plus(timeout))) {
+        if (!now.hasReached(peer.lastHeartbeatAt().plus(timeout))) {
             return Optional.empty();
         }
         return evidenceByNode
@@ -111,20 +115,21 @@ public final class SilentNodes {
                 .stream()
                 .filter(
                         evidence ->
-                                !peer.departed()
+                                !peer.hasDeparted()
                                         || evidence.getKey() == HostEvidence.OLD_GENERATION)
-                .filter(evidence -> counts(now, evidence.getValue(), peer))
+                .filter(evidence -> isRelevant(now, evidence.getValue(), peer))
                 .map(evidence -> evidence.getKey().describe(evidence.getValue().detail()))
                 .findFirst();
     }
 
     /** Evidence from before the peer's last heartbeat says nothing about the silence since. */
-    private static boolean counts(Moment now, Seen evidence, Peer peer) {
-        return !now.reached(evidence.at().plus(FRESH)) && !peer.lastStatus().reached(evidence.at());
+    private static boolean isRelevant(Moment now, Seen evidence, Peer peer) {
+        return !now.hasReached(evidence.at().plus(EVIDENCE_VALIDITY))
+                && !peer.lastHeartbeatAt().hasReached(evidence.at());
     }
 
     /** The current diagnoses by node name, for operators. */
-    public SortedMap<String, String> diagnosis() {
+    public SortedMap<String, String> diagnoses() {
         SortedMap<String, String> diagnosis = new TreeMap<>();
         logged.forEach((node, sentence) -> diagnosis.put(node.text(), sentence));
         return diagnosis;

@@ -27,18 +27,18 @@ public final class StallDetector {
      * A delay is a stall if it exceeds this fraction of the time after which peers take over or the
      * address lease expires. Three such delays in a row would use up that time.
      */
-    private static final int PART = 3;
+    private static final int STALL_DIVISOR = 3;
 
-    private Moment expected = Moment.NEVER;
-    private Moment lastBeat = Moment.NEVER;
-    private Moment detectFrom;
-    private Moment punctualSince;
-    private Duration late = Duration.ZERO;
+    private Moment expectedWakeAt = Moment.NEVER;
+    private Moment lastHeartbeatAt = Moment.NEVER;
+    private Moment detectionResumesAt;
+    private Moment stallFreeSince;
+    private Duration lastStallDuration = Duration.ZERO;
     private final LocalHealth health = new LocalHealth();
 
     public StallDetector(Moment now) {
-        detectFrom = now;
-        punctualSince = now;
+        detectionResumesAt = now;
+        stallFreeSince = now;
     }
 
     /**
@@ -50,49 +50,52 @@ public final class StallDetector {
     public Lateness observe(Moment now, Policy policy, boolean ignoringInput) {
         if (ignoringInput) {
             // After a shutdown request it would otherwise declare the ignored peers dead.
-            Duration deadtime = health.extended(policy.timing().deadtime());
-            detectFrom = Moment.later(detectFrom, now.plus(deadtime));
+            Duration deadtime = health.extendTimeout(policy.timing().deadtime());
+            detectionResumesAt = Moment.later(detectionResumesAt, now.plus(deadtime));
         }
         return observe(now, policy);
     }
 
-    /** Called first in each step; {@code expect} was called last in the step before. */
+    /** Called first in each step; {@link #expectWakeAt} was called last in the step before. */
     public Lateness observe(Moment now, Policy policy) {
-        if (expected.equals(Moment.NEVER) || !now.reached(expected)) {
+        if (expectedWakeAt.equals(Moment.NEVER) || !now.hasReached(expectedWakeAt)) {
             return Lateness.PUNCTUAL;
         }
-        Duration delay = now.since(expected);
-        expected = Moment.NEVER;
+        Duration delay = now.since(expectedWakeAt);
+        expectedWakeAt = Moment.NEVER;
         Duration deadtime = health.deadtime(policy.timing().deadtime());
-        if (delay.compareTo(harmless(policy, deadtime)) <= 0) {
+        if (delay.compareTo(toleratedDelay(policy, deadtime)) <= 0) {
             return Lateness.PUNCTUAL;
         }
-        late = delay;
+        lastStallDuration = delay;
         Timing timing = policy.timing();
-        detectFrom = Moment.later(detectFrom, now.plus(timing.keepalive()));
+        detectionResumesAt = Moment.later(detectionResumesAt, now.plus(timing.keepalive()));
         // Before its first heartbeat a daemon is still starting.
-        if (!lastBeat.equals(Moment.NEVER)) {
-            health.late(now, late);
+        if (!lastHeartbeatAt.equals(Moment.NEVER)) {
+            health.recordStall(now, lastStallDuration);
         }
-        punctualSince = now;
+        stallFreeSince = now;
         // Peers count from the last heartbeat, not from the missed wake-up time.
-        Duration silence = lastBeat.equals(Moment.NEVER) ? late : now.since(lastBeat);
+        Duration silence =
+                lastHeartbeatAt.equals(Moment.NEVER)
+                        ? lastStallDuration
+                        : now.since(lastHeartbeatAt);
         return silence.compareTo(deadtime) >= 0 ? Lateness.PAST_DEADTIME : Lateness.STALLED;
     }
 
     /** The longest harmless delay. It ignores keepalive: at a high rate, some may be missed. */
-    static Duration harmless(Policy policy, Duration deadtime) {
+    static Duration toleratedDelay(Policy policy, Duration deadtime) {
         OptionalInt lease = policy.lease().seconds(policy.timing());
         Duration limit =
                 lease.isPresent()
                         ? Durations.shorter(deadtime, Duration.ofSeconds(lease.getAsInt()))
                         : deadtime;
-        return Durations.part(limit, PART);
+        return Durations.divide(limit, STALL_DIVISOR);
     }
 
     /** The length of the last stall. */
-    public Duration late() {
-        return late;
+    public Duration lastStallDuration() {
+        return lastStallDuration;
     }
 
     /** The reliability of this node's failure detection. */
@@ -101,21 +104,21 @@ public final class StallDetector {
     }
 
     /** Records that a heartbeat was sent. */
-    public void beatSent(Moment now) {
-        lastBeat = now;
+    public void onHeartbeatSent(Moment now) {
+        lastHeartbeatAt = now;
     }
 
-    public void expect(Moment wakeAt) {
-        expected = wakeAt;
+    public void expectWakeAt(Moment wakeAt) {
+        expectedWakeAt = wakeAt;
     }
 
     /** The end of the last stall, or the start time if there was none. */
-    public Moment punctualSince() {
-        return punctualSince;
+    public Moment stallFreeSince() {
+        return stallFreeSince;
     }
 
     /** No peer is declared dead before this moment. */
-    public Moment detectFrom() {
-        return detectFrom;
+    public Moment detectionResumesAt() {
+        return detectionResumesAt;
     }
 }

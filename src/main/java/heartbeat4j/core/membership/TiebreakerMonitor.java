@@ -41,19 +41,19 @@ public final class TiebreakerMonitor {
     }
 
     /** Records a reply by the send time of its request, since it may have been delayed. */
-    public void replied(NodeName address, Moment sentAt) {
+    public void onReply(NodeName address, Moment sentAt) {
         if (policy().addresses().contains(address)) {
             replied.merge(address, sentAt, Moment::later);
         }
     }
 
     /** The number of tie-breakers that have replied to a request sent after that moment. */
-    public int reached(Moment since) {
+    public int countReachedSince(Moment since) {
         return (int) replied.values().stream().filter(at -> at.compareTo(since) > 0).count();
     }
 
     /** The send time of the newest request that was answered. */
-    public Moment newest() {
+    public Moment lastReachedAt() {
         return replied.values().stream().reduce(Moment.LONG_AGO, Moment::later);
     }
 }

@@ -29,7 +29,7 @@ public final class Transmitter {
     static final int RETRANSMIT_MAX = 50;
 
     /** How many heartbeats' send times are kept; an echo of an older one proves nothing. */
-    private static final int BEATS_MAX = 128;
+    private static final int HEARTBEAT_TIMES_MAX = 128;
 
     /** A packet is not resent twice within the retransmit delay minus this slack. */
     private static final Duration RETRANSMIT_SLACK = Duration.ofMillis(10);
@@ -38,8 +38,8 @@ public final class Transmitter {
     private final Generation generation;
     private final Outbox outbox;
     private final Map<Long, Moment> retransmitted = new TreeMap<>();
-    private final LinkedHashMap<Long, Moment> beats = new LinkedHashMap<>();
-    private final TreeSet<Long> reports = new TreeSet<>();
+    private final LinkedHashMap<Long, Moment> heartbeatTimes = new LinkedHashMap<>();
+    private final TreeSet<Long> reportSequences = new TreeSet<>();
     private final Map<NodeName, Long> sentBeforeRestart = new TreeMap<>();
     private Policy policy;
     private long lastSent;
@@ -92,8 +92,8 @@ public final class Transmitter {
 
     private void emit(Body body, Optional<NodeName> to, NodeUuid toUuid) {
         if (body instanceof Body.ResourceReport || body instanceof Body.Starting) {
-            reports.add(lastSent + 1);
-            reports.removeIf(sequence -> sequence <= lastSent - HISTORY_MAX);
+            reportSequences.add(lastSent + 1);
+            reportSequences.removeIf(sequence -> sequence <= lastSent - HISTORY_MAX);
         }
         outbox.add(new Action.Send(message(body, to, toUuid, List.of(), sequenceFor(body))));
     }
@@ -137,25 +137,28 @@ public final class Transmitter {
     }
 
     private long sequenceFor(Body body) {
-        return body.numbered() ? ++lastSent : 0;
+        return body.isSequenced() ? ++lastSent : 0;
     }
 
     /** Sends a heartbeat and records its send time. */
-    public void beat(Moment now, Body.Status status) {
+    public void sendHeartbeat(Moment now, Body.Status status) {
         send(status);
-        beats.put(lastSent, now);
-        if (beats.size() > BEATS_MAX) {
-            beats.pollFirstEntry();
+        heartbeatTimes.put(lastSent, now);
+        if (heartbeatTimes.size() > HEARTBEAT_TIMES_MAX) {
+            heartbeatTimes.pollFirstEntry();
         }
     }
 
     /** When the heartbeat with this number was sent; NEVER when it is not known any more. */
-    public Moment beatAt(long sequence) {
-        return beats.getOrDefault(sequence, Moment.NEVER);
+    public Moment heartbeatSentAt(long sequence) {
+        return heartbeatTimes.getOrDefault(sequence, Moment.NEVER);
     }
 
-    /** Heartbeat 3 would act on a handover that was meant for its previous generation. */
-    void peerRestarted(Peer peer) {
+    /**
+     * Excludes all earlier messages from retransmission to this peer. Heartbeat 3 would otherwise
+     * act on a handover that was meant for its previous generation.
+     */
+    void onPeerRestarted(Peer peer) {
         sentBeforeRestart.put(peer.name(), lastSent);
     }
 
@@ -163,7 +166,7 @@ public final class Transmitter {
     public void retransmit(Moment now, Peer requester, Body.Retransmit request) {
         long last = Math.min(request.last(), request.first() + RETRANSMIT_MAX - 1);
         for (long sequence = request.first(); sequence <= last; sequence++) {
-            if (sequence > lastSent || sequence <= requester.acknowledged()) {
+            if (sequence > lastSent || sequence <= requester.acknowledgedSequence()) {
                 continue;
             }
             if (sequence <= lastSent - HISTORY_MAX
@@ -179,7 +182,7 @@ public final class Transmitter {
 
     /** Whether the request covers an earlier report of this node's resources. */
     public boolean repeatsReport(Body.Retransmit request) {
-        Long first = reports.ceiling(request.first());
+        Long first = reportSequences.ceiling(request.first());
         return first != null && first <= request.last();
     }
 
@@ -190,8 +193,8 @@ public final class Transmitter {
     }
 
     /** The sequence number of the last heartbeat. */
-    public long lastBeat() {
-        return beats.isEmpty() ? 0 : beats.lastEntry().getKey();
+    public long lastHeartbeatSequence() {
+        return heartbeatTimes.isEmpty() ? 0 : heartbeatTimes.lastEntry().getKey();
     }
 
     public long lastSent() {

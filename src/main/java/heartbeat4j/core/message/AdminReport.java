@@ -45,7 +45,7 @@ public record AdminReport(
     }
 
     /** An operator may have started resources there that its daemon does not know of. */
-    public boolean unprobed() {
+    public boolean hasUnprobedTargets() {
         return !unprobedOwned.isEmpty() || !unprobedOthers.isEmpty();
     }
 }

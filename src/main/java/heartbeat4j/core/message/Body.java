@@ -107,7 +107,7 @@ public sealed interface Body {
         }
 
         /** A copy with this health report. */
-        public Status withHealth(HealthReport said) {
+        public Status withHealth(HealthReport report) {
             return new Status(
                     state,
                     deadtimeMillis,
@@ -115,7 +115,7 @@ public sealed interface Body {
                     claim,
                     ownership,
                     addresses,
-                    said,
+                    report,
                     fence,
                     files,
                     reception,
@@ -124,13 +124,13 @@ public sealed interface Body {
                     services);
         }
 
-        public Status withOwnership(OwnershipReport said) {
+        public Status withOwnership(OwnershipReport report) {
             return new Status(
                     state,
                     deadtimeMillis,
                     protocol,
                     claim,
-                    Optional.of(said),
+                    Optional.of(report),
                     addresses,
                     health,
                     fence,
@@ -176,7 +176,8 @@ public sealed interface Body {
         }
 
         /** Adds the parts that are composed only for a heartbeat that is really sent. */
-        public Status with(ReceptionReport accepted, Optional<AdminReport> report) {
+        public Status withReceptionAndAdmin(
+                ReceptionReport accepted, Optional<AdminReport> report) {
             return new Status(
                     state,
                     deadtimeMillis,
@@ -228,14 +229,14 @@ public sealed interface Body {
         }
 
         /** A copy that asks the peers to tolerate a silence of this length. */
-        public Status silentFor(Duration silence) {
+        public Status withToleratedSilence(Duration silence) {
             long millis = Math.max(silence.toMillis(), deadtimeMillis.orElse(0));
             return new Status(
                     state,
                     OptionalLong.of(millis),
                     protocol,
                     claim,
-                    ownership.map(said -> said.silentFor(silence)),
+                    ownership.map(report -> report.withVoteTimeoutAtLeast(silence)),
                     addresses,
                     health,
                     fence,
@@ -247,7 +248,7 @@ public sealed interface Body {
         }
 
         /** Whether both report the same state, ignoring acknowledgements. */
-        public boolean sameState(Status other) {
+        public boolean hasSameState(Status other) {
             return health.equals(other.health)
                     && fence.equals(other.fence)
                     && files.equals(other.files)
@@ -348,13 +349,13 @@ public sealed interface Body {
     /** {@code stonith}: the result of fencing a node. */
     record FenceReport(String node, String result) implements Body {}
 
-    /** {@code ip-request}: legacy failback, give me this group. */
+    /** {@code ip-request}: in legacy failback, the sender requests this group. */
     record GroupRequest(String group) implements Body {}
 
-    /** {@code ip-request-resp}: legacy failback, take this group. */
+    /** {@code ip-request-resp}: in legacy failback, the sender no longer runs this group. */
     record GroupRequestAnswer(String group, String weOwn, String ok) implements Body {}
 
-    /** {@code query-cstatus}: is this client program connected to you? */
+    /** {@code query-cstatus}: queries whether this client program is signed on to the receiver. */
     record ClientQuery(String client, String asker) implements Body {}
 
     /** {@code respond-cstatus}: the answer, online or offline. */
@@ -373,7 +374,7 @@ public sealed interface Body {
      * Whether such messages are numbered, acknowledged and retransmitted: all but the flow control
      * and ping node messages, whose types begin with {@code NS_}.
      */
-    default boolean numbered() {
+    default boolean isSequenced() {
         return switch (this) {
             case Ack _, Retransmit _, CannotRetransmit _, PingStatus _ -> false;
             case Custom(String type) -> !type.startsWith("NS_");

@@ -59,7 +59,7 @@ public record ConfigDigest(SortedMap<String, String> sums, Optional<Held> held) 
             return Collections.unmodifiableSortedSet(kept);
         }
 
-        public static boolean names(SortedSet<String> sums, String sum) {
+        public static boolean mayContain(SortedSet<String> sums, String sum) {
             return sums.contains(sum) || sums.contains(MANY);
         }
     }

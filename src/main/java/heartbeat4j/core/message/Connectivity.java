@@ -54,14 +54,14 @@ public record Connectivity(
         }
 
         /** Whether it was sent after that heartbeat of the same node. */
-        public boolean follows(Generation otherGeneration, long otherBeat) {
+        public boolean isNewerThan(Generation otherGeneration, long otherBeat) {
             int order = generation.compareTo(otherGeneration);
             return order > 0 || (order == 0 && beat > otherBeat);
         }
     }
 
     /** Only those parts whose change is worth an extra heartbeat. */
-    Connectivity urgent() {
+    Connectivity urgentParts() {
         List<Report> reports =
                 relayed.isEmpty()
                         ? relayed

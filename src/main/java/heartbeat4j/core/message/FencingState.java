@@ -28,7 +28,7 @@ public record FencingState(
     }
 
     /** Whether there is nothing to report. */
-    public boolean empty() {
+    public boolean isEmpty() {
         return !hasDevice
                 && !requestsFencing
                 && silent.isEmpty()

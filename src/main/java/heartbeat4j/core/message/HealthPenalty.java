@@ -37,7 +37,7 @@ public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
         return 0 <= points && points <= UNHEALTHY;
     }
 
-    public boolean none() {
+    public boolean isNone() {
         return others == 0 && named.isEmpty();
     }
 
@@ -51,8 +51,10 @@ public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
     }
 
     /** How much lower the other node's penalty is; all unhealthy nodes are equal. */
-    public static int lead(int here, int there) {
-        return here == UNHEALTHY && there < UNHEALTHY ? UNHEALTHY : here - there;
+    public static int advantage(int ownPenalty, int otherPenalty) {
+        return ownPenalty == UNHEALTHY && otherPenalty < UNHEALTHY
+                ? UNHEALTHY
+                : ownPenalty - otherPenalty;
     }
 
     /** Describes a node with this penalty, as in "bob is healthy". */

@@ -37,7 +37,7 @@ public record HealthReport(
     public static final Duration FAILED_START_TIMEOUT = Duration.ofMinutes(5);
 
     /** Why an optional move to this report's sender must wait. */
-    public Optional<String> unsure(NodeName node) {
+    public Optional<String> pendingChecksReason(NodeName node) {
         return undecided
                 ? Optional.of("%s has health check results pending".formatted(node))
                 : Optional.empty();

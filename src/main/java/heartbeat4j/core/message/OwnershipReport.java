@@ -97,12 +97,12 @@ public record OwnershipReport(
      */
     public record Entry(
             GroupName group, Stance stance, Optional<NodeName> vote, Optional<Handover> handover) {
-        public static Entry nothing(GroupName group) {
+        public static Entry idle(GroupName group) {
             return new Entry(group, Stance.IDLE, Optional.empty(), Optional.empty());
         }
 
         /** Whether there is nothing to report. */
-        public boolean empty() {
+        public boolean isEmpty() {
             return stance == Stance.IDLE && vote.isEmpty() && handover.isEmpty();
         }
     }
@@ -132,7 +132,7 @@ public record OwnershipReport(
         UNFIT;
 
         /** Whether resources of the group may be running on the node. */
-        public boolean occupies() {
+        public boolean mayRun() {
             return this == OWNING || this == FOUND || this == RELEASING;
         }
 
@@ -140,7 +140,7 @@ public record OwnershipReport(
          * Whether voters keep their votes for the node, which includes while it stops the group.
          */
         public boolean holdsVotes() {
-            return this == ASKING || occupies();
+            return this == ASKING || mayRun();
         }
     }
 
@@ -163,7 +163,7 @@ public record OwnershipReport(
     }
 
     /** A copy whose vote timeout is at least this long. */
-    OwnershipReport silentFor(Duration silence) {
+    OwnershipReport withVoteTimeoutAtLeast(Duration silence) {
         return new OwnershipReport(
                 ready,
                 quorate,
@@ -174,17 +174,29 @@ public record OwnershipReport(
                 connectivity);
     }
 
-    public OwnershipReport withEntries(Runs inShort) {
+    public OwnershipReport withEntries(Runs encodedRuns) {
         return new OwnershipReport(
-                ready, quorate, voteTimeout, echoes, List.of(), Optional.of(inShort), connectivity);
+                ready,
+                quorate,
+                voteTimeout,
+                echoes,
+                List.of(),
+                Optional.of(encodedRuns),
+                connectivity);
     }
 
-    public OwnershipReport withEntries(List<Entry> writtenOut) {
+    public OwnershipReport withEntries(List<Entry> explicitEntries) {
         return new OwnershipReport(
-                ready, quorate, voteTimeout, echoes, writtenOut, Optional.empty(), connectivity);
+                ready,
+                quorate,
+                voteTimeout,
+                echoes,
+                explicitEntries,
+                Optional.empty(),
+                connectivity);
     }
 
-    public OwnershipReport with(Connectivity links) {
+    public OwnershipReport withConnectivity(Connectivity links) {
         return new OwnershipReport(
                 ready, quorate, voteTimeout, echoes, entries, runs, Optional.of(links));
     }
@@ -198,7 +210,7 @@ public record OwnershipReport(
                 List.of(),
                 entries,
                 runs,
-                connectivity.map(Connectivity::urgent));
+                connectivity.map(Connectivity::urgentParts));
     }
 
     /** The groups whose entries differ between two reports. */

@@ -28,7 +28,7 @@ final class GroupPlacements {
                     .put(it.node(), it.state());
         }
         Set<GroupName> disabled = new TreeSet<>(admin.disabled());
-        List<NodeName> dead = peers.stream().filter(Peer::dead).map(Peer::name).toList();
+        List<NodeName> dead = peers.stream().filter(Peer::isDead).map(Peer::name).toList();
         List<GroupPlacement> placements = new ArrayList<>(owners.size());
         owners.forEach(
                 (group, nodes) -> {

@@ -48,45 +48,46 @@ final class HeartbeatBuilder {
         this.resources = resources;
     }
 
-    Body.Status heartbeat(Moment now, Policy policy, String state) {
+    Body.Status build(Moment now, Policy policy, String state) {
         int health = condition.health().score();
         Duration deadtime = condition.health().deadtime(policy.timing().deadtime());
         Checks checks = condition.checks();
-        HealthReport alone =
+        HealthReport baseReport =
                 new HealthReport(
                         health,
                         Holdings.NONE,
                         Optional.empty(),
-                        checks.points(),
-                        checks.undecided(now));
-        Body.Status beat =
-                restart.announce(
+                        checks.penalty(),
+                        checks.isUndecided(now));
+        Body.Status heartbeat =
+                restart.withAnnouncement(
                         ownership
-                                .heartbeat(state, deadtime)
+                                .buildHeartbeat(state, deadtime)
                                 .withAddresses(
                                         new AddressReport(
-                                                longer(lease, configuredLease(policy)),
+                                                advertisedLease(lease, configuredLease(policy)),
                                                 policy.probesAddresses()))
-                                .withHealth(ownership.healthReport(alone))
+                                .withHealth(ownership.healthReport(baseReport))
                                 .withFence(
                                         new FencingState(
-                                                policy.fence().isPresent(),
+                                                policy.fenceDevice().isPresent(),
                                                 stopFailures.wantsFence(),
                                                 ownership.fences().reportEntries(),
                                                 condition.selfFence().state()))
-                                .withFiles(files()));
-        beat.deadtimeMillis()
+                                .withFiles(configDigest()));
+        heartbeat
+                .deadtimeMillis()
                 .ifPresent(
                         millis ->
                                 ownership
                                         .fences()
-                                        .deadtimeAdvertised(now, Duration.ofMillis(millis)));
-        return beat;
+                                        .onDeadtimeAdvertised(now, Duration.ofMillis(millis)));
+        return heartbeat;
     }
 
     /** A removed node stops a resource when it learns that the resource also runs here. */
-    private ConfigDigest files() {
-        return condition.members().hasRemovedOwner()
+    private ConfigDigest configDigest() {
+        return condition.memberChange().hasRemovedOwner()
                 ? consistency.reportWithResources(resources)
                 : consistency.report(resources);
     }
@@ -96,15 +97,17 @@ final class HeartbeatBuilder {
     }
 
     /** Records that a heartbeat was sent, which a lease renewal follows. */
-    void sent(Policy policy) {
+    void onHeartbeatSent(Policy policy) {
         lease = configuredLease(policy);
     }
 
     /** The previous lease stays in force until the renewal that follows this heartbeat. */
-    private static OptionalInt longer(OptionalInt before, OptionalInt now) {
-        return before.isPresent() && now.isPresent() && before.getAsInt() > now.getAsInt()
-                ? before
-                : now;
+    private static OptionalInt advertisedLease(OptionalInt previous, OptionalInt configured) {
+        return previous.isPresent()
+                        && configured.isPresent()
+                        && previous.getAsInt() > configured.getAsInt()
+                ? previous
+                : configured;
     }
 
     /** The lease to grant after the last heartbeat, which may have advertised a longer one. */

@@ -27,13 +27,13 @@ final class HeartbeatSender {
     private final HeartbeatSource ownership;
     private final RuleContext context;
     private final Membership membership;
-    private final RollbackDetector rollback;
+    private final RollbackDetector rollbackDetector;
     private final ReportCompactor compactor;
-    private final StallDetector stalls;
+    private final StallDetector stallDetector;
     private final ClusterAssessment assessment;
-    private Moment nextBeat;
-    private Moment lastBeatAt = Moment.LONG_AGO;
-    private Optional<Body.Status> lastBeat = Optional.empty();
+    private Moment nextHeartbeatAt;
+    private Moment lastHeartbeatAt = Moment.LONG_AGO;
+    private Optional<Body.Status> lastHeartbeat = Optional.empty();
     private MemberReport lastMembers;
 
     HeartbeatSender(
@@ -42,82 +42,89 @@ final class HeartbeatSender {
             HeartbeatSource ownership,
             RuleContext context,
             Membership membership,
-            RollbackDetector rollback,
+            RollbackDetector rollbackDetector,
             ReportCompactor compactor,
-            StallDetector stalls,
+            StallDetector stallDetector,
             ClusterAssessment assessment) {
         this.builder = builder;
         this.ownership = ownership;
         this.context = context;
         this.membership = membership;
-        this.rollback = rollback;
+        this.rollbackDetector = rollbackDetector;
         this.compactor = compactor;
-        this.stalls = stalls;
+        this.stallDetector = stallDetector;
         this.assessment = assessment;
-        this.nextBeat = now;
-        this.lastMembers = context.condition().members().report();
+        this.nextHeartbeatAt = now;
+        this.lastMembers = context.condition().memberChange().report();
     }
 
     /** Makes the next heartbeat due at once. */
-    void hurry(Moment now) {
-        nextBeat = now;
+    void makeDue(Moment now) {
+        nextHeartbeatAt = now;
     }
 
     /** Sends a heartbeat if one is due; returns true if it has. */
-    boolean settle(Moment now, Policy policy) {
+    boolean sendIfDue(Moment now, Policy policy) {
         // After a rejoin, peers would log this generation's heartbeat as a replay attack.
-        boolean replaced = ownership.phase() instanceof Phase.Left left && left.rejoins();
-        if (ownership.silent() || context.outbox().ending() || replaced) {
+        boolean replaced = ownership.phase() instanceof Phase.Left left && left.isRejoining();
+        if (ownership.isSilent() || context.outbox().isProcessEnding() || replaced) {
             return false;
         }
-        if (lastBeat.isEmpty()) {
-            send(now, policy, builder.heartbeat(now, policy, Peer.INIT));
-            context.outbox().announce(INFO, "Local status now set to: 'up'");
+        if (lastHeartbeat.isEmpty()) {
+            send(now, policy, builder.build(now, policy, Peer.INIT));
+            context.outbox().log(INFO, "Local status now set to: 'up'");
         }
-        Body.Status beat =
-                builder.heartbeat(now, policy, ownership.active() ? Peer.ACTIVE : Peer.UP);
-        if (hasNews(beat)) {
-            nextBeat = Moment.earlier(nextBeat, lastBeatAt.plus(ownership.batchDelay()));
+        Body.Status heartbeat =
+                builder.build(now, policy, ownership.hasJoined() ? Peer.ACTIVE : Peer.UP);
+        if (hasChanges(heartbeat)) {
+            nextHeartbeatAt =
+                    Moment.earlier(nextHeartbeatAt, lastHeartbeatAt.plus(ownership.batchDelay()));
         }
-        if (!now.reached(dueAt())) {
+        if (!now.hasReached(dueAt())) {
             return false;
         }
-        send(now, policy, beat);
-        nextBeat = now.plus(policy.timing().keepalive());
+        send(now, policy, heartbeat);
+        nextHeartbeatAt = now.plus(policy.timing().keepalive());
         return true;
     }
 
     /** An owner may depend on the member report of a node that has not joined yet. */
-    private boolean hasNews(Body.Status beat) {
+    private boolean hasChanges(Body.Status heartbeat) {
         LocalCondition condition = context.condition();
-        boolean changed = lastBeat.filter(beat::sameState).isEmpty() || condition.admin().hasNews();
-        return (ownership.active() && changed)
-                || !condition.members().report().hasSameState(lastMembers);
+        boolean changed =
+                lastHeartbeat.filter(heartbeat::hasSameState).isEmpty()
+                        || condition.admin().hasUnsentChanges();
+        return (ownership.hasJoined() && changed)
+                || !condition.memberChange().report().hasSameState(lastMembers);
     }
 
     Moment dueAt() {
-        return ownership.usesLegacyProtocol() || context.outbox().ending()
-                ? nextBeat
-                : Moment.earlier(nextBeat, ownership.extraBeatAt(lastBeatAt));
+        return ownership.usesLegacyProtocol() || context.outbox().isProcessEnding()
+                ? nextHeartbeatAt
+                : Moment.earlier(nextHeartbeatAt, ownership.extraHeartbeatAt(lastHeartbeatAt));
     }
 
-    private void send(Moment now, Policy policy, Body.Status beat) {
-        lastBeat = Optional.of(beat);
-        lastBeatAt = now;
-        lastMembers = context.condition().members().report();
-        Body.Status shortened = context.consistency().identical() ? compactor.encode(beat) : beat;
-        List<OwnershipReport.Echo> used = ownership.fences().usedGenerations();
+    private void send(Moment now, Policy policy, Body.Status heartbeat) {
+        lastHeartbeat = Optional.of(heartbeat);
+        lastHeartbeatAt = now;
+        lastMembers = context.condition().memberChange().report();
+        Body.Status compacted =
+                context.consistency().isIdenticalOnAllPeers()
+                        ? compactor.encode(heartbeat)
+                        : heartbeat;
+        List<OwnershipReport.Echo> usedGenerations = ownership.fences().usedGenerations();
         context.transmitter()
-                .beat(
+                .sendHeartbeat(
                         now,
-                        shortened
-                                .with(
-                                        rollback.reception(membership.peers(), used),
+                        compacted
+                                .withReceptionAndAdmin(
+                                        rollbackDetector.receptionReport(
+                                                membership.peers(), usedGenerations),
                                         Optional.of(context.condition().admin().report(now)))
                                 .withMembers(lastMembers)
                                 .withServices(assessment.report(now)));
-        builder.sent(policy);
-        context.consistency().sent(beat.files(), context.transmitter().lastSent());
-        stalls.beatSent(now);
+        builder.onHeartbeatSent(policy);
+        context.consistency().onHeartbeatSent(heartbeat.files(), context.transmitter().lastSent());
+        stallDetector.onHeartbeatSent(now);
     }
 }

@@ -82,7 +82,7 @@ public final class Node implements ClusterView {
     private final Outbox outbox = new Outbox();
     private final Transmitter transmitter;
     private final Membership membership;
-    private final PingMonitor pings;
+    private final PingMonitor pingMonitor;
     private final Roster roster;
     private final ConfigConsistency consistency;
     private final ResourceTable resources;
@@ -90,23 +90,23 @@ public final class Node implements ClusterView {
     private final RuleContext context;
     private final OwnershipProtocol ownership;
     private final Ipfail ipfail;
-    private final StallDetector stalls;
+    private final StallDetector stallDetector;
     private final StallResponse stallResponse;
-    private final CommonSilence silence;
+    private final CommonSilence commonSilence;
     private final LocalCondition condition;
     private final Isolation isolation;
     private final ClientPrograms clients;
-    private final PlannedRestart restart;
-    private final HeartbeatBuilder heartbeats;
-    private final HeartbeatSender sender;
-    private final ScriptMessages scripts;
-    private final OperatorRequests commands;
+    private final PlannedRestart plannedRestart;
+    private final HeartbeatBuilder heartbeatBuilder;
+    private final HeartbeatSender heartbeatSender;
+    private final ScriptMessages scriptMessages;
+    private final OperatorRequests operatorRequests;
     private final ReportCompactor compactor;
-    private final RoleNotifier roles;
+    private final RoleNotifier roleNotifier;
     private final TakeoverPredictor predictor;
     private final Waits waits = new Waits(outbox);
     private final SilentNodes silentNodes;
-    private final RollbackDetector rollback;
+    private final RollbackDetector rollbackDetector;
     private final ClusterAssessment assessment;
     private Policy policy;
 
@@ -141,64 +141,73 @@ public final class Node implements ClusterView {
         this.policy = policy;
         this.uuid = uuid;
         this.transmitter = new Transmitter(policy, uuid, generation, outbox);
-        Duration initialLimit = former.joined() ? Duration.ZERO : policy.timing().initdead();
+        Duration initialTimeout = former.joined() ? Duration.ZERO : policy.timing().initdead();
         this.membership =
-                new Membership(policy, transmitter, outbox, now, initialLimit, former.peers());
-        this.rollback = new RollbackDetector(policy.self(), transmitter);
-        this.silentNodes = new SilentNodes(outbox, rollback);
+                new Membership(policy, transmitter, outbox, now, initialTimeout, former.peers());
+        this.rollbackDetector = new RollbackDetector(policy.self(), transmitter);
+        this.silentNodes = new SilentNodes(outbox, rollbackDetector);
         this.roster = new Roster(policy, membership, outbox);
-        this.pings = new PingMonitor(policy.pings(), outbox, now, initialLimit);
-        this.stalls = new StallDetector(now);
-        this.silence = new CommonSilence(membership, pings, stalls);
-        membership.setHealth(stalls.health());
+        this.pingMonitor = new PingMonitor(policy.pings(), outbox, now, initialTimeout);
+        this.stallDetector = new StallDetector(now);
+        this.commonSilence = new CommonSilence(membership, pingMonitor, stallDetector);
+        membership.setHealth(stallDetector.health());
         this.consistency = new ConfigConsistency(policy, membership.peers(), generation);
         this.resources = new ResourceTable(policy, leftRunning, consistency, outbox);
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
         this.condition = newCondition(now);
         condition.selfFence().inherit(leftRunning, former.takeoverWait());
         this.isolation = new Isolation(membership.peers(), condition.checks());
-        PhaseTracker stage = new PhaseTracker(transmitter, resources, outbox);
+        PhaseTracker phaseTracker = new PhaseTracker(transmitter, resources, outbox);
         this.context =
                 new RuleContext(
-                        transmitter, outbox, resources, consistency, condition, stage, placement);
+                        transmitter,
+                        outbox,
+                        resources,
+                        consistency,
+                        condition,
+                        phaseTracker,
+                        placement);
         this.ownership = newOwnership(now);
-        this.stallResponse = new StallResponse(stalls, ownership, outbox);
+        this.stallResponse = new StallResponse(stallDetector, ownership, outbox);
         this.compactor = new ReportCompactor(policy);
-        this.ipfail = new Ipfail(policy, transmitter, outbox, pings, ownership);
+        this.ipfail = new Ipfail(policy, transmitter, outbox, pingMonitor, ownership);
         this.clients = new ClientPrograms(outbox);
-        this.restart =
+        this.plannedRestart =
                 new PlannedRestart(policy, ownership, condition.selfFence(), transmitter, outbox);
-        this.heartbeats = heartbeatBuilder();
-        this.assessment = new ClusterAssessment(policy, membership, pings, ownership, context);
-        this.sender = newSender(now);
-        this.scripts = scriptMessages();
-        this.commands = new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
+        this.heartbeatBuilder = newHeartbeatBuilder();
+        this.assessment =
+                new ClusterAssessment(policy, membership, pingMonitor, ownership, context);
+        this.heartbeatSender = newSender(now);
+        this.scriptMessages = newScriptMessages();
+        this.operatorRequests =
+                new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
         this.predictor = new TakeoverPredictor(membership, outbox);
-        this.roles = new RoleNotifier(policy, resources, condition.checks()::unhealthy, outbox);
+        this.roleNotifier =
+                new RoleNotifier(policy, resources, condition.checks()::unhealthyReasons, outbox);
 
         this.wake = now;
-        stalls.expect(now);
+        stallDetector.expectWakeAt(now);
     }
 
     private LocalCondition newCondition(Moment now) {
         return LocalCondition.of(
-                now, policy, stalls.health(), peers(), resources, transmitter, outbox);
+                now, policy, stallDetector.health(), peers(), resources, transmitter, outbox);
     }
 
     private HeartbeatSender newSender(Moment now) {
         return new HeartbeatSender(
                 now,
-                heartbeats,
+                heartbeatBuilder,
                 ownership,
                 context,
                 membership,
-                rollback,
+                rollbackDetector,
                 compactor,
-                stalls,
+                stallDetector,
                 assessment);
     }
 
-    private ScriptMessages scriptMessages() {
+    private ScriptMessages newScriptMessages() {
         return new ScriptMessages(
                 policy.self(),
                 transmitter,
@@ -210,9 +219,15 @@ public final class Node implements ClusterView {
                 ipfail);
     }
 
-    private HeartbeatBuilder heartbeatBuilder() {
+    private HeartbeatBuilder newHeartbeatBuilder() {
         return new HeartbeatBuilder(
-                membership, ownership, condition, stopFailures, restart, consistency, resources);
+                membership,
+                ownership,
+                condition,
+                stopFailures,
+                plannedRestart,
+                consistency,
+                resources);
     }
 
     private OwnershipProtocol newOwnership(Moment now) {
@@ -228,15 +243,15 @@ public final class Node implements ClusterView {
             SortedMap<NodeName, Generation> peers,
             AdminState admin,
             MemberState members) {
-        condition.members().restore(members);
-        ownership.fences().restore(condition.members().withUnaccounted(peers));
+        condition.memberChange().restore(members);
+        ownership.fences().restore(condition.memberChange().withUnaccounted(peers));
         condition.admin().restore(now, admin);
     }
 
     /** Continues a planned restart; call after {@link #restore} and before the first step. */
     public void inherit(RestartState state) {
         restartRules().inherit(state);
-        pings.skipInitialLimit();
+        pingMonitor.skipInitialTimeout();
     }
 
     public RestartRules restartRules() {
@@ -246,62 +261,61 @@ public final class Node implements ClusterView {
     /** Processes one event; the time must not go backwards. */
     public List<Action> step(Moment now, Event event) {
         outbox.beginStep(now);
-        StallDetector.Lateness lateness = stalls.observe(now, policy, ownership.silent());
-        ownership.beginStep(now, stalls, event);
+        StallDetector.Lateness lateness = stallDetector.observe(now, policy, ownership.isSilent());
+        ownership.beginStep(now, stallDetector, event);
         stallResponse.react(
-                lateness, policy.nodes().size() > 1 || condition.members().isChanging());
+                lateness, policy.nodes().size() > 1 || condition.memberChange().isChanging());
         switch (event) {
-            case Event.TimePassed _ -> timePassed(now);
-            case Event.MessageArrived it -> arrived(now, it);
+            case Event.TimePassed _ -> onTimePassed(now);
+            case Event.MessageArrived it -> onMessageArrived(now, it);
             case Event.PingReplied(NodeName node, List<Message.Text> echo) -> {
-                pings.replied(now, node);
-                condition.tiebreaker().replied(node, PingMonitor.sentAt(now, echo));
+                pingMonitor.onReply(now, node);
+                condition.tiebreaker().onReply(node, PingMonitor.sentAt(now, echo));
             }
             case Event.CarrierChanged(LinkName link, boolean present) ->
-                    stalls.health().carrier(link, present, policy.links());
-            case Event.HostSeen(NodeName host, HostEvidence sign, String detail) ->
-                    silentNodes.seen(now, host, sign, detail);
-            case Event.BuiltInCheck result -> condition.checks().builtIn(now, result);
-            case Event.AddressInterfaces known -> condition.checks().watch(now, known);
+                    stallDetector.health().setCarrier(link, present, policy.links());
+            case Event.HostSeen(NodeName host, HostEvidence evidence, String detail) ->
+                    silentNodes.recordEvidence(now, host, evidence, detail);
+            case Event.BuiltInCheck result -> condition.checks().onBuiltInCheck(now, result);
+            case Event.AddressInterfaces interfaces ->
+                    condition.checks().setInterfaceChecks(now, interfaces);
             case Event.AddressesBuiltIn(BuiltInAddresses addresses) ->
                     resources.setBuiltIn(addresses);
-            case Event.CheckFinished answer -> condition.checks().record(now, answer);
-            case Event.HostExamined result -> assessment.hostExamined(result);
-            case Event.FailbackWindow(boolean open) -> condition.failbackSchedule().window(open);
-            case Event.WatchdogReport report -> condition.selfFence().reported(report);
-            case Event.ScriptEnds ends -> resources.finished(now, ends.all());
-            case Event.AddressLost lost -> resources.lost(lost);
-            case Event.StartUnblocked gone -> resources.tryAgain(gone);
+            case Event.CheckFinished checkResult -> condition.checks().record(now, checkResult);
+            case Event.HostExamined result -> assessment.onHostExamined(result);
+            case Event.FailbackWindow(boolean open) ->
+                    condition.failbackSchedule().setWindowOpen(open);
+            case Event.WatchdogReport report -> condition.selfFence().onWatchdogReport(report);
+            case Event.ScriptEnds ends -> resources.onScriptsFinished(now, ends.all());
+            case Event.AddressLost lost -> resources.onAddressLost(lost);
+            case Event.StartUnblocked unblocked -> resources.onStartUnblocked(unblocked);
             case Event.FenceFinished(FenceId attempt, FenceResult result) ->
-                    ownership.fences().finished(now, attempt, result);
+                    ownership.fences().onAttemptEnded(now, attempt, result);
             case Event.CommandReceived(RequestId request, Event.OperatorCommand command) ->
-                    commands.run(now, policy, request, command);
+                    operatorRequests.run(now, policy, request, command);
             case Event.RestartRequested(RequestId request, int seconds) -> {
-                restart.begin(now, request, seconds);
-                sender.hurry(now);
+                plannedRestart.begin(now, request, seconds);
+                heartbeatSender.makeDue(now);
             }
             case Event.ScriptMessage(List<Message.Text> texts) ->
-                    scripts.fromLocalScript(now, texts);
-            case Event.ClientsChanged(List<String> names) -> clients.changed(names);
+                    scriptMessages.onLocalMessage(now, texts);
+            case Event.ClientsChanged(List<String> names) -> clients.setSignedOn(names);
             case Event.ClientQueried(NodeName node, String client, String asker) ->
                     membership.sendTo(node, new Body.ClientQuery(client, asker));
             case Event.PolicyChanged(Policy changed) -> changePolicy(now, changed);
             case Event.NodeListChanging _ -> {}
-            case Event.ShutdownRequested(String why) -> ownership.leave(why);
+            case Event.ShutdownRequested(String reason) -> ownership.beginShutdown(reason);
         }
-        if (waitsForMore(now, event)) {
-            wake =
-                    Moment.earlier(
-                            wake,
-                            now.plus(
-                                    Durations.part(ownership.batchDelay(), EVALUATIONS_PER_BATCH)));
+        if (shouldDeferEvaluation(now, event)) {
+            Duration delay = Durations.divide(ownership.batchDelay(), EVALUATIONS_PER_BATCH);
+            wake = Moment.earlier(wake, now.plus(delay));
         } else {
-            settle(now);
+            evaluate(now);
             wake = nextWake();
         }
         // A timer that this step has moved into the past is no sign of a stall.
-        stalls.expect(Moment.later(wake, now));
-        audit();
+        stallDetector.expectWakeAt(Moment.later(wake, now));
+        checkInvariants();
         return outbox.drain();
     }
 
@@ -309,47 +323,47 @@ public final class Node implements ClusterView {
      * In a large cluster, heartbeats arrive in bursts. A node that evaluated all groups after each
      * one would fall behind, lose its votes, and so cause still more traffic for its peers.
      */
-    private boolean waitsForMore(Moment now, Event event) {
+    private boolean shouldDeferEvaluation(Moment now, Event event) {
         return event instanceof Event.MessageArrived(Message message, _, _)
                 && message.body() instanceof Body.Status
                 && ownership.batchDelay().isPositive()
-                && !now.reached(wake);
+                && !now.hasReached(wake);
     }
 
     /** Derives all decisions again from the current state. */
-    private void settle(Moment now) {
-        resources.regroup(isolation.at(now, policy, ownership.usesLegacyProtocol()));
-        ownership.setPingLimits(new PingLimits(ipfail.mayFailBack(now), ipfail.mayGiveAway(now)));
+    private void evaluate(Moment now) {
+        resources.regroup(isolation.isolatedGroups(now, policy, ownership.usesLegacyProtocol()));
+        ownership.setPingLimits(new PingLimits(ipfail.mayFailBack(now), ipfail.mayHandOver(now)));
         // Before the ownership protocol, which may let a blocked group continue to run.
-        stopFailures.settle();
-        condition.members().settle(now, stalls.punctualSince(), localState());
+        stopFailures.evaluate();
+        condition.memberChange().evaluate(now, stallDetector.stallFreeSince(), localState());
         membership.updateCommunicationUp();
-        pings.updateAllKnown();
-        ownership.settle(mayJoin());
-        roles.settle(ownership.leaving() && !ownership.phase().rejoins());
-        restart.settle(now);
-        if (!outbox.ending()) {
-            ipfail.settle(now);
+        pingMonitor.updateAllKnown();
+        ownership.evaluate(mayJoin());
+        roleNotifier.notifyChanges(ownership.isLeaving() && !ownership.phase().isRejoining());
+        plannedRestart.evaluate(now);
+        if (!outbox.isProcessEnding()) {
+            ipfail.evaluate(now);
         }
-        stallResponse.settleHealth(now, policy);
-        if (!ownership.silent()) {
-            silentNodes.settle(now, membership.peers(), policy.timing());
+        stallResponse.updateHealth(now, policy);
+        if (!ownership.isSilent()) {
+            silentNodes.logDiagnoses(now, membership.peers(), policy.timing());
         }
         consistency.logMismatches(outbox);
         membership.updateCommunicationUp();
-        waits.settle(now, Waits.open(membership, ownership));
-        assessment.settle(now);
-        if (sender.settle(now, policy)) {
-            pings.ping(now);
+        waits.update(now, Waits.current(membership, ownership));
+        assessment.sampleIfDue(now);
+        if (heartbeatSender.sendIfDue(now, policy)) {
+            pingMonitor.ping(now);
             condition.tiebreaker().ping(now);
         }
     }
 
     private MemberChange.LocalState localState() {
-        if (!ownership.active() || ownership.leaving()) {
+        if (!ownership.hasJoined() || ownership.isLeaving()) {
             return MemberChange.LocalState.IN_TRANSITION;
         }
-        return resources.released(Holdings.ALL)
+        return resources.isReleased(Holdings.ALL)
                 ? MemberChange.LocalState.IDLE
                 : MemberChange.LocalState.HOLDING_GROUPS;
     }
@@ -359,91 +373,94 @@ public final class Node implements ClusterView {
      * changes its members starts nothing, and has to keep its groups meanwhile.
      */
     private boolean mayJoin() {
-        boolean peersKnown = membership.communicationUp();
-        return (peersKnown && pings.allKnown())
-                || (peersKnown && policy.majorityDecides())
-                || condition.members().isChanging();
+        boolean peersKnown = membership.isCommunicationUp();
+        return (peersKnown && pingMonitor.areAllKnown())
+                || (peersKnown && policy.requiresMajority())
+                || condition.memberChange().isChanging();
     }
 
-    private void timePassed(Moment now) {
-        if (ownership.silent()) {
+    private void onTimePassed(Moment now) {
+        if (ownership.isSilent()) {
             return;
         }
-        silence.check(now);
-        for (Peer died : membership.evaluate(now, stalls)) {
-            if (ownership.concerns(died)) {
-                ownership.peerDied(died);
-                ipfail.forget();
+        commonSilence.check(now);
+        for (Peer deadPeer : membership.detectFailures(now, stallDetector)) {
+            if (ownership.isMember(deadPeer)) {
+                ownership.onPeerDied(deadPeer);
+                ipfail.reset();
             }
-            clients.nodeDied(died.name());
+            clients.onNodeDied(deadPeer.name());
         }
-        predictor.predict(now, policy, stalls, ownership);
-        pings.evaluate(now, stalls);
+        predictor.predict(now, policy, stallDetector, ownership);
+        pingMonitor.detectFailures(now, stallDetector);
         membership.requestMissing(now);
     }
 
-    private void arrived(Moment now, Event.MessageArrived event) {
-        arrived(now, event.message(), event.link());
+    private void onMessageArrived(Moment now, Event.MessageArrived event) {
+        receive(now, event.message(), event.link());
         for (Peer peer : peers()) {
-            event.sender().ifPresent(it -> peer.receivedFrom(event.message().header(), it));
+            event.sender().ifPresent(it -> peer.recordSource(event.message().header(), it));
         }
     }
 
-    private void arrived(Moment now, Message asSent, LinkName link) {
-        if (ownership.silent()) {
+    private void receive(Moment now, Message wireMessage, LinkName link) {
+        if (ownership.isSilent()) {
             return;
         }
-        condition.members().received(now, asSent);
-        if (!condition.members().admit(asSent)) {
+        condition.memberChange().onMessage(now, wireMessage);
+        if (!condition.memberChange().admit(wireMessage)) {
             return;
         }
-        switch (membership.arrived(now, asSent, link)) {
+        switch (membership.receive(now, wireMessage, link)) {
             case Membership.Arrival.Ignored _ ->
-                    silentNodes.rejected(now, asSent, membership.peers());
+                    silentNodes.onMessageRejected(now, wireMessage, membership.peers());
             case Membership.Arrival.Accepted(
                             Peer peer,
                             boolean toUs,
                             Membership.PeerChange change) -> {
-                if (toUs && rejoinsAfterRollback(now, peer, asSent)) {
+                if (toUs && rejoinIfRolledBack(now, peer, wireMessage)) {
                     // Otherwise a shutdown of its former generation would be reported for this one.
-                    if (ownership.concerns(peer)) {
-                        ownership.peerGenerationChanged(peer, change);
+                    if (ownership.isMember(peer)) {
+                        ownership.onPeerGenerationChanged(peer, change);
                     }
                     return;
                 }
-                Message message = compactor.decode(asSent);
-                consistency.received(peer, message);
-                if (ownership.concerns(peer)) {
-                    ownership.peerGenerationChanged(peer, change);
-                    ipfail.peerGenerationChanged(change);
+                Message message = compactor.decode(wireMessage);
+                consistency.onMessage(peer, message);
+                if (ownership.isMember(peer)) {
+                    ownership.onPeerGenerationChanged(peer, change);
+                    ipfail.onPeerGenerationChanged(change);
                     peer.admin().ifPresent(report -> condition.admin().receive(now, report));
                 }
                 if (toUs) {
-                    ipfail.arrived(now, message);
+                    ipfail.onMessage(now, message);
                     deliver(now, peer, message);
-                    clients.received(asSent);
+                    clients.onMessage(wireMessage);
                     predictor.checkHandover(ownership);
                 }
             }
         }
     }
 
-    /** A mere suspicion never stops a resource. */
-    private boolean rejoinsAfterRollback(Moment now, Peer peer, Message message) {
-        Optional<String> why = rollback.proof(now, peer, message);
-        if (why.isEmpty()
-                && rollback.suspects(now, peer, policy.timing())
-                && resources.released(Holdings.ALL)) {
-            why = rollback.guess(message.header());
+    /**
+     * Rejoins if this node's generation has been rolled back; returns whether it does. A rollback
+     * that is only suspected causes a rejoin only while no resource runs here.
+     */
+    private boolean rejoinIfRolledBack(Moment now, Peer peer, Message message) {
+        Optional<String> reason = rollbackDetector.detectRollback(now, peer, message);
+        if (reason.isEmpty()
+                && rollbackDetector.suspectsRollback(now, peer, policy.timing())
+                && resources.isReleased(Holdings.ALL)) {
+            reason = rollbackDetector.assumeRollback(message.header());
         }
-        if (why.isEmpty() || ownership.leaving()) {
+        if (reason.isEmpty() || ownership.isLeaving()) {
             return false;
         }
-        outbox.decide(
+        outbox.logDecision(
                 WARN,
-                "Rejoining with a generation above %s.".formatted(rollback.floor()),
-                why.get());
-        ownership.assumeTakenOver("peers do not accept generation " + generation());
+                "Rejoining with a generation above %s.".formatted(rollbackDetector.floor()),
+                reason.get());
+        ownership.releaseAndRejoin("peers do not accept generation " + generation());
         return true;
     }
 
@@ -453,10 +470,10 @@ public final class Node implements ClusterView {
             case Body.Ack(long sequence) -> peer.acknowledge(sequence, transmitter.lastSent());
             case Body.Retransmit request -> {
                 // Its earlier messages claim groups that other nodes may own by now.
-                if (!ownership.phase().rejoins()) {
+                if (!ownership.phase().isRejoining()) {
                     transmitter.retransmit(now, peer, request);
                 }
-                toOwnership(peer, message);
+                forwardToOwnership(peer, message);
             }
             case Body.CannotRetransmit(long sequence, _) -> peer.window().giveUp(sequence);
             case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.reply());
@@ -467,25 +484,25 @@ public final class Node implements ClusterView {
                     Body.AskResources _,
                     Body.MoveRequest _,
                     Body.ShutdownDone _ ->
-                    toOwnership(peer, message);
+                    forwardToOwnership(peer, message);
             case Body.TakeoverRequest _ -> runHandler("hb_takeover", peer, message);
             case Body.FenceReport _ -> runHandler("stonith", peer, message);
             case Body.GroupRequest _ -> runHandler("ip-request", peer, message);
             case Body.GroupRequestAnswer _ -> runHandler("ip-request-resp", peer, message);
-            case Body.Custom(String type) -> scripts.received(now, type, message);
+            case Body.Custom(String type) -> scriptMessages.dispatch(now, type, message);
             case Body.ReplyNodes _, Body.PingStatus _, Body.ClientAnswer _, Body.Unreadable _ -> {}
         }
     }
 
     private void runHandler(String handler, Peer peer, Message message) {
         outbox.add(new Action.RunHandler(handler, message));
-        toOwnership(peer, message);
+        forwardToOwnership(peer, message);
     }
 
     /** Nodes that are not in ha.cf take no part in the ownership protocol. */
-    private void toOwnership(Peer peer, Message message) {
-        if (ownership.concerns(peer)) {
-            ownership.arrived(message);
+    private void forwardToOwnership(Peer peer, Message message) {
+        if (ownership.isMember(peer)) {
+            ownership.onMessage(message);
         }
     }
 
@@ -500,28 +517,28 @@ public final class Node implements ClusterView {
         policy = changed;
         transmitter.setPolicy(changed);
         membership.setPolicy(changed);
-        pings.setPolicy(now, changed.pings());
+        pingMonitor.setPolicy(now, changed.pings());
         consistency.setPolicy(configured);
         compactor.setPolicy(configured);
         resources.setPolicy(changed);
         stopFailures.setPolicy(changed);
         ownership.setPolicy(changed);
-        restart.setPolicy(changed);
+        plannedRestart.setPolicy(changed);
         ipfail.setPolicy(changed);
         condition.setPolicy(now, changed);
-        roles.setPolicy(changed);
+        roleNotifier.setPolicy(changed);
         assessment.setPolicy(changed);
-        outbox.decide(INFO, "Configuration reloaded.", "an operator requested it");
+        outbox.logDecision(INFO, "Configuration reloaded.", "an operator requested it");
     }
 
     /** Whether heartbeats are suspended while this node releases groups that were taken over. */
-    public boolean silent() {
-        return ownership.silent();
+    public boolean isSilent() {
+        return ownership.isSilent();
     }
 
     /** The lease to grant after a heartbeat, which may advertise a longer one. */
     public OptionalInt lease() {
-        return heartbeats.lease();
+        return heartbeatBuilder.lease();
     }
 
     /** What the last step has changed, for the history. */
@@ -535,18 +552,18 @@ public final class Node implements ClusterView {
     }
 
     private Moment nextWake() {
-        if (ownership.silent()) {
+        if (ownership.isSilent()) {
             return ownership.wakeAt();
         }
-        Moment next = Moment.earlier(sender.dueAt(), membership.wakeAt(stalls));
+        Moment next = Moment.earlier(heartbeatSender.dueAt(), membership.wakeAt(stallDetector));
         next = Moment.earlier(next, predictor.wakeAt(policy));
-        next = Moment.earlier(next, pings.wakeAt(stalls));
+        next = Moment.earlier(next, pingMonitor.wakeAt(stallDetector));
         next = Moment.earlier(next, ipfail.wakeAt());
-        next = Moment.earlier(next, restart.wakeAt());
-        next = Moment.earlier(next, silence.wakeAt());
+        next = Moment.earlier(next, plannedRestart.wakeAt());
+        next = Moment.earlier(next, commonSilence.wakeAt());
         next = Moment.earlier(next, condition.admin().wakeAt());
-        next = Moment.earlier(next, condition.members().wakeAt());
-        next = Moment.earlier(next, stalls.health().wakeAt(policy.timing()));
+        next = Moment.earlier(next, condition.memberChange().wakeAt());
+        next = Moment.earlier(next, stallDetector.health().wakeAt(policy.timing()));
         return Moment.earlier(next, ownership.wakeAt());
     }
 
@@ -555,9 +572,9 @@ public final class Node implements ClusterView {
      *
      * @param joined see {@link Action.Rejoin}
      */
-    public PreviousGeneration remember(boolean joined) {
+    public PreviousGeneration asPreviousGeneration(boolean joined) {
         return new PreviousGeneration(
-                joined, membership.remember(), condition.selfFence().storedWait());
+                joined, membership.peerMemories(), condition.selfFence().storedWait());
     }
 
     /** Why this generation cannot pass its groups on to one with other nodes right now. */
@@ -570,21 +587,21 @@ public final class Node implements ClusterView {
      * Continues from the generation that a reload with other nodes replaces; call before the first
      * step.
      */
-    public void succeed(Moment now, Node previous) {
+    public void adoptGroupsFrom(Moment now, Node previous) {
         resources.adoptGroups(previous.resources);
-        inherit(previous.restartRules().state(now, now));
+        inherit(previous.restartRules().captureState(now, now));
     }
 
     /** Continues the role notifications and checks of this process's previous generation. */
     public void continueFrom(Node previous) {
         resources.continueFrom(previous.resources);
         assessment.continueFrom(previous.assessment);
-        roles.continueFrom(previous.roles);
+        roleNotifier.continueFrom(previous.roleNotifier);
     }
 
     /** The last actions of a daemon that exits because it cannot begin its next generation. */
     public List<Action> abandonRejoin() {
-        roles.notifyExit();
+        roleNotifier.notifyExit();
         return outbox.drain();
     }
 
@@ -594,8 +611,8 @@ public final class Node implements ClusterView {
     }
 
     /** Why self-fencing lets this node own nothing. */
-    public Optional<String> unarmed() {
-        return condition.selfFence().unarmed();
+    public Optional<String> unarmedReason() {
+        return condition.selfFence().unarmedReason();
     }
 
     public NodeUuid uuid() {
@@ -603,19 +620,19 @@ public final class Node implements ClusterView {
     }
 
     /** Call for a daemon's first generation only: it acts on a suspected rollback, and warms up. */
-    public void daemonStartedAt(Moment now, long unixSeconds) {
-        stalls.health().processStarted(now);
-        rollback.daemonStartedAt(unixSeconds);
+    public void onDaemonStarted(Moment now, long unixSeconds) {
+        stallDetector.health().onProcessStarted(now);
+        rollbackDetector.setDaemonStartTime(unixSeconds);
     }
 
     /** The next generation must also be higher than this one, which peers may have seen. */
     public Generation generationFloor() {
-        return rollback.floor();
+        return rollbackDetector.floor();
     }
 
     /** False while a peer is not alive: it may return as an earlier release. */
-    public boolean allPeersReassemble() {
-        return membership.peers().stream().allMatch(p -> p.alive() && p.advertisesReception());
+    public boolean canAllPeersReassemble() {
+        return membership.peers().stream().allMatch(p -> p.isAlive() && p.advertisesReception());
     }
 
     public Generation generation() {
@@ -628,13 +645,13 @@ public final class Node implements ClusterView {
     }
 
     /** Whether so many messages are unacknowledged that client programs should pause. */
-    public boolean congested() {
-        return membership.peers().stream().anyMatch(p -> p.lags(transmitter.lastSent()));
+    public boolean isCongested() {
+        return membership.peers().stream().anyMatch(p -> p.isLagging(transmitter.lastSent()));
     }
 
     /** The messages that this generation has discarded, by reason; all are harmless. */
-    public SortedMap<String, Long> ignored() {
-        return membership.ignored();
+    public SortedMap<String, Long> ignoredCounts() {
+        return membership.ignoredCounts();
     }
 
     /** What hb_setweight has set; nothing depends on it. */
@@ -649,7 +666,7 @@ public final class Node implements ClusterView {
 
     /** The status that peers and scripts see: up or active. */
     public String state() {
-        return ownership.active() ? Peer.ACTIVE : Peer.UP;
+        return ownership.hasJoined() ? Peer.ACTIVE : Peer.UP;
     }
 
     @Override
@@ -659,12 +676,12 @@ public final class Node implements ClusterView {
 
     @Override
     public boolean wants(GroupName group) {
-        return resources.wanted(group);
+        return resources.isWanted(group);
     }
 
     @Override
-    public boolean onHold(GroupName group) {
-        return resources.onHold(group);
+    public boolean isOnHold(GroupName group) {
+        return resources.isOnHold(group);
     }
 
     /** The groups' local states; much cheaper than a full {@link #status}. */
@@ -683,7 +700,7 @@ public final class Node implements ClusterView {
                 now,
                 policy,
                 membership,
-                pings,
+                pingMonitor,
                 ipfail,
                 stopFailures,
                 ownership,
@@ -696,24 +713,24 @@ public final class Node implements ClusterView {
     /** Whether this node would fence that node automatically now, or why not, as a sentence. */
     public String fenceAdvice(Moment now, NodeName name) {
         return FenceLog.refusal(policy, name)
-                .map(why -> "no: " + why)
-                .orElseGet(() -> ownership.fences().advice(now, name));
+                .map(reason -> "no: " + reason)
+                .orElseGet(() -> ownership.fences().explainDecision(now, name));
     }
 
     /** Absent with a peer that uses Heartbeat 3's protocol. */
     public Optional<ClusterSnapshot> snapshot(Moment now) {
-        return ownership.state().map(it -> it.capture(now, ipfail.balanced()));
+        return ownership.state().map(it -> it.capture(now, ipfail.isBalanced()));
     }
 
     public Optional<OwnershipState> ownershipState() {
         return ownership.state();
     }
 
-    private void audit() {
+    private void checkInvariants() {
         check(
-                ownership.active() || ownership.mine() == Holdings.NONE,
+                ownership.hasJoined() || ownership.ownHoldings() == Holdings.NONE,
                 "holds %s before it has joined",
-                ownership.mine());
-        membership.audit();
+                ownership.ownHoldings());
+        membership.checkInvariants();
     }
 }

@@ -30,14 +30,14 @@ final class NodeListReload {
             PhaseView ownership,
             ResourceTable resources,
             SelfFence selfFence) {
-        if (ownership.leaving()) {
+        if (ownership.isLeaving()) {
             return Optional.of(
                     "the node list changed while this node is stopping its "
                             + "groups; repeat the reload afterwards");
         }
         // Only the generation that has armed the watchdog knows when it may be disarmed.
-        if (selfFences(before) != selfFences(after)
-                || (selfFence.guardsGroups() && !selfFences(after))) {
+        if (usesSelfFence(before) != usesSelfFence(after)
+                || (selfFence.guardsGroups() && !usesSelfFence(after))) {
             return Optional.of(
                     "the node list and self_fence changed together; change "
                             + "and reload them one after the other");
@@ -48,7 +48,7 @@ final class NodeListReload {
                 .map(it -> BUSY_TEXT.formatted(it.name()));
     }
 
-    private static boolean selfFences(Policy policy) {
+    private static boolean usesSelfFence(Policy policy) {
         return policy.quorum().selfFence() && MemberList.of(policy).mayOwn(policy.self());
     }
 }

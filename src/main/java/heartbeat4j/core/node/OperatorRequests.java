@@ -47,7 +47,7 @@ record OperatorRequests(
                 context.resources(),
                 context.consistency(),
                 context.condition().admin(),
-                context.condition().members(),
+                context.condition().memberChange(),
                 ipfail,
                 context.outbox());
     }
@@ -58,7 +58,7 @@ record OperatorRequests(
                         || operatorCommand instanceof OperatorCommand.Takeover
                         || operatorCommand instanceof OperatorCommand.Move;
         Answer answer =
-                moves && members.holdsStarts()
+                moves && members.blocksStarts()
                         ? new Answer(
                                 /* accepted= */ false,
                                 "no group can start elsewhere while the cluster settings"
@@ -70,10 +70,13 @@ record OperatorRequests(
     private Answer dispatch(Moment now, Policy policy, OperatorCommand operatorCommand) {
         return switch (operatorCommand) {
             case OperatorCommand.Standby(Holdings scope) ->
-                    moved(ownership.begin(scope, MoveReason.OPERATOR, "an operator requested it"));
-            case OperatorCommand.Takeover(String scope) -> moved(ownership.askForTakeover(scope));
+                    answerMove(
+                            ownership.beginHandover(
+                                    scope, MoveReason.OPERATOR, "an operator requested it"));
+            case OperatorCommand.Takeover(String scope) ->
+                    answerMove(ownership.requestTakeover(scope));
             case OperatorCommand.Move(GroupName name, NodeName to, Duration left, String reason) ->
-                    moved(
+                    answerMove(
                             withGroup(
                                     policy,
                                     name,
@@ -82,14 +85,14 @@ record OperatorRequests(
                                                     new OperatorCommand.Move(
                                                             it, to, left, reason))));
             case OperatorCommand.Clear(GroupName name) ->
-                    answer(withGroup(policy, name, resources::clear));
+                    answer(withGroup(policy, name, resources::clearFailures));
             case OperatorCommand.ConfirmFence(NodeName node) ->
                     members.awaitsRemovedNode(node)
                             ? answer(members.confirmRemovedNode(node))
-                            : moved(fencing.fences().confirm(node));
+                            : answerMove(fencing.fences().confirm(node));
             case OperatorCommand.AcceptMembers _ -> answer(members.acceptByOperator());
             case OperatorCommand.Fence(NodeName node) ->
-                    moved(fencing.fences().requestByOperator(now, node));
+                    answerMove(fencing.fences().requestByOperator(now, node));
             case OperatorCommand.Administer command -> administer(now, policy, command);
         };
     }
@@ -97,14 +100,14 @@ record OperatorRequests(
     /** A name that matches nothing is passed on: a removed group may still be stopping. */
     private static CommandResult withGroup(
             Policy policy, GroupName name, Function<GroupName, CommandResult> command) {
-        List<Group> found = GroupFinder.matches(policy.groups(), name.text());
+        List<Group> found = GroupFinder.findMatches(policy.groups(), name.text());
         return found.size() > 1
-                ? CommandResult.refused(GroupFinder.problem(policy.groups(), name.text()))
+                ? CommandResult.refused(GroupFinder.errorMessage(policy.groups(), name.text()))
                 : command.apply(found.isEmpty() ? name : found.getFirst().name());
     }
 
     /** An accepted command overrides any move that ipfail has requested so far. */
-    private Answer moved(CommandResult result) {
+    private Answer answerMove(CommandResult result) {
         if (result.isAccepted()) {
             ipfail.cancelHandover();
         }
@@ -119,7 +122,7 @@ record OperatorRequests(
     }
 
     private Answer administer(Moment now, Policy policy, OperatorCommand.Administer command) {
-        if (!ownership.phase().stable()) {
+        if (!ownership.phase().isStable()) {
             return new Answer(/* accepted= */ false, "this node is " + ownership.phase().label());
         }
         if (ownership.quorum().filter(it -> !it.present()).isPresent()) {
@@ -127,7 +130,7 @@ record OperatorRequests(
                     /* accepted= */ false,
                     "this node has no quorum; run the command on one that has");
         }
-        return new AdminCommands(policy, consistency.agreed(), admin)
+        return new AdminCommands(policy, consistency.isAgreed(), admin)
                 .run(now, command, ownership.usesLegacyProtocol());
     }
 }

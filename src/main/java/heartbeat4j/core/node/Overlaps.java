@@ -21,73 +21,73 @@ final class Overlaps {
     static List<Status.Overlap> of(Policy policy, Optional<OnlyPeer> node) {
         List<Status.Overlap> all = new ArrayList<>();
         node.ifPresent(
-                other -> {
-                    all.add(localStall(policy, other));
-                    all.add(peerStall(policy, other));
-                    all.add(cut(policy));
+                peer -> {
+                    all.add(localStall(policy, peer));
+                    all.add(peerStall(policy, peer));
+                    all.add(partition(policy));
                 });
         return all;
     }
 
-    private static Status.Overlap localStall(Policy policy, OnlyPeer other) {
-        String when = "this node stalls or its daemon dies";
-        boolean probed = other.peer().probesAddresses();
+    private static Status.Overlap localStall(Policy policy, OnlyPeer peer) {
+        String failure = "this node stalls or its daemon dies";
+        boolean probed = peer.peer().probesAddresses();
         OptionalInt lease = policy.lease().seconds(policy.timing(), probed);
         Duration deadtime = policy.timing().deadtime();
         if (lease.isEmpty()) {
-            String why =
+            String reason =
                     policy.lease() instanceof AddressLease.Off
                             ? "address_lease is off"
                             : "deadtime %s is too short for an address lease"
                                     .formatted(Formats.seconds(deadtime));
-            return new Status.Overlap(when, Optional.empty(), why);
+            return new Status.Overlap(failure, Optional.empty(), reason);
         }
-        Duration gone = AddressLease.expiredAfter(lease.getAsInt());
+        Duration expiry = AddressLease.expiredAfter(lease.getAsInt());
         if (probed) {
-            return probed(when, gone);
+            return overlapWithProbe(failure, expiry);
         }
-        Duration beyond = gone.minus(deadtime);
-        if (other.isHeartbeat3() && beyond.isPositive()) {
-            String why =
+        Duration beyond = expiry.minus(deadtime);
+        if (peer.isHeartbeat3() && beyond.isPositive()) {
+            String reason =
                     "its addresses expire after %s, but Heartbeat 3 waits only for deadtime"
-                            .formatted(Formats.seconds(gone));
-            return new Status.Overlap(when, Optional.of(beyond), why);
+                            .formatted(Formats.seconds(expiry));
+            return new Status.Overlap(failure, Optional.of(beyond), reason);
         }
-        return leased(when, policy, gone, deadtime);
+        return overlapWithLease(failure, policy, expiry, deadtime);
     }
 
-    private static Status.Overlap peerStall(Policy policy, OnlyPeer other) {
-        Optional<Duration> gone = other.peer().addressesGone();
-        String when = "%s stalls or its daemon dies".formatted(other.name());
-        if (gone.isEmpty()) {
-            String why = "it advertises no address lease";
-            return new Status.Overlap(when, Optional.empty(), why);
+    private static Status.Overlap peerStall(Policy policy, OnlyPeer peer) {
+        Optional<Duration> expiry = peer.peer().addressExpiryDelay();
+        String failure = "%s stalls or its daemon dies".formatted(peer.name());
+        if (expiry.isEmpty()) {
+            String reason = "it advertises no address lease";
+            return new Status.Overlap(failure, Optional.empty(), reason);
         }
         return policy.probesAddresses()
-                ? probed(when, gone.get())
-                : leased(when, policy, gone.get(), other.peer().deadtime());
+                ? overlapWithProbe(failure, expiry.get())
+                : overlapWithLease(failure, policy, expiry.get(), peer.peer().deadtime());
     }
 
-    private static Status.Overlap probed(String when, Duration gone) {
+    private static Status.Overlap overlapWithProbe(String failure, Duration expiry) {
         return new Status.Overlap(
-                when,
+                failure,
                 Optional.of(Duration.ZERO),
                 "its addresses expire at most %s after its last heartbeat, and are"
-                                .formatted(Formats.seconds(gone))
+                                .formatted(Formats.seconds(expiry))
                         + " not acquired while it answers for them");
     }
 
     /** Lost heartbeats before the silence matter: the taker does not know of their renewals. */
-    private static Status.Overlap leased(
-            String when, Policy policy, Duration gone, Duration deadtime) {
-        Duration wait = Durations.longer(deadtime, gone);
-        long lost = wait.minus(gone).toNanos() / policy.timing().keepalive().toNanos();
+    private static Status.Overlap overlapWithLease(
+            String failure, Policy policy, Duration expiry, Duration deadtime) {
+        Duration wait = Durations.longer(deadtime, expiry);
+        long lost = wait.minus(expiry).toNanos() / policy.timing().keepalive().toNanos();
         return new Status.Overlap(
-                when,
+                failure,
                 Optional.of(Duration.ZERO),
                 "its addresses expire %s after its last heartbeat and are acquired after %s; %s"
                         .formatted(
-                                Formats.seconds(gone),
+                                Formats.seconds(expiry),
                                 Formats.seconds(wait),
                                 lost == 0
                                         ? "a lost last heartbeat adds one keepalive interval"
@@ -95,15 +95,15 @@ final class Overlaps {
                                                 .formatted(lost)));
     }
 
-    private static Status.Overlap cut(Policy policy) {
-        String when = "all links are cut";
-        return policy.fence().isPresent()
+    private static Status.Overlap partition(Policy policy) {
+        String failure = "all links are cut";
+        return policy.fenceDevice().isPresent()
                 ? new Status.Overlap(
-                        when,
+                        failure,
                         Optional.of(Duration.ZERO),
                         "each node fences its peer before it takes over")
                 : new Status.Overlap(
-                        when,
+                        failure,
                         Optional.empty(),
                         "neither node can tell whether its peer is still running");
     }

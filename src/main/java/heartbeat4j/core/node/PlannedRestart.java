@@ -40,7 +40,7 @@ final class PlannedRestart {
     /** The restart is refused unless this node is settled and acknowledged within this time. */
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    private static final String LEFT = "its resources stay running";
+    private static final String ACCEPTED_REPLY = "its resources stay running";
 
     private final RestartView ownership;
     private final SelfFence selfFence;
@@ -56,9 +56,9 @@ final class PlannedRestart {
      * @param alone no peer was alive when it was requested
      */
     private record Announced(
-            RequestId request, Duration within, long firstBeat, boolean alone, Moment began) {
-        Moment refusedAt() {
-            return began.plus(TIMEOUT);
+            RequestId request, Duration within, long firstBeat, boolean alone, Moment beganAt) {
+        Moment deadline() {
+            return beganAt.plus(TIMEOUT);
         }
     }
 
@@ -97,19 +97,20 @@ final class PlannedRestart {
         selfFence.planRestart(within);
         announced =
                 Optional.of(
-                        new Announced(request, within, transmitter.lastSent() + 1, alone(), now));
-        outbox.decide(
+                        new Announced(
+                                request, within, transmitter.lastSent() + 1, hasNoLivePeer(), now));
+        outbox.logDecision(
                 INFO,
                 "Announcing a restart to the peers.",
                 "an operator requested it; it may take up to " + Formats.seconds(within));
     }
 
-    private boolean alone() {
-        return ownership.acknowledgements().acknowledged() == PeerAcknowledgements.NOBODY;
+    private boolean hasNoLivePeer() {
+        return ownership.acknowledgements().acknowledged() == PeerAcknowledgements.NO_LIVE_PEER;
     }
 
     /** Called after all other consequences of an event. */
-    void settle(Moment now) {
+    void evaluate(Moment now) {
         if (announced.isEmpty()) {
             return;
         }
@@ -119,40 +120,43 @@ final class PlannedRestart {
         if (refusal.isPresent()) {
             announced = Optional.empty();
             selfFence.planRestart(Duration.ZERO);
-            outbox.announce(WARN, "Restart refused: " + refusal.get());
+            outbox.log(WARN, "Restart refused: " + refusal.get());
             reply(restart.request(), CommandResult.refused(refusal.get()));
-        } else if (acknowledgedAt.isPresent() && ownership.settled() && selfFence.coversRestart()) {
-            leave(restart, acknowledgedAt.get());
+        } else if (acknowledgedAt.isPresent()
+                && ownership.isSettled()
+                && selfFence.coversRestart()) {
+            exitLeavingResources(restart, acknowledgedAt.get());
         }
     }
 
     /** The send time of the newest announcing heartbeat that all peers have acknowledged. */
     private Optional<Moment> acknowledgedAt(Moment now, Announced restart) {
-        if (alone()) {
-            return announcedAlone(now, restart);
+        if (hasNoLivePeer()) {
+            return announcedAtWithoutPeers(now, restart);
         }
         long acknowledged = ownership.acknowledgements().acknowledged();
-        Moment sentAt = transmitter.beatAt(acknowledged);
+        Moment sentAt = transmitter.heartbeatSentAt(acknowledged);
         // An old heartbeat would leave the next daemon too little time.
         boolean fresh =
                 !sentAt.equals(Moment.NEVER)
-                        && !now.reached(sentAt.plus(Durations.part(restart.within(), 2)));
+                        && !now.hasReached(sentAt.plus(Durations.divide(restart.within(), 2)));
         return acknowledged >= restart.firstBeat() && fresh
                 ? Optional.of(sentAt)
                 : Optional.empty();
     }
 
     /** A silent peer may still receive this node's heartbeats, so a few are sent anyway. */
-    private Optional<Moment> announcedAlone(Moment now, Announced restart) {
-        Duration beats = policy.timing().keepalives(RestartRules.UNACKED_BEATS);
-        return now.reached(restart.began().plus(beats))
-                ? Optional.of(restart.began())
+    private Optional<Moment> announcedAtWithoutPeers(Moment now, Announced restart) {
+        Duration announcementTime =
+                policy.timing().keepalives(RestartRules.UNACKNOWLEDGED_HEARTBEATS);
+        return now.hasReached(restart.beganAt().plus(announcementTime))
+                ? Optional.of(restart.beganAt())
                 : Optional.empty();
     }
 
     private Optional<String> refusal(Moment now, Announced restart, boolean acknowledged) {
         Optional<NodeName> legacyPeer = ownership.acknowledgements().heartbeat3Peer();
-        if (ownership.leaving()) {
+        if (ownership.isLeaving()) {
             return Optional.of("this node is shutting down");
         }
         if (legacyPeer.isPresent()) {
@@ -161,11 +165,11 @@ final class PlannedRestart {
                             .formatted(
                                     legacyPeer.get(), Formats.seconds(policy.timing().deadtime())));
         }
-        if (alone() && !restart.alone()) {
+        if (hasNoLivePeer() && !restart.alone()) {
             return Optional.of("the peer has died or shut down meanwhile");
         }
         Optional<String> obstacle = ownership.restartRules().obstacle(now);
-        if (obstacle.isPresent() || !now.reached(restart.refusedAt())) {
+        if (obstacle.isPresent() || !now.hasReached(restart.deadline())) {
             return obstacle;
         }
         if (acknowledged && !selfFence.coversRestart()) {
@@ -180,8 +184,8 @@ final class PlannedRestart {
                                         : "not all peers have acknowledged the restart"));
     }
 
-    private void leave(Announced restart, Moment acknowledgedAt) {
-        outbox.decide(
+    private void exitLeavingResources(Announced restart, Moment acknowledgedAt) {
+        outbox.logDecision(
                 INFO,
                 "Leaving all resources running for the next daemon.",
                 "no group moves if it starts within " + Formats.seconds(restart.within()));
@@ -190,25 +194,27 @@ final class PlannedRestart {
     }
 
     private void reply(RequestId request, CommandResult result) {
-        String text = result instanceof CommandResult.Refused(String reason) ? reason : LEFT;
+        String text =
+                result instanceof CommandResult.Refused(String reason) ? reason : ACCEPTED_REPLY;
         outbox.add(new Action.Reply(request, result.isAccepted(), text));
     }
 
     /** Extends the heartbeat's deadtime and lease to cover an announced restart. */
-    Body.Status announce(Body.Status beat) {
+    Body.Status withAnnouncement(Body.Status heartbeat) {
         if (announced.isEmpty()) {
-            return beat;
+            return heartbeat;
         }
         Duration within = announced.get().within();
         boolean leased = !(policy.lease() instanceof AddressLease.Off);
-        AddressReport said = beat.addresses();
-        int longer = Math.max((int) within.toSeconds(), said.lease().orElse(0));
-        OptionalInt lease = leased ? OptionalInt.of(longer) : OptionalInt.empty();
-        return beat.silentFor(AddressLease.expiredAfter(within.toSeconds()))
-                .withAddresses(new AddressReport(lease, said.probes()));
+        AddressReport addresses = heartbeat.addresses();
+        int leaseSeconds = Math.max((int) within.toSeconds(), addresses.lease().orElse(0));
+        OptionalInt lease = leased ? OptionalInt.of(leaseSeconds) : OptionalInt.empty();
+        return heartbeat
+                .withToleratedSilence(AddressLease.expiredAfter(within.toSeconds()))
+                .withAddresses(new AddressReport(lease, addresses.probes()));
     }
 
     Moment wakeAt() {
-        return announced.map(Announced::refusedAt).orElse(Moment.NEVER);
+        return announced.map(Announced::deadline).orElse(Moment.NEVER);
     }
 }

@@ -59,36 +59,37 @@ final class ScriptMessages {
     }
 
     /** Handles a local script's message: a request to this node, or a message for other nodes. */
-    void fromLocalScript(Moment now, List<Message.Text> texts) {
+    void onLocalMessage(Moment now, List<Message.Text> texts) {
         String type = Message.text(texts, "t").orElse("");
         CommandResult result =
                 switch (type) {
                     case "ask_resources" ->
                             Holdings.parseRequest(Message.text(texts, "rsc_hold").orElse("all"))
-                                    .map(scope -> standbyByScript(scope, texts))
+                                    .map(scope -> handleStandbyRequest(scope, texts))
                                     .orElse(CommandResult.refused("unknown resource set"));
                     case "hb_takeover" ->
-                            ownership.askForTakeover(Message.text(texts, "rsc_hold").orElse("all"));
-                    case "resource" -> holdingsByScript(texts);
+                            ownership.requestTakeover(
+                                    Message.text(texts, "rsc_hold").orElse("all"));
+                    case "resource" -> handleResourceReport(texts);
                     case "starting", "status", "shutdone", "reqnodes", "repnodes" ->
                             CommandResult.refused("only the daemon may send this message type");
-                    case "ip-request-resp" -> groupByScript(now, texts);
+                    case "ip-request-resp" -> handleGroupResponse(now, texts);
                     default -> {
                         sendForScript(now, type, texts);
                         yield CommandResult.accepted();
                     }
                 };
         switch (result) {
-            case CommandResult.Accepted _ -> ipfail.scriptCommand(type);
-            case CommandResult.Refused(String why) ->
-                    outbox.announce(WARN, "message [%s] ignored: %s".formatted(type, why));
+            case CommandResult.Accepted _ -> ipfail.onScriptCommand(type);
+            case CommandResult.Refused(String reason) ->
+                    outbox.log(WARN, "message [%s] ignored: %s".formatted(type, reason));
         }
     }
 
-    private CommandResult standbyByScript(Holdings scope, List<Message.Text> texts) {
+    private CommandResult handleStandbyRequest(Holdings scope, List<Message.Text> texts) {
         boolean failback = Message.text(texts, "rsc_hold").orElse("").equals("failback");
         return Message.text(texts, "info").orElse("").equals("me")
-                ? ownership.begin(
+                ? ownership.beginHandover(
                         failback ? Holdings.FOREIGN : scope,
                         MoveReason.OPERATOR,
                         "a local script requested it")
@@ -96,17 +97,17 @@ final class ScriptMessages {
     }
 
     /** Handles the final message of mach_down; the daemon has taken over before that script ran. */
-    private CommandResult holdingsByScript(List<Message.Text> texts) {
-        boolean done = ownership.mine() == Holdings.ALL && ownership.settled();
+    private CommandResult handleResourceReport(List<Message.Text> texts) {
+        boolean done = ownership.ownHoldings() == Holdings.ALL && ownership.isSettled();
         if (Message.text(texts, "info").orElse("").equals("mach_down") && done) {
-            outbox.announce(INFO, "mach_down takeover complete.");
+            outbox.log(INFO, "mach_down takeover complete.");
             return CommandResult.accepted();
         }
         return CommandResult.refused("only the daemon may report which resources this node holds");
     }
 
     /** To this node, it requests a group's start; to another, it reports the group's release. */
-    private CommandResult groupByScript(Moment now, List<Message.Text> texts) {
+    private CommandResult handleGroupResponse(Moment now, List<Message.Text> texts) {
         if (!Message.text(texts, "dest").equals(Optional.of(self.text()))) {
             sendForScript(now, "ip-request-resp", texts);
             return CommandResult.accepted();
@@ -126,13 +127,13 @@ final class ScriptMessages {
         NodeUuid toUuid = to.map(membership::uuid).orElse(NodeUuid.UNKNOWN);
         Message sent = transmitter.sendForScript(new Body.Custom(type), to, toUuid, extra);
         if (to.isEmpty() || to.get().equals(self)) {
-            received(now, type, sent);
+            dispatch(now, type, sent);
         }
     }
 
     /** Handles a script's message from any node: a roster change, or input for a handler. */
-    void received(Moment now, String type, Message message) {
-        if (Roster.changes(type)) {
+    void dispatch(Moment now, String type, Message message) {
+        if (Roster.isRosterChange(type)) {
             roster.apply(now, type, message.extra());
         } else {
             outbox.add(new Action.RunHandler(type, message));

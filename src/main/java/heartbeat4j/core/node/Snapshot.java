@@ -46,31 +46,31 @@ final class Snapshot {
         Transmitter transmitter = context.transmitter();
         LocalCondition condition = context.condition();
         LocalHealth health = condition.health();
-        String state = ownership.active() ? Peer.ACTIVE : Peer.UP;
+        String state = ownership.hasJoined() ? Peer.ACTIVE : Peer.UP;
         Status.Node self = self(policy, state, ownership, transmitter);
         return new Status(
                 policy.self(),
                 state,
                 ownership.phase().label(),
-                ownership.settled(),
-                ownership.mine(),
+                ownership.isSettled(),
+                ownership.ownHoldings(),
                 policy.failback(),
                 transmitter.generation(),
                 nodes(now, policy, self, membership, pings, ownership),
-                ownership.explained(
-                        resources.views().stream().map(stopFailures::explained).toList()),
+                ownership.withExplanations(
+                        resources.views().stream().map(stopFailures::withConsequence).toList()),
                 ipfail.describe(),
                 ownership.quorum(),
                 ownership.fences().view(now),
-                Overlaps.of(policy, ownership.other()),
+                Overlaps.of(policy, ownership.onlyPeer()),
                 new Status.Condition(
                         health.score(),
                         health.describe(now, policy.timing()),
-                        ownership.tiebreakers(),
+                        ownership.describeTiebreakers(),
                         Stream.concat(waits.stream(), context.consistency().differences().stream())
                                 .toList(),
-                        silentNodes.diagnosis(),
-                        condition.members().obstacles(),
+                        silentNodes.diagnoses(),
+                        condition.memberChange().obstacles(),
                         findings),
                 Stream.concat(
                                 condition.checks().views(now).stream(),
@@ -128,7 +128,7 @@ final class Snapshot {
                 state,
                 transmitter.generation(),
                 OptionalLong.empty(),
-                Optional.of(ownership.mine()),
+                Optional.of(ownership.ownHoldings()),
                 policy.links().stream().map(link -> new Status.Link(link, "up")).toList());
     }
 
@@ -136,12 +136,12 @@ final class Snapshot {
             Moment now, Policy policy, Peer peer, OwnershipStatus ownership) {
         List<Status.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
-            Peer.LinkState hearing = peer.links().get(link);
-            links.add(new Status.Link(link, hearing != null && hearing.up() ? "up" : "dead"));
+            Peer.LinkState linkState = peer.links().get(link);
+            links.add(new Status.Link(link, linkState != null && linkState.isUp() ? "up" : "dead"));
         }
-        OptionalLong silent =
-                peer.heard()
-                        ? OptionalLong.of(now.since(peer.lastStatus()).toMillis())
+        OptionalLong silentMillis =
+                peer.hasBeenSeen()
+                        ? OptionalLong.of(now.since(peer.lastHeartbeatAt()).toMillis())
                         : OptionalLong.empty();
         return new Status.Node(
                 peer.name(),
@@ -149,7 +149,7 @@ final class Snapshot {
                 /* self= */ false,
                 peer.state(),
                 peer.generation(),
-                silent,
+                silentMillis,
                 ownership.heldBy(peer),
                 links,
                 peer.version());

@@ -13,7 +13,7 @@ import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Outbox;
 
 /** Responds to this node's own stalls: it reports them, and rejoins after a long one. */
-record StallResponse(StallDetector stalls, LeaveCommands ownership, Outbox outbox) {
+record StallResponse(StallDetector stallDetector, LeaveCommands ownership, Outbox outbox) {
     /**
      * Called first in every step.
      *
@@ -23,24 +23,24 @@ record StallResponse(StallDetector stalls, LeaveCommands ownership, Outbox outbo
         switch (lateness) {
             case PUNCTUAL -> {}
             case STALLED ->
-                    outbox.announce(
+                    outbox.log(
                             WARN,
                             "This node was stalled (%s late): processing the backlog first."
-                                    .formatted(Formats.tenths(stalls.late())));
+                                    .formatted(Formats.tenths(stallDetector.lastStallDuration())));
             case PAST_DEADTIME -> {
                 if (hasPeers) {
-                    outbox.announce(ERROR, "No local heartbeat. Forcing restart.");
-                    ownership.assumeTakenOver("this node was stalled for longer than deadtime");
+                    outbox.log(ERROR, "No local heartbeat. Forcing restart.");
+                    ownership.releaseAndRejoin("this node was stalled for longer than deadtime");
                 }
             }
         }
     }
 
     /** Updates the local health score, and logs a change of it. */
-    void settleHealth(Moment now, Policy policy) {
-        LocalHealth health = stalls.health();
-        health.settle(now, policy.timing());
+    void updateHealth(Moment now, Policy policy) {
+        LocalHealth health = stallDetector.health();
+        health.decay(now, policy.timing());
         health.pollChange(now, policy.timing())
-                .ifPresent(text -> outbox.announce(health.score() == 0 ? INFO : WARN, text + "."));
+                .ifPresent(text -> outbox.log(health.score() == 0 ? INFO : WARN, text + "."));
     }
 }

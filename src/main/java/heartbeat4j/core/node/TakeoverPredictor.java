@@ -28,7 +28,7 @@ final class TakeoverPredictor {
     /** For each peer, the last heartbeat before the silence for which a takeover was predicted. */
     private final Map<NodeName, Moment> predicted = new TreeMap<>();
 
-    private List<GroupName> given = List.of();
+    private List<GroupName> previousIncoming = List.of();
 
     TakeoverPredictor(Membership membership, Outbox outbox) {
         this.membership = membership;
@@ -36,14 +36,16 @@ final class TakeoverPredictor {
     }
 
     /** Called when no input is waiting. */
-    void predict(Moment now, Policy policy, StallDetector stalls, TakeoverForecast ownership) {
+    void predict(
+            Moment now, Policy policy, StallDetector stallDetector, TakeoverForecast ownership) {
         for (Peer peer : membership.peers()) {
-            if (awaited(peer) && now.reached(suspectFrom(peer, policy))) {
-                predicted.put(peer.name(), peer.lastStatus());
-                Moment from = ownership.takeoverAt(peer, membership.deathOf(peer, stalls));
+            if (needsPrediction(peer) && now.hasReached(suspectFrom(peer, policy))) {
+                predicted.put(peer.name(), peer.lastHeartbeatAt());
+                Moment takeoverAt =
+                        ownership.takeoverAt(peer, membership.deadlineOf(peer, stallDetector));
                 List<GroupName> groups = ownership.takeoverGroups(peer);
-                if (!groups.isEmpty() && !from.equals(Moment.NEVER)) {
-                    outbox.add(new Action.PrepareTakeover(groups, from));
+                if (!groups.isEmpty() && !takeoverAt.equals(Moment.NEVER)) {
+                    outbox.add(new Action.PrepareTakeover(groups, takeoverAt));
                 }
             }
         }
@@ -51,28 +53,28 @@ final class TakeoverPredictor {
 
     /** Checks after each message whether a handover to this node has begun. */
     void checkHandover(TakeoverForecast ownership) {
-        List<GroupName> coming = ownership.incomingGroups();
-        if (!coming.isEmpty() && !given.containsAll(coming)) {
-            outbox.add(new Action.AwaitHandOver(coming));
+        List<GroupName> incoming = ownership.incomingGroups();
+        if (!incoming.isEmpty() && !previousIncoming.containsAll(incoming)) {
+            outbox.add(new Action.AwaitHandOver(incoming));
         }
-        given = coming;
+        previousIncoming = incoming;
     }
 
-    private boolean awaited(Peer peer) {
-        return !peer.dead() && !peer.lastStatus().equals(predicted.get(peer.name()));
+    private boolean needsPrediction(Peer peer) {
+        return !peer.isDead() && !peer.lastHeartbeatAt().equals(predicted.get(peer.name()));
     }
 
     /** When the peer becomes more likely dead than late. */
     private Moment suspectFrom(Peer peer, Policy policy) {
-        Duration half = Durations.part(membership.limitFor(peer), 2);
-        Duration usual = Durations.part(policy.timing().keepalives(3), 2);
-        return peer.lastStatus().plus(Durations.longer(half, usual));
+        Duration half = Durations.divide(membership.timeoutFor(peer), 2);
+        Duration usual = Durations.divide(policy.timing().keepalives(3), 2);
+        return peer.lastHeartbeatAt().plus(Durations.longer(half, usual));
     }
 
     Moment wakeAt(Policy policy) {
         Moment wake = Moment.NEVER;
         for (Peer peer : membership.peers()) {
-            if (awaited(peer)) {
+            if (needsPrediction(peer)) {
                 wake = Moment.earlier(wake, suspectFrom(peer, policy));
             }
         }

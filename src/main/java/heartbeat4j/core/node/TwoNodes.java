@@ -33,11 +33,11 @@ final class TwoNodes extends ForwardingOwnership {
     private final Peer peer;
     private final ConfigConsistency consistency;
     private Policy policy;
-    private OwnershipProtocol rules;
-    private GroupMoves wanted;
+    private OwnershipProtocol protocol;
+    private GroupMoves configuredMoves;
     private GroupMoves moves;
     private Moment now;
-    private Optional<StallDetector> stalls = Optional.empty();
+    private Optional<StallDetector> stallDetector = Optional.empty();
     private Event event = new Event.TimePassed();
 
     TwoNodes(Policy policy, Peer peer, RuleContext context, Moment now) {
@@ -46,25 +46,25 @@ final class TwoNodes extends ForwardingOwnership {
         this.context = context;
         this.consistency = context.consistency();
         this.now = now;
-        this.wanted = policy.moves();
-        this.moves = wanted;
-        this.rules = newRules();
+        this.configuredMoves = policy.moves();
+        this.moves = configuredMoves;
+        this.protocol = newProtocol();
     }
 
-    private OwnershipProtocol newRules() {
+    private OwnershipProtocol newProtocol() {
         return moves == GroupMoves.AS_HEARTBEAT
                 ? new LegacyPeerAdapter(policy, peer, context, now)
                 : new VotingOwnership(policy, List.of(peer), context, now);
     }
 
     @Override
-    protected OwnershipProtocol rules() {
-        return rules;
+    protected OwnershipProtocol delegate() {
+        return protocol;
     }
 
     @Override
     public Optional<OwnershipState> state() {
-        return rules.state();
+        return protocol.state();
     }
 
     // ---- protocol selection ----
@@ -73,17 +73,17 @@ final class TwoNodes extends ForwardingOwnership {
      * Switches the protocol if needed. A node that is shutting down keeps its protocol, since any
      * peer understands its shutdown messages.
      *
-     * @param theirs the peer's mode, as far as it is known
+     * @param peerMoves the peer's mode, as far as it is known
      */
-    private void choose(GroupMoves theirs) {
-        GroupMoves next = wanted.and(theirs);
+    private void selectProtocol(GroupMoves peerMoves) {
+        GroupMoves next = configuredMoves.combineWith(peerMoves);
         // A new protocol would not know that an absent peer shut down or was fenced, and fence it.
-        if (next == moves || leaving() || peer.dead() || peer.shuttingDown()) {
+        if (next == moves || isLeaving() || peer.isDead() || peer.isShuttingDown()) {
             return;
         }
         moves = next;
         context.outbox()
-                .decide(
+                .logDecision(
                         INFO,
                         switch (moves) {
                             case AS_HEARTBEAT -> "Groups move as with Heartbeat 3.";
@@ -91,23 +91,23 @@ final class TwoNodes extends ForwardingOwnership {
                             case LINKED -> "The groups of a node fail over together.";
                             case ALONE -> "Groups move independently.";
                         },
-                        because(theirs));
-        boolean ordered = rules.retire();
-        policy = policy.with(moves);
+                        switchReason(peerMoves));
+        boolean ordered = protocol.retire();
+        policy = policy.withMoves(moves);
         context.resources().setPolicy(policy);
-        context.stage().restart(ordered);
-        rules = newRules();
-        stalls.ifPresent(it -> rules.beginStep(now, it, event));
-        if (peer.heard()) {
-            rules.peerGenerationChanged(peer, PeerChange.FIRST_SEEN);
+        context.phaseTracker().restart(ordered);
+        protocol = newProtocol();
+        stallDetector.ifPresent(it -> protocol.beginStep(now, it, event));
+        if (peer.hasBeenSeen()) {
+            protocol.onPeerGenerationChanged(peer, PeerChange.FIRST_SEEN);
         }
     }
 
-    private String because(GroupMoves theirs) {
+    private String switchReason(GroupMoves peerMoves) {
         if (moves == GroupMoves.AS_HEARTBEAT) {
             return peer.name() + " runs Heartbeat 3 or an earlier heartbeat4j release";
         }
-        return moves.advertised() == theirs
+        return moves.advertised() == peerMoves
                 ? "%s advertises the same mode".formatted(peer.name())
                 : "this node's configuration requires it";
     }
@@ -141,45 +141,45 @@ final class TwoNodes extends ForwardingOwnership {
     }
 
     @Override
-    public void peerGenerationChanged(Peer changed, PeerChange change) {
-        rules.peerGenerationChanged(changed, change);
-        choose(consistency.moves(peer).orElse(moves));
+    public void onPeerGenerationChanged(Peer changed, PeerChange change) {
+        protocol.onPeerGenerationChanged(changed, change);
+        selectProtocol(consistency.groupMovesOf(peer).orElse(moves));
     }
 
     @Override
-    public void arrived(Message message) {
-        if (consistency.moves(peer).isEmpty() && isHeartbeat3Message(message.body())) {
-            choose(GroupMoves.AS_HEARTBEAT);
+    public void onMessage(Message message) {
+        if (consistency.groupMovesOf(peer).isEmpty() && isHeartbeat3Message(message.body())) {
+            selectProtocol(GroupMoves.AS_HEARTBEAT);
         }
-        rules.arrived(message);
+        protocol.onMessage(message);
     }
 
     @Override
     public Policy adapt(Policy changed) {
-        wanted = changed.moves();
-        if (wanted.advertised() == moves.advertised()) {
-            moves = wanted;
+        configuredMoves = changed.moves();
+        if (configuredMoves.advertised() == moves.advertised()) {
+            moves = configuredMoves;
         }
-        return changed.with(moves);
+        return changed.withMoves(moves);
     }
 
     @Override
     public void setPolicy(Policy changed) {
         policy = changed;
-        rules.setPolicy(changed);
+        protocol.setPolicy(changed);
     }
 
     @Override
-    public void beginStep(Moment moment, StallDetector own, Event about) {
+    public void beginStep(Moment moment, StallDetector detector, Event stepEvent) {
         now = moment;
-        stalls = Optional.of(own);
-        event = about;
-        rules.beginStep(moment, own, about);
+        stallDetector = Optional.of(detector);
+        event = stepEvent;
+        protocol.beginStep(moment, detector, stepEvent);
     }
 
     @Override
-    public void settle(boolean communicationUp) {
-        choose(consistency.moves(peer).orElse(moves));
-        rules.settle(communicationUp);
+    public void evaluate(boolean communicationUp) {
+        selectProtocol(consistency.groupMovesOf(peer).orElse(moves));
+        protocol.evaluate(communicationUp);
     }
 }

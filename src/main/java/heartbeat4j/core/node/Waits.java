@@ -19,10 +19,10 @@ import java.util.TreeMap;
  * is certain, otherwise after that second.
  */
 final class Waits {
-    private static final Duration SHORT = Duration.ofSeconds(1);
+    private static final Duration LOG_THRESHOLD = Duration.ofSeconds(1);
 
     private final Outbox outbox;
-    private final Map<String, Moment> began = new TreeMap<>();
+    private final Map<String, Moment> beganAt = new TreeMap<>();
     private final Map<String, Wait> logged = new TreeMap<>();
 
     Waits(Outbox outbox) {
@@ -30,16 +30,16 @@ final class Waits {
     }
 
     /** The current waits. Nothing is decided until every peer has sent a heartbeat or is dead. */
-    static List<Wait> open(Membership membership, OwnershipStatus ownership) {
-        if (membership.communicationUp()) {
+    static List<Wait> current(Membership membership, OwnershipStatus ownership) {
+        if (membership.isCommunicationUp()) {
             return ownership.waits();
         }
         return membership.peers().stream()
-                .filter(peer -> !peer.heard() && !peer.dead() && !ownership.silent())
+                .filter(peer -> !peer.hasBeenSeen() && !peer.isDead() && !ownership.isSilent())
                 .map(
                         peer ->
                                 Wait.atMostUntil(
-                                        peer.lastStatus().plus(membership.limitFor(peer)),
+                                        peer.lastHeartbeatAt().plus(membership.timeoutFor(peer)),
                                         "Groups are not acquired",
                                         peer.name()
                                                 + " has sent no heartbeat so far and will"
@@ -49,39 +49,40 @@ final class Waits {
     }
 
     /** Takes all current waits; called at the end of each step. */
-    void settle(Moment now, List<Wait> open) {
-        if (open.isEmpty() && began.isEmpty()) {
+    void update(Moment now, List<Wait> currentWaits) {
+        if (currentWaits.isEmpty() && beganAt.isEmpty()) {
             return;
         }
-        List<String> kinds = open.stream().map(Waits::kind).toList();
-        began.keySet().retainAll(kinds);
-        logged.keySet().retainAll(kinds);
-        for (Wait wait : open) {
-            String kind = kind(wait);
-            began.putIfAbsent(kind, now);
-            if (logged.containsKey(kind) || lasts(now, wait)) {
-                if (logged.put(kind, wait) == null) {
-                    outbox.decide(INFO, wait.what() + " yet.", wait.describe(now));
+        List<String> keys = currentWaits.stream().map(Waits::keyOf).toList();
+        beganAt.keySet().retainAll(keys);
+        logged.keySet().retainAll(keys);
+        for (Wait wait : currentWaits) {
+            String key = keyOf(wait);
+            beganAt.putIfAbsent(key, now);
+            if (logged.containsKey(key) || isLongEnoughToLog(now, wait)) {
+                if (logged.put(key, wait) == null) {
+                    outbox.logDecision(INFO, wait.what() + " yet.", wait.describe(now));
                 }
             }
         }
     }
 
     /** The identity of a wait; it ignores numbers, which change while the wait lasts. */
-    private static String kind(Wait wait) {
-        return wait.what() + wait.because().replaceAll("[0-9]+", "");
+    private static String keyOf(Wait wait) {
+        return wait.what() + wait.reason().replaceAll("[0-9]+", "");
     }
 
-    private boolean lasts(Moment now, Wait wait) {
+    private boolean isLongEnoughToLog(Moment now, Wait wait) {
         return wait.certain()
-                ? !now.plus(SHORT).reached(wait.until())
-                : now.reached(began.get(kind(wait)).plus(SHORT));
+                ? !now.plus(LOG_THRESHOLD).hasReached(wait.until())
+                : now.hasReached(beganAt.get(keyOf(wait)).plus(LOG_THRESHOLD));
     }
 
     /** The logged waits that still apply, with their remaining time. */
     List<String> describe(Moment now) {
-        List<String> describe = new ArrayList<>();
-        logged.values().forEach(wait -> describe.add(wait.what() + " yet: " + wait.describe(now)));
-        return describe;
+        List<String> descriptions = new ArrayList<>();
+        logged.values()
+                .forEach(wait -> descriptions.add(wait.what() + " yet: " + wait.describe(now)));
+        return descriptions;
     }
 }

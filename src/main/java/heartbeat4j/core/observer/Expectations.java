@@ -16,52 +16,53 @@ import java.util.Optional;
  */
 final class Expectations {
     private final Failback failback;
-    private final ObservedHandover handOver;
+    private final ObservedHandover handover;
 
-    Expectations(Failback failback, ObservedHandover handOver) {
+    Expectations(Failback failback, ObservedHandover handover) {
         this.failback = failback;
-        this.handOver = handOver;
+        this.handover = handover;
     }
 
     /**
-     * The expected owner of the groups that prefer {@code home}.
+     * The expected owner of the groups whose preferred node is {@code preferred}.
      *
      * @param owesFailback the other node took them over because their preferred node was absent
      */
-    Expected expected(
+    Expected expectedOwner(
             Moment now,
-            ObservedResourceSet side,
+            ObservedResourceSet resourceSet,
             ObservedPeer preferred,
             ObservedPeer other,
             boolean owesFailback) {
-        Optional<String> open = unknown(preferred).or(() -> unknown(other));
-        if (open.isPresent()) {
-            return Expected.nobody(open.get());
+        Optional<String> uncertainty =
+                uncertaintyReason(preferred).or(() -> uncertaintyReason(other));
+        if (uncertainty.isPresent()) {
+            return Expected.nobody(uncertainty.get());
         }
         Optional<Placement.Verdict> verdict =
                 new Placement(
                                 List.of(
-                                        place(preferred, Holdings.LOCAL),
-                                        place(other, Holdings.FOREIGN)))
-                        .verdict(_ -> stays(preferred, other, owesFailback));
+                                        candidate(preferred, Holdings.LOCAL),
+                                        candidate(other, Holdings.FOREIGN)))
+                        .verdict(_ -> reasonToStay(preferred, other, owesFailback));
         if (verdict.isEmpty()) {
             return Expected.nobody(
-                    preferred.absent() && other.absent()
+                    preferred.isAbsent() && other.isAbsent()
                             ? "no node is running"
-                            : (preferred.absent() ? other : preferred).name()
+                            : (preferred.isAbsent() ? other : preferred).name()
                                     + " is not active yet");
         }
-        if (preferred.absent() || other.absent()) {
+        if (preferred.isAbsent() || other.isAbsent()) {
             return verdict.get().node().equals(preferred.name())
-                    ? alone(preferred, other)
-                    : alone(other, preferred);
+                    ? expectSurvivor(preferred, other)
+                    : expectSurvivor(other, preferred);
         }
-        return handOver.moves(preferred.name())
-                ? Expected.nobody(handOver.word())
-                : both(now, verdict.get(), side, preferred, other);
+        return handover.movesGroupsOf(preferred.name())
+                ? Expected.nobody(handover.describe())
+                : expectWithBothAlive(now, verdict.get(), resourceSet, preferred, other);
     }
 
-    private static Optional<String> unknown(ObservedPeer node) {
+    private static Optional<String> uncertaintyReason(ObservedPeer node) {
         return switch (node.presence()) {
             case UNHEARD ->
                     Optional.of(
@@ -72,81 +73,82 @@ final class Expectations {
     }
 
     /** Heartbeat 3 reports no health, so the node counts as healthy. */
-    private static Placement.Candidate place(ObservedPeer node, Holdings side) {
-        boolean owns = node.holdings().filter(held -> !held.disjoint(side)).isPresent();
-        Optional<String> unable =
-                node.joined() ? Optional.empty() : Optional.of("is not active yet");
-        return new Placement.Candidate(node.name(), owns, unable, 0);
+    private static Placement.Candidate candidate(ObservedPeer node, Holdings resourceSet) {
+        boolean owns =
+                node.holdings().filter(held -> !held.isDisjointFrom(resourceSet)).isPresent();
+        Optional<String> ineligibility =
+                node.hasJoined() ? Optional.empty() : Optional.of("is not active yet");
+        return new Placement.Candidate(node.name(), owns, ineligibility, 0);
     }
 
-    private Optional<String> stays(
+    private Optional<String> reasonToStay(
             ObservedPeer preferred, ObservedPeer other, boolean owesFailback) {
         if (!owesFailback || failback != Failback.ON) {
             return Optional.of("it stays on its owner until it is moved or the owner fails");
         }
-        return preferred.stable() && other.stable() && handOver.idle()
+        return preferred.isStable() && other.isStable() && handover.isIdle()
                 ? Optional.empty()
                 : Optional.of(preferred.name() + " is not ready for failback");
     }
 
-    private static Expected alone(ObservedPeer survivor, ObservedPeer lost) {
-        String because =
+    private static Expected expectSurvivor(ObservedPeer survivor, ObservedPeer lost) {
+        String reason =
                 lost.presence() == ObservedPeer.Presence.GONE
                         ? lost.name() + " has shut down cleanly"
-                        : lost.peer().heard()
+                        : lost.peer().hasBeenSeen()
                                 ? "%s is dead: no heartbeat for its deadtime of %s"
                                         .formatted(
                                                 lost.name(),
                                                 Formats.seconds(lost.peer().deadtime()))
                                 : lost.name() + " has never sent a heartbeat";
-        if (survivor.since().compareTo(lost.since()) > 0 || !lost.peer().heard()) {
+        if (survivor.since().compareTo(lost.since()) > 0 || !lost.peer().hasBeenSeen()) {
             return Expected.of(
-                    survivor.name(), because, survivor.name() + " became active", survivor.since());
+                    survivor.name(), reason, survivor.name() + " became active", survivor.since());
         }
         if (lost.presence() == ObservedPeer.Presence.GONE) {
             return Expected.of(
-                    survivor.name(), because, lost.name() + "'s shutdown notice", lost.since());
+                    survivor.name(), reason, lost.name() + "'s shutdown notice", lost.since());
         }
         return new Expected(
                 Optional.of(survivor.name()),
-                because,
+                reason,
                 lost.name() + "'s last heartbeat",
-                lost.peer().lastStatus(),
-                lost.peer().lastStatus().plus(lost.peer().deadtime()));
+                lost.peer().lastHeartbeatAt(),
+                lost.peer().lastHeartbeatAt().plus(lost.peer().deadtime()));
     }
 
-    private static Expected both(
+    private static Expected expectWithBothAlive(
             Moment now,
             Placement.Verdict verdict,
-            ObservedResourceSet side,
+            ObservedResourceSet resourceSet,
             ObservedPeer preferred,
             ObservedPeer other) {
         NodeName node = verdict.node();
-        String because = verdict.because();
+        String reason = verdict.reason();
         Moment active = Moment.later(preferred.since(), other.since());
         return switch (verdict.rule()) {
-            case DUAL_OWNER -> Expected.of(node, because, "both announced it", now);
-            case STAYS -> Expected.of(node, because, node + " announced it", now);
-            case FAILS_BACK -> Expected.of(node, because, node + " was ready again", now);
+            case DUAL_OWNER -> Expected.of(node, reason, "both announced it", now);
+            case STAYS -> Expected.of(node, reason, node + " announced it", now);
+            case FAILS_BACK -> Expected.of(node, reason, node + " was ready again", now);
             case UNOWNED ->
-                    unreported(preferred)
-                            .or(() -> unreported(other))
+                    missingReportReason(preferred)
+                            .or(() -> missingReportReason(other))
                             .map(Expected::nobody)
                             .orElseGet(
                                     () ->
-                                            side.unheldSince(active)
+                                            resourceSet.isUnheldSince(active)
                                                     ? Expected.of(
                                                             node,
-                                                            because,
+                                                            reason,
                                                             "both nodes were active",
                                                             active)
                                                     : Expected.of(
-                                                            node, because, "its release", now));
+                                                            node, reason, "its release", now));
         };
     }
 
-    private static Optional<String> unreported(ObservedPeer node) {
-        if (!node.joined()) {
+    private static Optional<String> missingReportReason(ObservedPeer node) {
+        if (!node.hasJoined()) {
             return Optional.of(node.name() + " is not active yet");
         }
         return node.holdings().isPresent()

@@ -11,20 +11,20 @@ import java.util.Optional;
  * The node that heartbeat4j would choose for one node's groups, given the observed messages.
  *
  * @param owner absent while heartbeat4j would wait, or too little is known
- * @param because a sentence
+ * @param reason a sentence
  * @param event the triggering event, as in "after ..."
  * @param from the time of that event
  * @param due when heartbeat4j would begin to act
  */
-record Expected(Optional<NodeName> owner, String because, String event, Moment from, Moment due) {
+record Expected(Optional<NodeName> owner, String reason, String event, Moment from, Moment due) {
 
-    static Expected nobody(String because) {
-        return new Expected(Optional.empty(), because, "", Moment.NEVER, Moment.NEVER);
+    static Expected nobody(String reason) {
+        return new Expected(Optional.empty(), reason, "", Moment.NEVER, Moment.NEVER);
     }
 
     /** An expectation that is due as soon as the event occurs. */
-    static Expected of(NodeName owner, String because, String event, Moment from) {
-        return new Expected(Optional.of(owner), because, event, from, from);
+    static Expected of(NodeName owner, String reason, String event, Moment from) {
+        return new Expected(Optional.of(owner), reason, event, from, from);
     }
 
     /** How long after the event heartbeat4j would begin to act, as text. */
@@ -33,7 +33,7 @@ record Expected(Optional<NodeName> owner, String because, String event, Moment f
         return wait.isZero() ? "at once" : "after " + Formats.tenths(wait);
     }
 
-    boolean sameOwner(Expected other) {
+    boolean hasSameOwner(Expected other) {
         return owner.equals(other.owner);
     }
 }

@@ -33,8 +33,8 @@ public record Observation(
      * A group and the node on which heartbeat4j would run it.
      *
      * @param wanted where heartbeat4j would run it; absent while it would wait or cannot know
-     * @param because the reason
+     * @param reason the reason
      */
     public record GroupView(
-            GroupName name, NodeName preferred, Optional<NodeName> wanted, String because) {}
+            GroupName name, NodeName preferred, Optional<NodeName> wanted, String reason) {}
 }

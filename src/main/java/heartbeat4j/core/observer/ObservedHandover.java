@@ -30,7 +30,7 @@ final class ObservedHandover {
     }
 
     /** A finished handover. */
-    record Ended(NodeName releaser, Holdings scope, End how, Duration took) {}
+    record Ended(NodeName releaser, Holdings scope, End outcome, Duration duration) {}
 
     /** Slightly above Heartbeat's timeout, which it checks only when a message arrives. */
     private static final Duration ANSWER_LIMIT = Standby.ANSWER_LIMIT.plusSeconds(2);
@@ -41,23 +41,25 @@ final class ObservedHandover {
     private Optional<Running> running = Optional.empty();
     private boolean released;
 
-    boolean moves(NodeName preferred) {
-        return running.filter(r -> touches(r.releaser(), r.scope(), preferred)).isPresent();
+    boolean movesGroupsOf(NodeName preferred) {
+        return running.filter(r -> includesGroupsOf(r.releaser(), r.scope(), preferred))
+                .isPresent();
     }
 
-    static boolean touches(NodeName releaser, Holdings scope, NodeName preferred) {
-        return releaser.equals(preferred) ? scope.local() : scope.foreign();
+    static boolean includesGroupsOf(NodeName releaser, Holdings scope, NodeName preferred) {
+        return releaser.equals(preferred) ? scope.includesLocal() : scope.includesForeign();
     }
 
-    boolean idle() {
+    boolean isIdle() {
         return running.isEmpty();
     }
 
     /** Processes a message; returns the handover that it ends, if any. */
-    Optional<Ended> received(Moment now, NodeName sender, Body.AskResources words) {
-        if (words.step() == Step.ME) {
+    Optional<Ended> onMessage(Moment now, NodeName sender, Body.AskResources request) {
+        if (request.step() == Step.ME) {
             if (running.isEmpty()) {
-                running = Optional.of(new Running(sender, words.scope(), now, /* agreed= */ false));
+                running =
+                        Optional.of(new Running(sender, request.scope(), now, /* agreed= */ false));
                 stableAgain.clear();
                 released = false;
             }
@@ -68,7 +70,7 @@ final class ObservedHandover {
         }
         Running current = running.get();
         boolean byReleaser = sender.equals(current.releaser());
-        return switch (words.step()) {
+        return switch (request.step()) {
             case ME -> Optional.empty();
             case OTHER -> {
                 stableAgain.clear();
@@ -94,30 +96,30 @@ final class ObservedHandover {
     }
 
     /** Records that a node reports a stable state; the handover is over once both have. */
-    Optional<Ended> stable(Moment now, NodeName node, int nodes) {
+    Optional<Ended> onNodeStable(Moment now, NodeName node, int nodeCount) {
         if (running.isEmpty() || !running.get().agreed()) {
             return Optional.empty();
         }
         stableAgain.add(node);
-        return stableAgain.size() == nodes
+        return stableAgain.size() == nodeCount
                 ? end(now, released ? End.COMPLETED : End.ABORTED)
                 : Optional.empty();
     }
 
     /** Ends the handover because a node has stopped or restarted. */
-    Optional<Ended> interrupted(Moment now) {
+    Optional<Ended> abort(Moment now) {
         return end(now, End.ABORTED);
     }
 
-    Optional<Ended> timePassed(Moment now) {
-        return now.reached(wakeAt())
+    Optional<Ended> onTimePassed(Moment now) {
+        return now.hasReached(wakeAt())
                 ? end(now, running.get().agreed() ? End.ABORTED : End.UNANSWERED)
                 : Optional.empty();
     }
 
-    private Optional<Ended> end(Moment now, End how) {
+    private Optional<Ended> end(Moment now, End outcome) {
         Optional<Ended> ended =
-                running.map(r -> new Ended(r.releaser(), r.scope(), how, now.since(r.since())));
+                running.map(r -> new Ended(r.releaser(), r.scope(), outcome, now.since(r.since())));
         running = Optional.empty();
         return ended;
     }
@@ -127,7 +129,7 @@ final class ObservedHandover {
                 .orElse(Moment.NEVER);
     }
 
-    String word() {
+    String describe() {
         return running.map(r -> r.releaser() + " hands over [" + r.scope().word() + "]")
                 .orElse("no hand-over");
     }

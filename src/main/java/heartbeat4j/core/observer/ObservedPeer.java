@@ -62,27 +62,27 @@ final class ObservedPeer {
         return presence;
     }
 
-    boolean live() {
+    boolean isLive() {
         return presence == Presence.LIVE;
     }
 
     /** Whether it is gone or dead. */
-    boolean absent() {
+    boolean isAbsent() {
         return presence == Presence.GONE || presence == Presence.DEAD;
     }
 
     /** Whether it takes part in the resource negotiation. */
-    boolean joined() {
-        return live() && peer.state().equals(Peer.ACTIVE);
+    boolean hasJoined() {
+        return isLive() && peer.state().equals(Peer.ACTIVE);
     }
 
     /** The resource sets that it announced, from its viewpoint; absent before the first report. */
     Optional<Holdings> holdings() {
-        return live() || presence == Presence.STOPPING ? holdings : Optional.empty();
+        return isLive() || presence == Presence.STOPPING ? holdings : Optional.empty();
     }
 
-    boolean stable() {
-        return joined() && stable;
+    boolean isStable() {
+        return hasJoined() && stable;
     }
 
     /** When its liveness last changed, or it became active. */
@@ -90,15 +90,15 @@ final class ObservedPeer {
         return since;
     }
 
-    Moment diesAt() {
-        return absent() ? Moment.NEVER : peer.lastStatus().plus(peer.deadtime());
+    Moment deadline() {
+        return isAbsent() ? Moment.NEVER : peer.lastHeartbeatAt().plus(peer.deadtime());
     }
 
-    boolean recentlySeen(Moment now) {
-        Duration half = Durations.part(peer.deadtime(), 2);
-        return peer.heard()
+    boolean wasRecentlySeen(Moment now) {
+        Duration half = Durations.divide(peer.deadtime(), 2);
+        return peer.hasBeenSeen()
                 && presence != Presence.UNHEARD
-                && !now.reached(peer.lastStatus().plus(half));
+                && !now.hasReached(peer.lastHeartbeatAt().plus(half));
     }
 
     Significance receive(Moment now, Message message, LinkName link, Duration retransmitDelay) {
@@ -106,38 +106,38 @@ final class ObservedPeer {
             return Significance.NOTHING;
         }
         Presence before = presence;
-        boolean wasJoined = joined();
-        Peer.Receipt heard = peer.receive(now, message, link, retransmitDelay);
-        if (heard.classification() != Peer.Classification.HEARTBEAT
+        boolean wasJoined = hasJoined();
+        Peer.Receipt receipt = peer.receive(now, message, link, retransmitDelay);
+        if (receipt.classification() != Peer.Classification.HEARTBEAT
                 || !(message.body() instanceof Body.Status status)) {
-            return heard.classification() == Peer.Classification.MESSAGE
+            return receipt.classification() == Peer.Classification.MESSAGE
                     ? Significance.NEWS
                     : Significance.NOTHING;
         }
         boolean newGeneration =
-                heard.change() == Membership.PeerChange.FIRST_SEEN
-                        || heard.change() == Membership.PeerChange.RESTARTED;
-        heartbeat(now, status, newGeneration, wasJoined);
+                receipt.change() == Membership.PeerChange.FIRST_SEEN
+                        || receipt.change() == Membership.PeerChange.RESTARTED;
+        onHeartbeat(now, status, newGeneration, wasJoined);
         return newGeneration
                 ? Significance.NEW_GENERATION
                 : before == Presence.DEAD ? Significance.RETURNED : Significance.NEWS;
     }
 
-    private void heartbeat(
+    private void onHeartbeat(
             Moment now, Body.Status status, boolean newGeneration, boolean wasJoined) {
-        long sequence = peer.lastStatusSequence();
+        long sequence = peer.lastHeartbeatSequence();
         if (newGeneration) {
-            forget();
+            clearReport();
         }
         if (newGeneration || presence == Presence.DEAD || presence == Presence.UNHEARD) {
             enter(now, Presence.LIVE);
-        } else if (joined() && !wasJoined) {
+        } else if (hasJoined() && !wasJoined) {
             since = now;
         }
         status.claim().ifPresent(claim -> recordReport(sequence, claim.holdings(), claim.stable()));
     }
 
-    private void forget() {
+    private void clearReport() {
         holdings = Optional.empty();
         stable = false;
         reportSequence = 0;
@@ -150,31 +150,31 @@ final class ObservedPeer {
             since = now;
         }
         if (next == Presence.DEAD) {
-            peer.die(now);
-            forget();
+            peer.markDead(now);
+            clearReport();
         }
     }
 
-    void die(Moment now) {
+    void markDead(Moment now) {
         enter(now, Presence.DEAD);
     }
 
     /** Forgets its state after all nodes were silent, since that may have changed unobserved. */
-    void missed(Moment now) {
-        forget();
+    void resetAfterSilence(Moment now) {
+        clearReport();
         enter(now, Presence.UNHEARD);
         peer.restartTimeout(now);
     }
 
     /** A starting daemon holds nothing, unless it has reported otherwise. */
-    void starting() {
+    void onStarting() {
         stable = false;
         if (holdings.isEmpty()) {
             holdings = Optional.of(Holdings.NONE);
         }
     }
 
-    void reported(Moment now, long sequence, Body.ResourceReport report) {
+    void onResourceReport(Moment now, long sequence, Body.ResourceReport report) {
         if (report.info().equals("shutdown") && presence == Presence.LIVE) {
             enter(now, Presence.STOPPING);
         }
@@ -197,13 +197,13 @@ final class ObservedPeer {
         }
     }
 
-    void left(Moment now) {
+    void onShutdownDone(Moment now) {
         if (presence == Presence.LIVE || presence == Presence.STOPPING) {
             enter(now, Presence.GONE);
         }
     }
 
-    String word() {
+    String stateText() {
         return switch (presence) {
             case UNHEARD -> "not heard";
             case LIVE -> peer.state();

@@ -54,7 +54,7 @@ final class ObservedResourceSet {
     }
 
     /** Whether no node has held the groups since that moment. */
-    boolean unheldSince(Moment moment) {
+    boolean isUnheldSince(Moment moment) {
         return lastHeld.compareTo(moment) < 0;
     }
 
@@ -68,55 +68,56 @@ final class ObservedResourceSet {
      *
      * @param isKnown false while a node that could hold them has announced nothing
      */
-    void settle(Moment now, Expected next, List<NodeName> nowHolders, boolean isKnown) {
+    void compare(Moment now, Expected next, List<NodeName> nowHolders, boolean isKnown) {
         holders = List.copyOf(nowHolders);
         known = isKnown;
         if (!holders.isEmpty()) {
             lastHeld = now;
         }
-        if (disagrees && next.sameOwner(expected) && holder().equals(next.owner())) {
-            fulfilled(now);
+        if (disagrees && next.hasSameOwner(expected) && holder().equals(next.owner())) {
+            onExpectationMet(now);
         }
-        expect(next);
-        if (agrees()) {
+        updateExpectation(next);
+        if (matchesExpectation()) {
             disagrees = false;
             warned = false;
             return;
         }
         if (!disagrees) {
             disagrees = true;
-            outbox.decide(
+            outbox.logDecision(
                     INFO,
                     "heartbeat4j would start %s on %s %s"
-                            .formatted(what(), expected.owner().get(), expected.delayText()),
-                    expected.because());
+                            .formatted(
+                                    describeGroups(), expected.owner().get(), expected.delayText()),
+                    expected.reason());
         }
-        if (!warned && now.reached(warnAt())) {
+        if (!warned && now.hasReached(warnAt())) {
             warned = true;
-            outbox.decide(
+            outbox.logDecision(
                     WARN,
                     "Difference: %s %s after %s; heartbeat4j: on %s %s"
                             .formatted(
-                                    actual(),
+                                    describeHolders(),
                                     Formats.tenths(now.since(expected.from())),
                                     expected.event(),
                                     expected.owner().get(),
                                     expected.delayText()),
-                    expected.because());
+                    expected.reason());
         }
     }
 
     /** Updates the expectation; an unchanged one keeps its start time. */
-    private void expect(Expected next) {
-        if (next.sameOwner(expected) && next.event().equals(expected.event())) {
+    private void updateExpectation(Expected next) {
+        if (next.hasSameOwner(expected) && next.event().equals(expected.event())) {
             return;
         }
-        if (disagrees && !next.sameOwner(expected)) {
+        if (disagrees && !next.hasSameOwner(expected)) {
             if (warned) {
-                outbox.decide(
+                outbox.logDecision(
                         INFO,
-                        "%s: the expected owner has changed".formatted(what()),
-                        next.because());
+                        "%s: the expected owner has changed".formatted(describeGroups()),
+                        next.reason());
             }
             disagrees = false;
             warned = false;
@@ -124,23 +125,23 @@ final class ObservedResourceSet {
         expected = next;
     }
 
-    private boolean agrees() {
+    private boolean matchesExpectation() {
         return expected.owner().isEmpty() || !known || holder().equals(expected.owner());
     }
 
     /** Logs how long the cluster took, compared with the expectation. */
-    private void fulfilled(Moment now) {
-        outbox.decide(
+    private void onExpectationMet(Moment now) {
+        outbox.logDecision(
                 warned ? WARN : INFO,
                 "%s%s took %s %s after %s; heartbeat4j: %s"
                         .formatted(
                                 warned ? "Difference: " : "",
                                 expected.owner().get(),
-                                what(),
+                                describeGroups(),
                                 Formats.tenths(now.since(expected.from())),
                                 expected.event(),
                                 expected.delayText()),
-                expected.because());
+                expected.reason());
         disagrees = false;
         warned = false;
     }
@@ -158,23 +159,26 @@ final class ObservedResourceSet {
         return warned
                 ? Optional.of(
                         "%s; heartbeat4j: on %s, because %s"
-                                .formatted(actual(), expected.owner().get(), expected.because()))
+                                .formatted(
+                                        describeHolders(),
+                                        expected.owner().get(),
+                                        expected.reason()))
                 : Optional.empty();
     }
 
-    private String actual() {
+    private String describeHolders() {
         return switch (holders.size()) {
-            case 0 -> "no node announces " + what();
-            case 1 -> "%s announces %s".formatted(holders.getFirst(), what());
+            case 0 -> "no node announces " + describeGroups();
+            case 1 -> "%s announces %s".formatted(holders.getFirst(), describeGroups());
             default ->
                     holders.stream().map(NodeName::text).collect(Collectors.joining(" and "))
                             + " announce "
-                            + what();
+                            + describeGroups();
         };
     }
 
     /** "group p", "groups p, q". */
-    String what() {
+    String describeGroups() {
         return (groups.size() == 1 ? "group " : "groups ")
                 + groups.stream().map(GroupName::text).collect(Collectors.joining(", "));
     }

@@ -40,12 +40,12 @@ public final class Observer {
     private final Policy policy;
     private final Outbox outbox = new Outbox();
     private final Map<NodeName, ObservedPeer> nodes = new TreeMap<>();
-    private final ObservedHandover handOver = new ObservedHandover();
+    private final ObservedHandover handover = new ObservedHandover();
     private final Expectations expectations;
-    private final List<ObservedResourceSet> sides = new ArrayList<>();
+    private final List<ObservedResourceSet> resourceSets = new ArrayList<>();
     private final TreeSet<NodeName> owedFailbacks = new TreeSet<>();
-    private final TreeSet<NodeName> otherDeadtimes = new TreeSet<>();
-    private final StallDetector stalls;
+    private final TreeSet<NodeName> warnedOfDeadtime = new TreeSet<>();
+    private final StallDetector stallDetector;
     private Moment healedAt = Moment.NEVER;
     private Moment recheckAt;
     private boolean allSilent;
@@ -55,8 +55,8 @@ public final class Observer {
     public Observer(Moment now, Policy policy) {
         check(policy.nodes().size() == 2, "not two nodes: %s", policy.nodes());
         this.policy = policy;
-        this.expectations = new Expectations(policy.failback(), handOver);
-        this.stalls = new StallDetector(now);
+        this.expectations = new Expectations(policy.failback(), handover);
+        this.stallDetector = new StallDetector(now);
         this.recheckAt = now;
         for (NodeName name : policy.nodes()) {
             nodes.put(name, new ObservedPeer(name, now, policy.timing().deadtime()));
@@ -66,49 +66,49 @@ public final class Observer {
                             .map(Group::name)
                             .toList();
             if (!groups.isEmpty()) {
-                sides.add(new ObservedResourceSet(name, groups, outbox));
+                resourceSets.add(new ObservedResourceSet(name, groups, outbox));
             }
         }
         wake = nextWake();
-        stalls.expect(wake);
+        stallDetector.expectWakeAt(wake);
     }
 
     /** Processes a correctly signed message. */
-    public List<Notice> received(Moment now, Message message, LinkName link) {
-        begin(now);
+    public List<Notice> onMessage(Moment now, Message message, LinkName link) {
+        beginStep(now);
         ObservedPeer node = nodes.get(message.header().source());
         if (node != null) {
             receive(now, node, message, link);
         }
-        return end(now);
+        return endStep(now);
     }
 
     /** Call at {@link #wakeAt}, when no received message is queued. */
-    public List<Notice> timePassed(Moment now) {
-        begin(now);
-        evaluate(now);
-        handOver.timePassed(now).ifPresent(this::handOverEnded);
-        return end(now);
+    public List<Notice> onTimePassed(Moment now) {
+        beginStep(now);
+        detectFailures(now);
+        handover.onTimePassed(now).ifPresent(this::onHandoverEnded);
+        return endStep(now);
     }
 
     public Moment wakeAt() {
         return wake;
     }
 
-    private void begin(Moment now) {
+    private void beginStep(Moment now) {
         outbox.beginStep(now);
-        if (stalls.observe(now, policy) != StallDetector.Lateness.PUNCTUAL) {
-            outbox.announce(
+        if (stallDetector.observe(now, policy) != StallDetector.Lateness.PUNCTUAL) {
+            outbox.log(
                     WARN,
                     "The observer was stalled (%s late): processing the backlog first."
-                            .formatted(Formats.tenths(stalls.late())));
+                            .formatted(Formats.tenths(stallDetector.lastStallDuration())));
         }
     }
 
-    private List<Notice> end(Moment now) {
+    private List<Notice> endStep(Moment now) {
         compare(now);
         wake = nextWake();
-        stalls.expect(wake);
+        stallDetector.expectWakeAt(wake);
         List<Notice> notices = new ArrayList<>();
         for (Action action : outbox.drain()) {
             if (action instanceof Action.Announce(Notice notice)) {
@@ -119,12 +119,12 @@ public final class Observer {
     }
 
     private Moment nextWake() {
-        Moment next = handOver.wakeAt();
+        Moment next = handover.wakeAt();
         for (ObservedPeer node : nodes.values()) {
-            next = Moment.earlier(next, Moment.later(node.diesAt(), detectFrom()));
+            next = Moment.earlier(next, Moment.later(node.deadline(), detectionResumesAt()));
         }
-        for (ObservedResourceSet side : sides) {
-            next = Moment.earlier(next, side.wakeAt());
+        for (ObservedResourceSet resourceSet : resourceSets) {
+            next = Moment.earlier(next, resourceSet.wakeAt());
         }
         return next;
     }
@@ -132,8 +132,8 @@ public final class Observer {
     // ---- received messages ----
 
     private void receive(Moment now, ObservedPeer node, Message message, LinkName link) {
-        ObservedPeer.Presence lifeBefore = node.presence();
-        String stateBefore = node.word();
+        ObservedPeer.Presence presenceBefore = node.presence();
+        String stateBefore = node.stateText();
         ObservedPeer.Significance significance =
                 node.receive(now, message, link, retransmitDelay());
         switch (significance) {
@@ -142,29 +142,29 @@ public final class Observer {
             }
             case NEWS -> {}
             case NEW_GENERATION -> {
-                handOver.interrupted(now).ifPresent(this::handOverEnded);
-                if (lifeBefore != ObservedPeer.Presence.UNHEARD) {
-                    outbox.decide(
+                handover.abort(now).ifPresent(this::onHandoverEnded);
+                if (presenceBefore != ObservedPeer.Presence.UNHEARD) {
+                    outbox.logDecision(
                             INFO,
                             "Heartbeat restart on node " + node.name(),
                             "its generation is " + node.peer().generation());
                 }
             }
-            case RETURNED -> returned(now, node);
+            case RETURNED -> onNodeReturned(now, node);
         }
         if (allSilent) {
             allSilent = false;
             if (significance == ObservedPeer.Significance.NEWS) {
                 healedAt = now;
             }
-            outbox.decide(
+            outbox.logDecision(
                     INFO, "Heartbeats are received again.", "one arrived from " + node.name());
         }
         dispatch(now, node, message);
-        if (!node.word().equals(stateBefore)) {
-            outbox.decide(
+        if (!node.stateText().equals(stateBefore)) {
+            outbox.logDecision(
                     INFO,
-                    "Status update for node %s: status %s".formatted(node.name(), node.word()),
+                    "Status update for node %s: status %s".formatted(node.name(), node.stateText()),
                     "");
         }
     }
@@ -173,9 +173,9 @@ public final class Observer {
         return policy.timing().retransmitDelay();
     }
 
-    private void returned(Moment now, ObservedPeer node) {
+    private void onNodeReturned(Moment now, ObservedPeer node) {
         healedAt = now;
-        outbox.decide(
+        outbox.logDecision(
                 WARN,
                 "Cluster node %s returning after partition.".formatted(node.name()),
                 "it has not restarted; heartbeat4j would keep each group running on its preferred"
@@ -186,18 +186,18 @@ public final class Observer {
         long sequence = message.header().sequence();
         switch (message.body()) {
             case Body.Status status -> checkDeadtime(node, status.deadtimeMillis());
-            case Body.Starting _ -> node.starting();
-            case Body.ResourceReport report -> reported(now, node, sequence, report);
-            case Body.AskResources words -> handoverMessage(now, node, words);
+            case Body.Starting _ -> node.onStarting();
+            case Body.ResourceReport report -> onResourceReport(now, node, sequence, report);
+            case Body.AskResources request -> onHandoverMessage(now, node, request);
             case Body.TakeoverRequest(String scope) ->
-                    outbox.decide(
+                    outbox.logDecision(
                             INFO,
                             "%s requests groups [%s]".formatted(node.name(), scope),
                             "hb_takeover was run there");
             case Body.ShutdownDone _ -> {
-                handOver.interrupted(now).ifPresent(this::handOverEnded);
-                node.left(now);
-                mayOweFailback(node);
+                handover.abort(now).ifPresent(this::onHandoverEnded);
+                node.onShutdownDone(now);
+                recordOwedFailback(node);
             }
             case Body.Ack _,
                     Body.Retransmit _,
@@ -218,14 +218,14 @@ public final class Observer {
 
     /** Warns of a differing deadtime, with which the nodes would disagree about who is dead. */
     private void checkDeadtime(ObservedPeer node, OptionalLong announced) {
-        long ours = policy.timing().deadtime().toMillis();
+        long configuredMillis = policy.timing().deadtime().toMillis();
         // Heartbeat 3 adds two seconds during its first five seconds.
         boolean same =
                 announced.isEmpty()
-                        || announced.getAsLong() == ours
-                        || announced.getAsLong() == ours + 2_000;
-        if (!same && otherDeadtimes.add(node.name())) {
-            outbox.decide(
+                        || announced.getAsLong() == configuredMillis
+                        || announced.getAsLong() == configuredMillis + 2_000;
+        if (!same && warnedOfDeadtime.add(node.name())) {
+            outbox.logDecision(
                     WARN,
                     "%s advertises a deadtime of %s; ha.cf here has %s"
                             .formatted(
@@ -236,36 +236,36 @@ public final class Observer {
         }
     }
 
-    private void reported(
+    private void onResourceReport(
             Moment now, ObservedPeer node, long sequence, Body.ResourceReport report) {
         Optional<Holdings> before = node.holdings();
-        boolean live = node.live();
-        node.reported(now, sequence, report);
-        if (live && !node.live()) {
-            stops(now, node, before);
+        boolean live = node.isLive();
+        node.onResourceReport(now, sequence, report);
+        if (live && !node.isLive()) {
+            onNodeStopping(now, node, before);
         } else if (!node.holdings().equals(before) && node.holdings().isPresent()) {
-            outbox.decide(
+            outbox.logDecision(
                     INFO,
                     "%s announces that it holds [%s]"
                             .formatted(node.name(), node.holdings().get().word()),
                     report.info().isEmpty() ? "" : report.info());
         }
-        if (node.stable()) {
-            handOver.stable(now, node.name(), nodes.size()).ifPresent(this::handOverEnded);
+        if (node.isStable()) {
+            handover.onNodeStable(now, node.name(), nodes.size()).ifPresent(this::onHandoverEnded);
         }
     }
 
-    private void stops(Moment now, ObservedPeer node, Optional<Holdings> held) {
-        handOver.interrupted(now).ifPresent(this::handOverEnded);
-        boolean healing = !healedAt.equals(Moment.NEVER) && !now.reached(healedAt.plus(HEALING));
+    private void onNodeStopping(Moment now, ObservedPeer node, Optional<Holdings> held) {
+        handover.abort(now).ifPresent(this::onHandoverEnded);
+        boolean healing = !healedAt.equals(Moment.NEVER) && !now.hasReached(healedAt.plus(HEALING));
         if (healing) {
-            outbox.decide(
+            outbox.logDecision(
                     WARN,
                     "Difference: %s stops all its groups after the partition"
                             .formatted(node.name()),
                     "heartbeat4j would have kept [local] running there");
         } else {
-            outbox.decide(
+            outbox.logDecision(
                     INFO,
                     "%s stops its groups [%s]"
                             .formatted(node.name(), held.map(Holdings::word).orElse("unknown")),
@@ -273,58 +273,63 @@ public final class Observer {
         }
     }
 
-    private void handoverMessage(Moment now, ObservedPeer node, Body.AskResources words) {
-        boolean begins = words.step() == Body.AskResources.Step.ME && handOver.idle();
-        handOver.received(now, node.name(), words).ifPresent(this::handOverEnded);
+    private void onHandoverMessage(Moment now, ObservedPeer node, Body.AskResources request) {
+        boolean begins = request.step() == Body.AskResources.Step.ME && handover.isIdle();
+        handover.onMessage(now, node.name(), request).ifPresent(this::onHandoverEnded);
         if (!begins) {
             return;
         }
         ObservedPeer other = otherThan(node.name());
-        if (other.absent()) {
-            outbox.decide(
+        if (other.isAbsent()) {
+            outbox.logDecision(
                     WARN,
                     "Difference: %s waits for %s to answer its handover request"
                             .formatted(node.name(), other.name()),
                     "%s is %s; heartbeat4j refuses such a request at once"
-                            .formatted(other.name(), other.word()));
+                            .formatted(other.name(), other.stateText()));
         } else {
-            outbox.decide(
+            outbox.logDecision(
                     INFO,
-                    "%s wants to go standby [%s]".formatted(node.name(), words.scope().word()),
+                    "%s wants to go standby [%s]".formatted(node.name(), request.scope().word()),
                     "an operator, ipfail or auto_failback requested it");
         }
     }
 
-    private void handOverEnded(ObservedHandover.Ended ended) {
-        String what = "%s handing over [%s]".formatted(ended.releaser(), ended.scope().word());
-        String took = Formats.tenths(ended.took());
-        switch (ended.how()) {
+    private void onHandoverEnded(ObservedHandover.Ended ended) {
+        String description =
+                "%s handing over [%s]".formatted(ended.releaser(), ended.scope().word());
+        String took = Formats.tenths(ended.duration());
+        switch (ended.outcome()) {
             case COMPLETED -> {
                 nodes.keySet().stream()
-                        .filter(n -> ObservedHandover.touches(ended.releaser(), ended.scope(), n))
+                        .filter(
+                                n ->
+                                        ObservedHandover.includesGroupsOf(
+                                                ended.releaser(), ended.scope(), n))
                         .forEach(owedFailbacks::remove);
-                outbox.decide(INFO, "Completed: " + what, "it took " + took);
+                outbox.logDecision(INFO, "Completed: " + description, "it took " + took);
             }
             case UNANSWERED ->
-                    outbox.decide(
+                    outbox.logDecision(
                             INFO,
-                            "Timed out: " + what,
+                            "Timed out: " + description,
                             "the other node did not answer for " + took);
-            case ABORTED -> outbox.decide(INFO, "Aborted: " + what, "it had lasted " + took);
+            case ABORTED ->
+                    outbox.logDecision(INFO, "Aborted: " + description, "it had lasted " + took);
         }
     }
 
     // ---- failure detection ----
 
-    private void evaluate(Moment now) {
+    private void detectFailures(Moment now) {
         List<ObservedPeer> silent =
-                nodes.values().stream().filter(node -> now.reached(node.diesAt())).toList();
-        if (silent.isEmpty() || !now.reached(detectFrom())) {
+                nodes.values().stream().filter(node -> now.hasReached(node.deadline())).toList();
+        if (silent.isEmpty() || !now.hasReached(detectionResumesAt())) {
             return;
         }
-        if (nodes.values().stream().anyMatch(node -> node.recentlySeen(now))) {
-            silent.forEach(node -> die(now, node));
-        } else if (nodes.values().stream().allMatch(n -> n.absent() || silent.contains(n))) {
+        if (nodes.values().stream().anyMatch(node -> node.wasRecentlySeen(now))) {
+            silent.forEach(node -> declareDead(now, node));
+        } else if (nodes.values().stream().allMatch(n -> n.isAbsent() || silent.contains(n))) {
             suspendComparison(now);
         } else {
             // The other node is overdue as well, so the fault may be local.
@@ -332,20 +337,20 @@ public final class Observer {
         }
     }
 
-    private Moment detectFrom() {
-        return Moment.later(stalls.detectFrom(), recheckAt);
+    private Moment detectionResumesAt() {
+        return Moment.later(stallDetector.detectionResumesAt(), recheckAt);
     }
 
-    private void die(Moment now, ObservedPeer node) {
-        handOver.interrupted(now).ifPresent(this::handOverEnded);
-        boolean received = node.peer().heard();
-        outbox.decide(
+    private void declareDead(Moment now, ObservedPeer node) {
+        handover.abort(now).ifPresent(this::onHandoverEnded);
+        boolean received = node.peer().hasBeenSeen();
+        outbox.logDecision(
                 WARN,
                 "node %s: is dead".formatted(node.name()),
-                "no heartbeat for " + Formats.tenths(now.since(node.peer().lastStatus())));
-        node.die(now);
+                "no heartbeat for " + Formats.tenths(now.since(node.peer().lastHeartbeatAt())));
+        node.markDead(now);
         if (received) {
-            mayOweFailback(node);
+            recordOwedFailback(node);
         }
     }
 
@@ -353,20 +358,20 @@ public final class Observer {
     private void suspendComparison(Moment now) {
         if (!allSilent) {
             allSilent = true;
-            outbox.decide(
+            outbox.logDecision(
                     WARN,
                     "No heartbeats are received: comparison is suspended.",
                     "all nodes are silent at once; check the cable, the link in ha.cf, and that"
                             + " a node is running");
         }
-        handOver.interrupted(now).ifPresent(this::handOverEnded);
-        nodes.values().forEach(node -> node.missed(now));
+        handover.abort(now).ifPresent(this::onHandoverEnded);
+        nodes.values().forEach(node -> node.resetAfterSilence(now));
     }
 
     /** Notes that the peer takes this node's groups only because of its absence. */
-    private void mayOweFailback(ObservedPeer absent) {
+    private void recordOwedFailback(ObservedPeer absent) {
         boolean heldBefore =
-                otherThan(absent.name()).holdings().map(Holdings::foreign).orElse(false);
+                otherThan(absent.name()).holdings().map(Holdings::includesForeign).orElse(false);
         if (!heldBefore) {
             owedFailbacks.add(absent.name());
         }
@@ -375,24 +380,25 @@ public final class Observer {
     // ---- comparison ----
 
     private void compare(Moment now) {
-        for (ObservedResourceSet side : sides) {
-            ObservedPeer preferred = nodes.get(side.preferred());
-            ObservedPeer other = otherThan(side.preferred());
+        for (ObservedResourceSet resourceSet : resourceSets) {
+            ObservedPeer preferred = nodes.get(resourceSet.preferred());
+            ObservedPeer other = otherThan(resourceSet.preferred());
             List<NodeName> holders = new ArrayList<>();
-            if (preferred.holdings().map(Holdings::local).orElse(false)) {
+            if (preferred.holdings().map(Holdings::includesLocal).orElse(false)) {
                 holders.add(preferred.name());
                 owedFailbacks.remove(preferred.name());
             }
-            if (other.holdings().map(Holdings::foreign).orElse(false)) {
+            if (other.holdings().map(Holdings::includesForeign).orElse(false)) {
                 holders.add(other.name());
             }
             boolean owed = owedFailbacks.contains(preferred.name());
-            Expected expected = expectations.expected(now, side, preferred, other, owed);
+            Expected expected =
+                    expectations.expectedOwner(now, resourceSet, preferred, other, owed);
             boolean known =
                     expected.owner()
                             .map(owner -> nodes.get(owner).holdings().isPresent())
                             .orElse(false);
-            side.settle(now, expected, holders, known);
+            resourceSet.compare(now, expected, holders, known);
         }
     }
 
@@ -404,6 +410,7 @@ public final class Observer {
     }
 
     public Observation observation(Moment now) {
-        return ObserverSnapshot.of(now, policy, nodes, sides, handOver.word(), outbox.decisions());
+        return ObserverSnapshot.of(
+                now, policy, nodes, resourceSets, handover.describe(), outbox.decisions());
     }
 }

@@ -21,49 +21,51 @@ final class ObserverSnapshot {
             Moment now,
             Policy policy,
             Map<NodeName, ObservedPeer> nodes,
-            List<ObservedResourceSet> sides,
-            String handOver,
+            List<ObservedResourceSet> resourceSets,
+            String handover,
             List<Status.Decision> decisions) {
         List<Status.Node> seen = new ArrayList<>();
         policy.nodes().forEach(name -> seen.add(node(now, policy, nodes.get(name))));
         List<Observation.GroupView> groups = new ArrayList<>();
         for (Group group : policy.groups()) {
-            sides.stream()
-                    .filter(side -> side.preferred().equals(group.preferred()))
-                    .forEach(side -> groups.add(group(group, side.expected())));
+            resourceSets.stream()
+                    .filter(resourceSet -> resourceSet.preferred().equals(group.preferred()))
+                    .forEach(resourceSet -> groups.add(group(group, resourceSet.expected())));
         }
         return new Observation(
                 policy.failback(),
-                handOver,
+                handover,
                 seen,
                 groups,
                 decisions,
-                sides.stream().flatMap(side -> side.difference().stream()).toList());
+                resourceSets.stream()
+                        .flatMap(resourceSet -> resourceSet.difference().stream())
+                        .toList());
     }
 
     private static Observation.GroupView group(Group group, Expected expected) {
         return new Observation.GroupView(
-                group.name(), group.preferred(), expected.owner(), expected.because());
+                group.name(), group.preferred(), expected.owner(), expected.reason());
     }
 
     private static Status.Node node(Moment now, Policy policy, ObservedPeer node) {
         List<Status.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
-            Peer.LinkState hearing = node.peer().links().get(link);
-            boolean up = hearing != null && !hearing.silentFor(now, node.peer().deadtime());
+            Peer.LinkState linkState = node.peer().links().get(link);
+            boolean up = linkState != null && !linkState.isSilentFor(now, node.peer().deadtime());
             links.add(new Status.Link(link, up ? "up" : "dead"));
         }
-        OptionalLong silent =
-                node.peer().heard()
-                        ? OptionalLong.of(now.since(node.peer().lastStatus()).toMillis())
+        OptionalLong silentMillis =
+                node.peer().hasBeenSeen()
+                        ? OptionalLong.of(now.since(node.peer().lastHeartbeatAt()).toMillis())
                         : OptionalLong.empty();
         return new Status.Node(
                 node.name(),
                 Status.Kind.NORMAL,
                 /* self= */ false,
-                node.word(),
+                node.stateText(),
                 node.peer().generation(),
-                silent,
+                silentMillis,
                 node.holdings(),
                 links);
     }

@@ -47,7 +47,7 @@ public final class BundleTable {
                         peers,
                         context.consistency(),
                         context.transmitter(),
-                        local.members(),
+                        local.memberChange(),
                         local.admin(),
                         local.selfFence());
         this.electorate = voting.electorate();
@@ -116,28 +116,30 @@ public final class BundleTable {
 
     /** A peer with another member list may own the line under a name that this node cannot read. */
     private List<NodeName> owners(Group line, List<NodeName> byName) {
-        return electorate.memberChange().holdsStarts()
+        return electorate.memberChange().blocksStarts()
                 ? Stream.concat(
                                 byName.stream(),
-                                context.consistency().runningUnderAnotherName(line).stream())
+                                context.consistency().peersRunningUnderAnotherName(line).stream())
                         .distinct()
                         .toList()
                 : byName;
     }
 
     /** Adds each group's owner, its target node and the reason to the status. */
-    List<Status.GroupView> explained(Moment now, List<Status.GroupView> views) {
+    List<Status.GroupView> withExplanations(Moment now, List<Status.GroupView> views) {
         Map<GroupName, List<NodeName>> owners = ownersByGroup(now);
-        Map<GroupName, UnaryOperator<Status.GroupView>> entries = new LinkedHashMap<>();
+        Map<GroupName, UnaryOperator<Status.GroupView>> annotations = new LinkedHashMap<>();
         Bundles bundles = candidacies.bundles();
         candidacies
                 .byName()
-                .forEach((name, each) -> entries.put(name, explain(each).annotation(now, owners)));
+                .forEach(
+                        (name, each) ->
+                                annotations.put(name, explain(each).annotation(now, owners)));
         return views.stream()
                 .map(
                         it ->
                                 bundles.hasGroup(it.name())
-                                        ? entries.get(bundles.nameOf(it.name())).apply(it)
+                                        ? annotations.get(bundles.nameOf(it.name())).apply(it)
                                         : it)
                 .toList();
     }

@@ -23,12 +23,12 @@ record CandidacyExplanation(
 
     /** Adds the explanation to the status of one of its groups. */
     UnaryOperator<Status.GroupView> annotation(Moment now, Map<GroupName, List<NodeName>> owners) {
-        String text = text(now);
+        String text = describeStance(now);
         boolean unfit = candidacy.stance() == Stance.UNFIT;
-        boolean held = placement.preemption().held(now);
-        Optional<Status.Wanted> wanted = placement.wanted(now);
+        boolean damped = placement.preemption().isDamped(now);
+        Optional<Status.Wanted> wanted = placement.wantedOwner(now);
         return view ->
-                view.because(
+                view.withReason(
                                 Formats.clauses(
                                         context.voting()
                                                 .admin()
@@ -36,26 +36,26 @@ record CandidacyExplanation(
                                         // Both can report the same failed monitor.
                                         text.contains(view.reason()) ? "" : view.reason(),
                                         text))
-                        .placed(
+                        .withPlacement(
                                 Optional.of(
                                         new Status.Ownership(
-                                                owners.get(view.name()), text, unfit, held)),
+                                                owners.get(view.name()), text, unfit, damped)),
                                 wanted.filter(
-                                        _ -> !context.voting().admin().disabled(view.name())));
+                                        _ -> !context.voting().admin().isDisabled(view.name())));
     }
 
     /** The reason for the current stance; may be empty. */
-    String text(Moment now) {
+    String describeStance(Moment now) {
         Electorate electorate = context.voting().electorate();
         return switch (candidacy.stance()) {
             case IDLE ->
                     Formats.clauses(
-                            context.voting().watchdog().unarmed().orElse(""),
-                            electorate.memberChange().holdsStarts()
+                            context.voting().watchdog().unarmedReason().orElse(""),
+                            electorate.memberChange().blocksStarts()
                                     ? "no group starts while the cluster settings change"
                                     : "",
                             context.health().healthProblems(candidacy.claim()),
-                            blockingVotes(now),
+                            describeBlockingVotes(now),
                             placement.preemption().dampingMessage(now));
             case OWNING -> placement.preemption().describe(now);
             case ASKING ->
@@ -64,7 +64,7 @@ record CandidacyExplanation(
                                     .formatted(
                                             candidacy.voteCount() + 1,
                                             electorate.majority().votesNeeded()),
-                            candidacy.objection(now).orElse(""));
+                            candidacy.watchdogObstacle(now).orElse(""));
             case FOUND -> "found running on this node; requesting ownership";
             case RELEASING ->
                     "releasing"
@@ -74,14 +74,14 @@ record CandidacyExplanation(
     }
 
     /** Describes the votes for other nodes; empty if the group has a known owner. */
-    private String blockingVotes(Moment now) {
+    private String describeBlockingVotes(Moment now) {
         Electorate electorate = context.voting().electorate();
         if (!electorate.owners(now, candidacy.claim()).isEmpty()) {
             return "";
         }
         GroupName name = candidacy.name();
         return electorate
-                .votersElsewhere(name)
+                .peersVotingForOthers(name)
                 .map(
                         voter ->
                                 "%s votes for %s"

@@ -22,43 +22,43 @@ final class DirtyGroups {
     /**
      * The inputs that affect every group: when they change, all groups are evaluated.
      *
-     * @param chooses this node is free to vote for any candidate
+     * @param mayElect this node is free to vote for any candidate
      */
     record GlobalInputs(
             Phase phase,
             boolean willing,
             boolean quorate,
-            boolean chooses,
-            boolean holdsStarts,
+            boolean mayElect,
+            boolean blocksStarts,
             boolean evictsGroups,
-            HealthPenalty own,
+            HealthPenalty ownPenalty,
             List<PeerOwnershipState.Summary> members) {}
 
-    private final TreeSet<GroupName> changed = new TreeSet<>();
-    private GlobalInputs last =
+    private final TreeSet<GroupName> marked = new TreeSet<>();
+    private GlobalInputs lastInputs =
             new GlobalInputs(
                     new Phase.Init(),
                     /* willing= */ false,
                     /* quorate= */ false,
-                    /* chooses= */ false,
-                    /* holdsStarts= */ false,
+                    /* mayElect= */ false,
+                    /* blocksStarts= */ false,
                     /* evictsGroups= */ false,
                     HealthPenalty.NONE,
                     List.of());
 
     /** Set by an event that may affect any group; cleared by the next evaluation. */
-    private boolean all = true;
+    private boolean allMarked = true;
 
-    private Moment allAgain = Moment.LONG_AGO;
+    private Moment nextFullEvaluationAt = Moment.LONG_AGO;
 
     /** Marks all groups, for example after an operator command. */
-    void all() {
-        all = true;
+    void markAll() {
+        allMarked = true;
     }
 
     /** Marks all groups, except for frequent events, whose effects are tracked individually. */
     void onEvent(Event event) {
-        all |=
+        allMarked |=
                 !(event instanceof Event.MessageArrived
                         || event instanceof Event.TimePassed
                         || event instanceof Event.PingReplied
@@ -68,27 +68,30 @@ final class DirtyGroups {
     }
 
     /** Marks these groups as changed. */
-    void of(Collection<GroupName> groups) {
-        changed.addAll(groups);
+    void mark(Collection<GroupName> groups) {
+        marked.addAll(groups);
     }
 
     /** Returns whether all groups are evaluated in this step. */
-    boolean begin(Moment now, GlobalInputs globalInputs, Timing timing) {
+    boolean beginEvaluation(Moment now, GlobalInputs globalInputs, Timing timing) {
         // Evaluate everything once per keepalive regardless, so that an input which fails to mark
         // its groups takes effect at most that late.
-        boolean every = all || now.reached(allAgain) || !globalInputs.equals(last);
-        if (every) {
-            last = globalInputs;
-            allAgain = now.plus(timing.keepalive());
-            all = false;
+        boolean evaluateAll =
+                allMarked
+                        || now.hasReached(nextFullEvaluationAt)
+                        || !globalInputs.equals(lastInputs);
+        if (evaluateAll) {
+            lastInputs = globalInputs;
+            nextFullEvaluationAt = now.plus(timing.keepalive());
+            allMarked = false;
         }
-        return every;
+        return evaluateAll;
     }
 
     /** Returns the marked groups and clears the marks. */
-    List<GroupName> changed() {
-        List<GroupName> groups = new ArrayList<>(changed);
-        changed.clear();
+    List<GroupName> takeMarked() {
+        List<GroupName> groups = new ArrayList<>(marked);
+        marked.clear();
         return groups;
     }
 }

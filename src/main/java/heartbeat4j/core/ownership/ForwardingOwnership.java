@@ -27,175 +27,175 @@ import java.util.Optional;
  * overridden.
  */
 public abstract class ForwardingOwnership implements OwnershipProtocol {
-    protected abstract OwnershipProtocol rules();
+    protected abstract OwnershipProtocol delegate();
 
     @Override
     public boolean retire() {
-        return rules().retire();
+        return delegate().retire();
     }
 
     @Override
-    public boolean concerns(Peer whom) {
-        return rules().concerns(whom);
+    public boolean isMember(Peer peer) {
+        return delegate().isMember(peer);
     }
 
     @Override
-    public void peerDied(Peer whom) {
-        rules().peerDied(whom);
+    public void onPeerDied(Peer peer) {
+        delegate().onPeerDied(peer);
     }
 
     @Override
     public List<GroupName> incomingGroups() {
-        return rules().incomingGroups();
+        return delegate().incomingGroups();
     }
 
     @Override
     public List<GroupName> takeoverGroups(Peer silent) {
-        return rules().takeoverGroups(silent);
+        return delegate().takeoverGroups(silent);
     }
 
     @Override
-    public Moment takeoverAt(Peer silent, Moment death) {
-        return rules().takeoverAt(silent, death);
+    public Moment takeoverAt(Peer silent, Moment deadAt) {
+        return delegate().takeoverAt(silent, deadAt);
     }
 
     @Override
-    public CommandResult begin(Holdings scope, MoveReason motive, String because) {
-        return rules().begin(scope, motive, because);
+    public CommandResult beginHandover(Holdings scope, MoveReason moveReason, String reason) {
+        return delegate().beginHandover(scope, moveReason, reason);
     }
 
     @Override
-    public Optional<String> holdsBack(Holdings scope) {
-        return rules().holdsBack(scope);
+    public Optional<String> moveDeferralReason(Holdings scope) {
+        return delegate().moveDeferralReason(scope);
     }
 
     @Override
-    public CommandResult askForTakeover(String scope) {
-        return rules().askForTakeover(scope);
+    public CommandResult requestTakeover(String scope) {
+        return delegate().requestTakeover(scope);
     }
 
     @Override
-    public CommandResult move(Event.OperatorCommand.Move order) {
-        return rules().move(order);
+    public CommandResult move(Event.OperatorCommand.Move command) {
+        return delegate().move(command);
     }
 
     @Override
-    public void leave(String why) {
-        rules().leave(why);
+    public void beginShutdown(String reason) {
+        delegate().beginShutdown(reason);
     }
 
     @Override
-    public void assumeTakenOver(String why) {
-        rules().assumeTakenOver(why);
+    public void releaseAndRejoin(String reason) {
+        delegate().releaseAndRejoin(reason);
     }
 
     @Override
     public void setPingLimits(PingLimits limits) {
-        rules().setPingLimits(limits);
+        delegate().setPingLimits(limits);
     }
 
     @Override
-    public void settle(boolean communicationUp) {
-        rules().settle(communicationUp);
+    public void evaluate(boolean communicationUp) {
+        delegate().evaluate(communicationUp);
     }
 
     @Override
     public Moment wakeAt() {
-        return rules().wakeAt();
+        return delegate().wakeAt();
     }
 
     @Override
     public List<Wait> waits() {
-        return rules().waits();
+        return delegate().waits();
     }
 
     @Override
     public PeerAcknowledgements acknowledgements() {
-        return rules().acknowledgements();
+        return delegate().acknowledgements();
     }
 
     @Override
     public Duration batchDelay() {
-        return rules().batchDelay();
+        return delegate().batchDelay();
     }
 
     @Override
-    public Moment extraBeatAt(Moment lastBeat) {
-        return rules().extraBeatAt(lastBeat);
+    public Moment extraHeartbeatAt(Moment lastSentAt) {
+        return delegate().extraHeartbeatAt(lastSentAt);
     }
 
     @Override
-    public Body.Status heartbeat(String state, Duration deadtime) {
-        return rules().heartbeat(state, deadtime);
+    public Body.Status buildHeartbeat(String state, Duration deadtime) {
+        return delegate().buildHeartbeat(state, deadtime);
     }
 
     @Override
-    public HealthReport healthReport(HealthReport alone) {
-        return rules().healthReport(alone);
+    public HealthReport healthReport(HealthReport base) {
+        return delegate().healthReport(base);
     }
 
     @Override
-    public String tiebreakers() {
-        return rules().tiebreakers();
+    public String describeTiebreakers() {
+        return delegate().describeTiebreakers();
     }
 
     @Override
     public boolean usesLegacyProtocol() {
-        return rules().usesLegacyProtocol();
+        return delegate().usesLegacyProtocol();
     }
 
     @Override
     public Phase phase() {
-        return rules().phase();
+        return delegate().phase();
     }
 
     @Override
-    public Holdings mine() {
-        return rules().mine();
+    public Holdings ownHoldings() {
+        return delegate().ownHoldings();
     }
 
     @Override
-    public boolean settled() {
-        return rules().settled();
+    public boolean isSettled() {
+        return delegate().isSettled();
     }
 
     @Override
-    public boolean handOverIdle() {
-        return rules().handOverIdle();
+    public boolean isHandoverIdle() {
+        return delegate().isHandoverIdle();
     }
 
     @Override
-    public Optional<OnlyPeer> other() {
-        return rules().other();
+    public Optional<OnlyPeer> onlyPeer() {
+        return delegate().onlyPeer();
     }
 
     @Override
-    public Optional<Holdings> heldBy(Peer whom) {
-        return rules().heldBy(whom);
+    public Optional<Holdings> heldBy(Peer peer) {
+        return delegate().heldBy(peer);
     }
 
     @Override
     public Fences fences() {
-        return rules().fences();
+        return delegate().fences();
     }
 
     @Override
     public RestartRules restartRules() {
-        return rules().restartRules();
+        return delegate().restartRules();
     }
 
     @Override
     public Optional<Status.Quorate> quorum() {
-        return rules().quorum();
+        return delegate().quorum();
     }
 
     @Override
-    public List<Status.GroupView> explained(List<Status.GroupView> views) {
-        return rules().explained(views);
+    public List<Status.GroupView> withExplanations(List<Status.GroupView> views) {
+        return delegate().withExplanations(views);
     }
 
     @Override
     public Map<GroupName, List<NodeName>> ownersByGroup() {
-        return rules().ownersByGroup();
+        return delegate().ownersByGroup();
     }
 }

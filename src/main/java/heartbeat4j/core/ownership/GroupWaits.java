@@ -31,59 +31,70 @@ final class GroupWaits {
         GroupWaits explainer = new GroupWaits(table, now);
         List<Wait> waits = new ArrayList<>();
         // Skip settled groups unless a dead peer is awaited, which is rare.
-        boolean missed = electorate.any(each -> each.missed(now));
+        boolean awaitsDeadPeer = electorate.anyPeerMatches(each -> each.isAwaitingVoteTimeout(now));
         for (Candidacy each : candidacies) {
-            if (!each.bundle().empty() && (missed || !each.settled())) {
-                explainer.of(each).ifPresent(waits::add);
+            if (!each.bundle().isEmpty() && (awaitsDeadPeer || !each.isSettled())) {
+                explainer.waitOf(each).ifPresent(waits::add);
             }
         }
         table.voting()
                 .relay()
-                .unreachableHolder(now)
-                .filter(_ -> !electorate.memberChange().holdsStarts())
-                .filter(_ -> candidacies.stream().anyMatch(it -> it.claim().incomplete()))
-                .map(GroupWaits::otherFile)
+                .findUnreachableHolder(now)
+                .filter(_ -> !electorate.memberChange().blocksStarts())
+                .filter(
+                        _ ->
+                                candidacies.stream()
+                                        .anyMatch(it -> it.claim().hasUnstartedResources()))
+                .map(GroupWaits::waitForUnreachableHolder)
                 .ifPresent(waits::add);
         return waits;
     }
 
-    private static Wait otherFile(NodeName node) {
+    private static Wait waitForUnreachableHolder(NodeName node) {
         return Wait.atMostUntil(
                 Moment.NEVER,
                 "Resources are not started",
                 node + " may run them under a different haresources, and has not answered");
     }
 
-    private Optional<Wait> of(Candidacy candidacy) {
-        String what = candidacy.bundle().asSubject() + " not acquired";
+    private Optional<Wait> waitOf(Candidacy candidacy) {
+        String subject = candidacy.bundle().asSubject() + " not acquired";
         return switch (candidacy.stance()) {
-            case IDLE -> next(candidacy) ? awaitedDead(candidacy, what) : Optional.empty();
+            case IDLE ->
+                    isNextInLine(candidacy)
+                            ? waitForDeadPeer(candidacy, subject)
+                            : Optional.empty();
             case ASKING, FOUND ->
                     Optional.of(
                             Wait.atMostUntil(
-                                    Moment.NEVER, what, table.explain(candidacy).text(now)));
+                                    Moment.NEVER,
+                                    subject,
+                                    table.explain(candidacy).describeStance(now)));
             case OWNING, RELEASING, UNFIT -> Optional.empty();
         };
     }
 
     /** Whether this node is next in line and no live node owns the group. */
-    private boolean next(Candidacy candidacy) {
-        return table.voting().eligibility().eligible(now, electorate.self(), candidacy.claim())
-                && table.ranking().eligibleBefore(now, candidacy.claim()) == 0
+    private boolean isNextInLine(Candidacy candidacy) {
+        return table.voting().eligibility().isEligible(now, electorate.self(), candidacy.claim())
+                && table.ranking().countEligibleAhead(now, candidacy.claim()) == 0
                 && electorate.owners(now, candidacy.claim()).stream()
-                        .flatMap(owner -> electorate.member(owner).stream())
-                        .allMatch(owner -> owner.missed(now));
+                        .flatMap(owner -> electorate.findPeer(owner).stream())
+                        .allMatch(owner -> owner.isAwaitingVoteTimeout(now));
     }
 
-    private Optional<Wait> awaitedDead(Candidacy candidacy, String what) {
-        return electorate.members().stream()
-                .filter(each -> each.missed(now) && each.mayRun(now, candidacy.name()))
+    private Optional<Wait> waitForDeadPeer(Candidacy candidacy, String subject) {
+        return electorate.peers().stream()
+                .filter(
+                        each ->
+                                each.isAwaitingVoteTimeout(now)
+                                        && each.mayRun(now, candidacy.name()))
                 .max(Comparator.comparing(PeerOwnershipState::goneAt))
                 .map(
                         dead ->
                                 Wait.until(
                                         dead.goneAt(),
-                                        what,
+                                        subject,
                                         dead.name()
                                                 + " may still be running resources; the"
                                                 + " wait for it ends"));

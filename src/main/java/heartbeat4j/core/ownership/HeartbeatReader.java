@@ -18,7 +18,11 @@ import java.util.Collection;
 
 /** Applies the ownership part of a peer's heartbeat, and marks the groups to be evaluated again. */
 record HeartbeatReader(
-        Voting voting, ResourceSets sides, Moves moves, DirtyGroups review, RuleContext context) {
+        Voting voting,
+        ResourceSets resourceSets,
+        Moves moves,
+        DirtyGroups dirtyGroups,
+        RuleContext context) {
 
     void read(
             Policy policy,
@@ -32,37 +36,38 @@ record HeartbeatReader(
             }
             return;
         }
-        OwnershipReport voice = status.ownership().get();
+        OwnershipReport report = status.ownership().get();
         // The peer may not know yet that the groups, or the way they move, have changed.
         boolean readable =
-                voice.runs().isEmpty()
+                report.runs().isEmpty()
                         && (voting.electorate().onlyPeer().isEmpty()
-                                || voice.entries().stream()
+                                || report.entries().stream()
                                         .allMatch(
-                                                word ->
+                                                entry ->
                                                         Bundle.matchesPolicy(
-                                                                policy, word.group())));
+                                                                policy, entry.group())));
         if (voting.electorate().memberChange().isSuperseded(member.peer())) {
             member.restartReportingPeriod();
         }
         if (readable) {
-            Collection<GroupName> news =
+            Collection<GroupName> changedGroups =
                     member.applyReport(
                             sequence,
-                            bundles.summarize(voice),
+                            bundles.summarize(report),
                             policy.self(),
                             context.transmitter());
-            review.of(news);
-            if (!news.isEmpty() && !context.stage().phase().rejoins()) {
-                bundles.leftBehind(voice, policy.self()).forEach(moves::takeAlong);
+            dirtyGroups.mark(changedGroups);
+            if (!changedGroups.isEmpty() && !context.phaseTracker().phase().isRejoining()) {
+                bundles.partsOmittedFromHandover(report, policy.self())
+                        .forEach(moves::requestOmittedPart);
             }
         }
-        if (sequence == member.peer().lastStatusSequence()) {
-            status.claim().ifPresent(sides::claimed);
+        if (sequence == member.peer().lastHeartbeatSequence()) {
+            status.claim().ifPresent(resourceSets::onPeerClaim);
             member.applyDigest(status.files(), readable);
-            review.of(voting.relay().receive(member));
-            if (voice.connectivity().filter(Connectivity::renewing).isPresent()) {
-                voting.renewal().answerWith(voting.electorate().nextBeat());
+            dirtyGroups.mark(voting.relay().receive(member));
+            if (report.connectivity().filter(Connectivity::renewing).isPresent()) {
+                voting.renewal().scheduleAnswer(voting.electorate().nextSequence());
             }
         }
     }
@@ -70,7 +75,7 @@ record HeartbeatReader(
     private void reportIncompatible(PeerOwnershipState member) {
         if (!member.isHeartbeat3()) {
             context.outbox()
-                    .announce(
+                    .log(
                             ERROR,
                             "%s runs Heartbeat 3, or its ha.cf lists only two nodes; with more"
                                             .formatted(member.name())

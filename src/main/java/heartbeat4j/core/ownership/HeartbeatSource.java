@@ -9,11 +9,11 @@ import java.time.Duration;
 /** Provides the content and the timing of this node's heartbeats. */
 public interface HeartbeatSource extends PhaseView, FenceSource {
     /** Builds the heartbeat that reports what this node holds now. */
-    Body.Status heartbeat(String state, Duration deadtime);
+    Body.Status buildHeartbeat(String state, Duration deadtime);
 
     /** Adds this protocol's fields to the node's health report. */
-    default HealthReport healthReport(HealthReport alone) {
-        return alone;
+    default HealthReport healthReport(HealthReport base) {
+        return base;
     }
 
     /** How long changes are batched after a heartbeat, since every node answers each heartbeat. */
@@ -22,5 +22,5 @@ public interface HeartbeatSource extends PhaseView, FenceSource {
     }
 
     /** When a heartbeat is due ahead of schedule, to renew votes; usually never. */
-    Moment extraBeatAt(Moment lastBeat);
+    Moment extraHeartbeatAt(Moment lastSentAt);
 }

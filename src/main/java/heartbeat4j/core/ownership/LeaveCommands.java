@@ -2,8 +2,8 @@ package heartbeat4j.core.ownership;
 
 /** Makes this node release all groups. */
 public interface LeaveCommands {
-    void leave(String why);
+    void beginShutdown(String reason);
 
     /** Releases everything and rejoins, because peers may have taken over from this node. */
-    void assumeTakenOver(String why);
+    void releaseAndRejoin(String reason);
 }

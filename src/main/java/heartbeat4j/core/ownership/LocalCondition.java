@@ -27,7 +27,7 @@ public record LocalCondition(
         FailbackSchedule failbackSchedule,
         SelfFence selfFence,
         Administration admin,
-        MemberChange members) {
+        MemberChange memberChange) {
     public static LocalCondition of(
             Moment now,
             Policy policy,
@@ -52,6 +52,6 @@ public record LocalCondition(
         failbackSchedule.setRules(changed.health());
         selfFence.setPolicy(changed);
         admin.setPolicy(now, changed);
-        members.setPolicy(changed);
+        memberChange.setPolicy(changed);
     }
 }

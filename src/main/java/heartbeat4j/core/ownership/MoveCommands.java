@@ -10,14 +10,14 @@ import java.util.Optional;
 /** Moves groups on behalf of an operator, a script or ipfail. */
 public interface MoveCommands extends OwnershipView {
     /** Hands groups over. The scope is from this node's viewpoint. */
-    CommandResult begin(Holdings scope, MoveReason motive, String because);
+    CommandResult beginHandover(Holdings scope, MoveReason moveReason, String reason);
 
     /** Why an automatic move of these groups is postponed. */
-    Optional<String> holdsBack(Holdings scope);
+    Optional<String> moveDeferralReason(Holdings scope);
 
     /** Requests groups from peers. */
-    CommandResult askForTakeover(String scope);
+    CommandResult requestTakeover(String scope);
 
     /** Moves one group to one node. */
-    CommandResult move(Event.OperatorCommand.Move order);
+    CommandResult move(Event.OperatorCommand.Move command);
 }

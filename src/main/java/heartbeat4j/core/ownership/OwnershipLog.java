@@ -30,7 +30,7 @@ final class OwnershipLog implements ClaimListener {
     private final Outbox outbox;
 
     /** The peer that held the bundle last; no decision depends on it. */
-    private Optional<PeerOwnershipState> previous = Optional.empty();
+    private Optional<PeerOwnershipState> previousHolder = Optional.empty();
 
     OwnershipLog(
             ClaimState claim, BundlePlacement placement, Electorate electorate, Outbox outbox) {
@@ -42,41 +42,41 @@ final class OwnershipLog implements ClaimListener {
 
     /** Remembers the peer that holds the bundle, since its report is discarded when it fails. */
     @Override
-    public void onOccupied(Moment now) {
-        if (previous.isPresent() && holds(now, previous.get())) {
+    public void onPeerMayRun(Moment now) {
+        if (previousHolder.isPresent() && holds(now, previousHolder.get())) {
             return;
         }
-        for (PeerOwnershipState member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.peers()) {
             if (holds(now, member)) {
-                previous = Optional.of(member);
+                previousHolder = Optional.of(member);
             }
         }
     }
 
     private boolean holds(Moment now, PeerOwnershipState member) {
-        return member.stance(now, claim.name()).occupies();
+        return member.stance(now, claim.name()).mayRun();
     }
 
     @Override
     public void onAcquiring(Moment now, Transition transition) {
-        Optional<Handover> given = electorate.handedToUs(claim.name());
+        Optional<Handover> handover = electorate.incomingHandover(claim.name());
         String detail =
-                given.isPresent()
-                        ? "handed over to this node" + voters()
+                handover.isPresent()
+                        ? "handed over to this node" + majoritySuffix()
                         : describe(now, transition);
         logDecision("Taking " + claim.bundle(), detail);
-        record(
+        recordOwnerChange(
                 /* acquired= */ true,
-                previous.map(PeerOwnershipState::name),
-                whyAcquired(now, given),
+                previousHolder.map(PeerOwnershipState::name),
+                acquisitionReason(now, handover),
                 detail);
-        previous = Optional.empty();
+        previousHolder = Optional.empty();
     }
 
     private String describe(Moment now, Transition transition) {
         return switch (transition) {
-            case WIN -> placementReason(now) + voters();
-            case ADOPT -> "already running on this node" + voters();
+            case WIN -> placementReason(now) + majoritySuffix();
+            case ADOPT -> "already running on this node" + majoritySuffix();
             case ADOPT_BACKED -> "already running on this node while the cluster settings change";
             case ADOPT_UNOPPOSED ->
                     "already running on this node, and no other node claims ownership";
@@ -97,82 +97,83 @@ final class OwnershipLog implements ClaimListener {
 
     private String placementReason(Moment now) {
         return placement
-                .wanted(now)
+                .wantedOwner(now)
                 .filter(it -> it.node().equals(electorate.self()))
-                .map(Status.Wanted::because)
+                .map(Status.Wanted::reason)
                 .orElse("no higher-priority node has taken over");
     }
 
-    private String voters() {
-        return electorate.majority().decides() ? "; a majority voted for this node" : "";
+    private String majoritySuffix() {
+        return electorate.majority().isRequired() ? "; a majority voted for this node" : "";
     }
 
-    private OwnershipReason whyAcquired(Moment now, Optional<Handover> given) {
+    private OwnershipReason acquisitionReason(Moment now, Optional<Handover> handover) {
         if (claim.stance() == Stance.FOUND) {
             return OwnershipReason.ALREADY_RUNNING;
         }
-        if (given.isPresent()) {
-            return given.get().manual() ? OwnershipReason.OPERATOR : OwnershipReason.HANDOVER;
+        if (handover.isPresent()) {
+            return handover.get().manual() ? OwnershipReason.OPERATOR : OwnershipReason.HANDOVER;
         }
-        if (previous.isEmpty()) {
+        if (previousHolder.isEmpty()) {
             return OwnershipReason.UNOWNED;
         }
-        PeerOwnershipState owner = previous.get();
-        if (owner.left() || owner.peer().departed()) {
+        PeerOwnershipState owner = previousHolder.get();
+        if (owner.hasShutDown() || owner.peer().hasDeparted()) {
             return OwnershipReason.SHUTDOWN;
         }
-        return owner.present() && !owner.gone(now)
+        return owner.isPresent() && !owner.isGone(now)
                 ? OwnershipReason.UNOWNED
                 : OwnershipReason.NODE_FAILURE;
     }
 
     @Override
-    public void onReleasing(Optional<Handover> to, OwnershipReason reason, String because) {
+    public void onReleasing(Optional<Handover> to, OwnershipReason reason, String detail) {
         String target = to.map(it -> " to " + it.to()).orElse("");
-        logDecision("Giving up " + claim.bundle() + target, because);
-        record(/* acquired= */ false, to.map(Handover::to), reason, because);
+        logDecision("Giving up " + claim.bundle() + target, detail);
+        recordOwnerChange(/* acquired= */ false, to.map(Handover::to), reason, detail);
     }
 
     @Override
     public void onLeftToOthers() {
         String failed = claim.failedGroupNames();
         Bundle bundle = claim.bundle();
-        String because = (bundle.groups().size() == 1 ? "it" : failed) + " failed to start here";
-        outbox.decide(WARN, bundle.asSubject() + " left to another node", because);
-        record(/* acquired= */ false, Optional.empty(), OwnershipReason.FAILED_START, because);
+        String detail = (bundle.groups().size() == 1 ? "it" : failed) + " failed to start here";
+        outbox.logDecision(WARN, bundle.asSubject() + " left to another node", detail);
+        recordOwnerChange(
+                /* acquired= */ false, Optional.empty(), OwnershipReason.FAILED_START, detail);
     }
 
     /** A pair uses Heartbeat's text, which log monitors match. */
     @Override
     public void onDualOwnership(NodeName otherOwner) {
         Bundle bundle = claim.bundle();
-        String whose = bundle.preferred().equals(electorate.self()) ? "our" : "foreign";
-        outbox.announce(
+        String resourceSet = bundle.preferred().equals(electorate.self()) ? "our" : "foreign";
+        outbox.log(
                 ERROR,
                 electorate.onlyPeer().isPresent()
-                        ? "Both machines own %s resources!".formatted(whose)
+                        ? "Both machines own %s resources!".formatted(resourceSet)
                         : "Both %s and this node own %s".formatted(otherOwner, bundle));
     }
 
     @Override
     public void onKeptAfterFailedStop() {
-        outbox.decide(
+        outbox.logDecision(
                 WARN,
                 claim.bundle().asSubject() + " kept on this node",
                 "a resource failed to stop");
     }
 
-    /** A bundle without groups is not worth a line. */
+    /** Logs the decision, unless the bundle has no groups. */
     private void logDecision(String line, String reason) {
-        if (!claim.bundle().empty()) {
-            outbox.decide(INFO, line, reason);
+        if (!claim.bundle().isEmpty()) {
+            outbox.logDecision(INFO, line, reason);
         }
     }
 
-    private void record(
+    private void recordOwnerChange(
             boolean acquired, Optional<NodeName> peer, OwnershipReason reason, String detail) {
         outbox.record(
                 new StateChange.OwnerChanged(
-                        claim.bundle().names(), acquired, peer, reason, detail));
+                        claim.bundle().groupNames(), acquired, peer, reason, detail));
     }
 }

@@ -46,11 +46,11 @@ public interface OwnershipProtocol
 
     // ---- events ----
 
-    void peerDied(Peer peer);
+    void onPeerDied(Peer peer);
 
-    void peerGenerationChanged(Peer peer, Membership.PeerChange change);
+    void onPeerGenerationChanged(Peer peer, Membership.PeerChange change);
 
-    void arrived(Message message);
+    void onMessage(Message message);
 
     /** Sets which moves the ping nodes allow. */
     void setPingLimits(PingLimits limits);
@@ -58,7 +58,7 @@ public interface OwnershipProtocol
     // ---- evaluation ----
 
     /** Computes which groups this node should hold, and starts the scripts to get there. */
-    void settle(boolean communicationUp);
+    void evaluate(boolean communicationUp);
 
     Moment wakeAt();
 }

@@ -64,9 +64,9 @@ public final class OwnershipState {
         addLocalObstacles(now, obstacles);
         List<Member> members = new ArrayList<>();
         for (NodeName name : policy.nodes()) {
-            Optional<PeerOwnershipState> peer = electorate.member(name);
-            members.add(peer.isEmpty() ? self(now) : member(peer.get()));
-            peer.flatMap(it -> obstacle(now, it)).ifPresent(obstacles::add);
+            Optional<PeerOwnershipState> peer = electorate.findPeer(name);
+            members.add(peer.isEmpty() ? captureSelf(now) : capturePeer(peer.get()));
+            peer.flatMap(it -> peerObstacle(now, it)).ifPresent(obstacles::add);
             if (!policy.quorum().witnesses().contains(name)
                     && voting.watchdog().lacksWatchdog(peer)) {
                 obstacles.add(name + " has no armed watchdog");
@@ -75,24 +75,24 @@ public final class OwnershipState {
         obstacles.addAll(context.consistency().differences());
         List<Claim> claims = new ArrayList<>();
         for (Candidacy candidacy : candidacies.all()) {
-            claims.add(claim(now, candidacy, obstacles));
+            claims.add(captureClaim(now, candidacy, obstacles));
         }
         addProgressObstacles(now, obstacles);
-        Moment recently = now.plus(Durations.times(policy.tiebreakHold(), -1));
+        Moment recently = now.plus(Durations.multiply(policy.tiebreakHold(), -1));
         return new ClusterSnapshot(
                 policy,
                 members,
                 claims,
                 context.condition().admin().settings(now),
-                context.condition().tiebreaker().reached(recently),
+                context.condition().tiebreaker().countReachedSince(recently),
                 pingsBalanced,
                 obstacles.stream().limit(OBSTACLES_MAX).toList());
     }
 
     private void addLocalObstacles(Moment now, Set<String> obstacles) {
-        if (!ownership.phase().stable()) {
+        if (!ownership.phase().isStable()) {
             obstacles.add(policy.self() + " is starting or stopping");
-        } else if (!electorate.quorate(now)) {
+        } else if (!electorate.hasQuorum(now)) {
             obstacles.add(
                     "%s has no quorum (%s)"
                             .formatted(policy.self(), electorate.majority().describe(now)));
@@ -103,49 +103,55 @@ public final class OwnershipState {
         }
     }
 
-    private Member self(Moment now) {
+    private Member captureSelf(Moment now) {
         Checks checks = context.condition().checks();
         return new Member(
                 policy.self(),
                 Presence.UP,
-                policy.fence().isPresent(),
-                checks.points(),
-                checks.undecided(now));
+                policy.fenceDevice().isPresent(),
+                checks.penalty(),
+                checks.isUndecided(now));
     }
 
-    private static Member member(PeerOwnershipState member) {
-        Presence absent = member.left() || member.off() ? Presence.OFF : Presence.SILENT;
-        HealthReport health = member.present() ? member.peer().health() : HealthReport.HEALTHY;
+    private static Member capturePeer(PeerOwnershipState member) {
+        Presence absent =
+                member.hasShutDown() || member.isConfirmedOff() ? Presence.OFF : Presence.SILENT;
+        HealthReport health = member.isPresent() ? member.peer().health() : HealthReport.HEALTHY;
         return new Member(
                 member.name(),
-                member.present() ? Presence.UP : absent,
-                member.peer().fence().hasDevice(),
+                member.isPresent() ? Presence.UP : absent,
+                member.peer().fencingState().hasDevice(),
                 health.penalty(),
                 health.undecided());
     }
 
-    private Optional<String> obstacle(Moment now, PeerOwnershipState member) {
+    private Optional<String> peerObstacle(Moment now, PeerOwnershipState member) {
         NodeName name = member.name();
-        if (!member.present()) {
-            return member.gone(now)
+        if (!member.isPresent()) {
+            return member.isGone(now)
                     ? Optional.empty()
                     : Optional.of(name + " is silent and may still be running its groups");
         }
-        if (!member.peer().recentlySeen(now)) {
+        if (!member.peer().wasRecentlySeen(now)) {
             return Optional.of("the heartbeats of " + name + " are late");
         }
-        if (member.informed() && policy.quorum().witnesses().contains(name)) {
-            return partialView(member);
+        if (member.isInContact() && policy.quorum().witnesses().contains(name)) {
+            return connectivityObstacle(member);
         }
-        return member.unready().map(why -> name + " " + why).or(() -> partialView(member));
+        return member.notReadyReason()
+                .map(reason -> name + " " + reason)
+                .or(() -> connectivityObstacle(member));
     }
 
-    /** A model has no partial connectivity. */
-    private Optional<String> partialView(PeerOwnershipState member) {
+    /**
+     * Reports a peer that reaches other nodes than this one does, which the model of {@code ha
+     * plan} cannot represent.
+     */
+    private Optional<String> connectivityObstacle(PeerOwnershipState member) {
         OwnershipReport report = member.ownershipReport().orElseThrow();
-        for (PeerOwnershipState other : electorate.members()) {
+        for (PeerOwnershipState other : electorate.peers()) {
             boolean reaches = report.echo(other.name()).isPresent();
-            if (!other.name().equals(member.name()) && reaches != other.peer().alive()) {
+            if (!other.name().equals(member.name()) && reaches != other.peer().isAlive()) {
                 return Optional.of(
                         "%s and %s disagree on whether %s is alive"
                                 .formatted(policy.self(), member.name(), other.name()));
@@ -154,10 +160,10 @@ public final class OwnershipState {
         return Optional.empty();
     }
 
-    private Claim claim(Moment now, Candidacy candidacy, Set<String> obstacles) {
+    private Claim captureClaim(Moment now, Candidacy candidacy, Set<String> obstacles) {
         List<NodeName> owners = new ArrayList<>();
         List<NodeName> failedOn = new ArrayList<>();
-        boolean moving = table.ranking().handover(candidacy.claim()).isPresent();
+        boolean moving = table.ranking().pendingHandover(candidacy.claim()).isPresent();
         for (NodeName node : policy.nodes()) {
             Stance stance = electorate.stance(now, node, candidacy.claim());
             if (stance == Stance.OWNING) {
@@ -168,20 +174,22 @@ public final class OwnershipState {
                 moving |= stance != Stance.IDLE;
             }
         }
-        if (moving || owners.size() > 1 || (owners.isEmpty() && due(now, candidacy, failedOn))) {
+        if (moving
+                || owners.size() > 1
+                || (owners.isEmpty() && isAcquisitionDue(now, candidacy, failedOn))) {
             obstacles.add("the ownership of " + candidacy.bundle() + " is changing");
         }
         return new Claim(
                 candidacy.name(),
-                candidacy.bundle().names(),
+                candidacy.bundle().groupNames(),
                 owners.stream().findFirst(),
                 failedOn,
-                table.placementOf(candidacy).preemption().manual());
+                table.placementOf(candidacy).preemption().isManuallyPlaced());
     }
 
     /** Whether a node is about to take the unowned bundle, or to retry its failed start. */
-    private boolean due(Moment now, Candidacy candidacy, List<NodeName> failedOn) {
-        return !failedOn.isEmpty() || table.placementOf(candidacy).wanted(now).isPresent();
+    private boolean isAcquisitionDue(Moment now, Candidacy candidacy, List<NodeName> failedOn) {
+        return !failedOn.isEmpty() || table.placementOf(candidacy).wantedOwner(now).isPresent();
     }
 
     private void addProgressObstacles(Moment now, Set<String> obstacles) {
@@ -202,23 +210,28 @@ public final class OwnershipState {
         for (Wait wait : ownership.waits()) {
             obstacles.add(wait.what() + " yet: " + wait.describe(now));
         }
-        if (obstacles.isEmpty() && !ownership.settled()) {
+        if (obstacles.isEmpty() && !ownership.isSettled()) {
             obstacles.add("groups are starting or stopping");
         }
     }
 
     private boolean owns(Moment now, NodeName node, GroupName group) {
         return candidacies
-                .of(group)
+                .find(group)
                 .filter(it -> electorate.stance(now, node, it.claim()) == Stance.OWNING)
                 .isPresent();
     }
 
     /** Why each allowed owner of the group would not take it, as in "bob is dead". */
-    public List<String> ineligible(Moment now, GroupName group) {
-        return candidacies.of(group).stream()
+    public List<String> ineligibilityReasons(Moment now, GroupName group) {
+        return candidacies.find(group).stream()
                 .flatMap(it -> table.ranking().placement(now, it.claim()).candidates().stream())
-                .flatMap(it -> it.unable().map(why -> it.node() + " " + why).stream())
+                .flatMap(
+                        it ->
+                                it
+                                        .ineligibilityReason()
+                                        .map(reason -> it.node() + " " + reason)
+                                        .stream())
                 .toList();
     }
 
@@ -227,7 +240,7 @@ public final class OwnershipState {
         Handover move = new Handover(policy.self(), /* manual= */ true, Duration.ZERO);
         table.placementOf(candidacies.byName().get(bundle))
                 .preemption()
-                .begin(now, Optional.of(move));
+                .onAcquired(now, Optional.of(move));
     }
 
     /** For a model node: the bundle, which another node owns, has just failed to start here. */

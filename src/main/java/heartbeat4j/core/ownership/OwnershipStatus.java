@@ -9,13 +9,13 @@ import java.util.Optional;
 /** Explains the ownership decisions, for status output and plans. */
 public interface OwnershipStatus extends OwnershipView, FenceSource {
     /** Adds each group's owner, its target node and the reason to the status. */
-    List<Status.GroupView> explained(List<Status.GroupView> views);
+    List<Status.GroupView> withExplanations(List<Status.GroupView> views);
 
     /** What prevents this node from taking the groups that it should own. */
     List<Wait> waits();
 
     /** The state of the tie-breakers, for status output; may be empty. */
-    default String tiebreakers() {
+    default String describeTiebreakers() {
         return "";
     }
 

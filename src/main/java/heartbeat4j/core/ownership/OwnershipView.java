@@ -13,15 +13,15 @@ import java.util.Optional;
 
 /** Which nodes take part in ownership, and what they hold. */
 public interface OwnershipView extends PhaseView {
-    Holdings mine();
+    Holdings ownHoldings();
 
-    boolean handOverIdle();
+    boolean isHandoverIdle();
 
     /** Whether the peer takes part in ownership; only the nodes in ha.cf do. */
-    boolean concerns(Peer peer);
+    boolean isMember(Peer peer);
 
     /** The peer, in a two-node cluster. */
-    Optional<OnlyPeer> other();
+    Optional<OnlyPeer> onlyPeer();
 
     /** The resource sets that the peer reports holding, in a two-node cluster. */
     Optional<Holdings> heldBy(Peer peer);

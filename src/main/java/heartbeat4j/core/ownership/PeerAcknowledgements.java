@@ -16,21 +16,22 @@ import java.util.Optional;
  */
 public record PeerAcknowledgements(long acknowledged, Optional<NodeName> heartbeat3Peer) {
     /** The sequence number that stands for "no live peer". */
-    public static final long NOBODY = Long.MAX_VALUE;
+    public static final long NO_LIVE_PEER = Long.MAX_VALUE;
 
     public static final PeerAcknowledgements NONE =
-            new PeerAcknowledgements(NOBODY, Optional.empty());
+            new PeerAcknowledgements(NO_LIVE_PEER, Optional.empty());
 
     /** The acknowledgements of the peers that are alive and have not shut down. */
     static PeerAcknowledgements of(Electorate electorate) {
-        List<PeerOwnershipState> living =
-                electorate.members().stream().filter(PeerOwnershipState::present).toList();
+        List<PeerOwnershipState> presentPeers =
+                electorate.peers().stream().filter(PeerOwnershipState::isPresent).toList();
         return new PeerAcknowledgements(
-                living.stream()
-                        .mapToLong(member -> member.informed() ? member.acknowledged() : 0)
+                presentPeers.stream()
+                        .mapToLong(
+                                member -> member.isInContact() ? member.acknowledgedSequence() : 0)
                         .min()
-                        .orElse(NOBODY),
-                living.stream()
+                        .orElse(NO_LIVE_PEER),
+                presentPeers.stream()
                         .filter(PeerOwnershipState::isHeartbeat3)
                         .map(PeerOwnershipState::name)
                         .findFirst());

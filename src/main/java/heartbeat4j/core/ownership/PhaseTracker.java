@@ -29,7 +29,7 @@ public final class PhaseTracker {
     private Phase phase = new Phase.Init();
 
     /** Set for good when this generation first joins; a change of protocol does not clear it. */
-    private boolean member;
+    private boolean everJoined;
 
     /** Set at each change of protocol: an operator had moved foreign groups to this node. */
     private boolean keepsManualMoves;
@@ -47,14 +47,14 @@ public final class PhaseTracker {
         return phase;
     }
 
-    public void enter(Phase next, String because) {
+    public void enter(Phase next, String reason) {
         phase = next;
-        next.headline().ifPresent(line -> outbox.decide(INFO, line, because));
+        next.logMessage().ifPresent(line -> outbox.logDecision(INFO, line, reason));
     }
 
     /** Returns to the initial phase to determine ownership again; the node remains a member. */
-    public void restart(boolean ordered) {
-        keepsManualMoves = ordered;
+    public void restart(boolean manuallyMoved) {
+        keepsManualMoves = manuallyMoved;
         enter(new Phase.Init(), "");
     }
 
@@ -69,32 +69,33 @@ public final class PhaseTracker {
     Optional<Moment> manualMoveEnd(Bundle bundle) {
         return keepsManualMoves
                 ? Optional.of(Moment.NEVER)
-                : bundle.names().stream()
+                : bundle.groupNames().stream()
                         .filter(inheritedMoves::containsKey)
                         .map(inheritedMoves::get)
                         .findFirst();
     }
 
     /** Marks this generation as joined and enters the next phase. */
-    void joins(Phase next) {
+    void join(Phase next) {
         inheritedMoves.clear();
-        if (member) {
+        if (everJoined) {
             enter(next, "the way groups move between nodes has changed");
             return;
         }
-        member = true;
-        outbox.decide(
+        everJoined = true;
+        outbox.logDecision(
                 INFO,
                 "Local status now set to: 'active'",
                 "the startup wait for peers has ended; resources found running: "
-                        + resources.held().word());
+                        + resources.heldSets().word());
         outbox.add(new Action.Joined());
         enter(next, "communication is up");
     }
 
     /** Whether a requested shutdown has begun, or everything is already released. */
-    public boolean shuttingDown() {
-        return phase instanceof Phase.Left || (phase instanceof Phase.Leaving && !phase.rejoins());
+    public boolean isShuttingDown() {
+        return phase instanceof Phase.Left
+                || (phase instanceof Phase.Leaving && !phase.isRejoining());
     }
 
     /**
@@ -102,28 +103,28 @@ public final class PhaseTracker {
      *
      * @param peersAlive a live peer may request a retransmission
      */
-    void settleLeaving(Moment now, Phase.Leaving leaving, boolean peersAlive) {
+    void advanceLeaving(Moment now, Phase.Leaving leaving, boolean peersAlive) {
         if (leaving.rejoin()) {
-            if (resources.settled(Holdings.ALL)) {
+            if (resources.isSettled(Holdings.ALL)) {
                 enter(
-                        new Phase.Left(Moment.NEVER, /* rejoin= */ true, leaving.why()),
+                        new Phase.Left(Moment.NEVER, /* rejoin= */ true, leaving.reason()),
                         "all resources that can be stopped are stopped");
-                outbox.add(new Action.Rejoin(leaving.joined(), leaving.why()));
+                outbox.add(new Action.Rejoin(leaving.joined(), leaving.reason()));
             }
-        } else if (resources.released(Holdings.ALL)) {
+        } else if (resources.isReleased(Holdings.ALL)) {
             transmitter.send(new Body.ShutdownDone());
             enter(
                     new Phase.Left(
                             peersAlive ? now.plus(LINGER) : now,
                             /* rejoin= */ false,
-                            leaving.why()),
+                            leaving.reason()),
                     "all resources are stopped");
         }
     }
 
-    void settleLeft(Moment now, Phase.Left left) {
-        if (now.reached(left.until())) {
-            outbox.add(new Action.Exit(left.why()));
+    void exitIfDue(Moment now, Phase.Left left) {
+        if (now.hasReached(left.until())) {
+            outbox.add(new Action.Exit(left.reason()));
         }
     }
 

@@ -6,11 +6,11 @@ import heartbeat4j.core.voting.Phase;
 public interface PhaseView {
     Phase phase();
 
-    default boolean active() {
+    default boolean hasJoined() {
         return phase().joined();
     }
 
-    default boolean leaving() {
+    default boolean isLeaving() {
         return phase().isLeaving();
     }
 
@@ -18,12 +18,12 @@ public interface PhaseView {
      * Whether no heartbeats are sent or read. Heartbeat 3's protocol cannot report "still stopping"
      * to a peer that has taken over, and that peer would restart.
      */
-    default boolean silent() {
-        return phase().rejoins() && usesLegacyProtocol();
+    default boolean isSilent() {
+        return phase().isRejoining() && usesLegacyProtocol();
     }
 
     /** No group is moving and nothing is being negotiated. */
-    boolean settled();
+    boolean isSettled();
 
     /** Whether the only peer knows only local and foreign resource sets. */
     default boolean usesLegacyProtocol() {

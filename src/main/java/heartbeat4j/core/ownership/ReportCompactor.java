@@ -30,10 +30,10 @@ public final class ReportCompactor {
     private record Cached(
             List<OwnershipReport.Entry> entries, Optional<OwnershipReport.Runs> runs) {}
 
-    private final Map<NodeName, Cached> last = new TreeMap<>();
+    private final Map<NodeName, Cached> cache = new TreeMap<>();
     private final NodeName self;
-    private List<GroupName> list;
-    private String sum;
+    private List<GroupName> groupNames;
+    private String checksum;
 
     public ReportCompactor(Policy policy) {
         self = policy.self();
@@ -43,48 +43,51 @@ public final class ReportCompactor {
     public void setPolicy(Policy changed) {
         Map<String, GroupName> sorted = new TreeMap<>();
         Bundle.of(changed, changed.groups())
-                .forEach(it -> sorted.put(it.spread() + " " + it.name(), it.name()));
-        list = List.copyOf(sorted.values());
-        sum = ConfigChecksums.sum(list.toString());
-        last.clear();
+                .forEach(it -> sorted.put(it.spreadOrder() + " " + it.name(), it.name()));
+        groupNames = List.copyOf(sorted.values());
+        checksum = ConfigChecksums.checksum(groupNames.toString());
+        cache.clear();
     }
 
     /** Encodes the report; use only if all peers have the same group list. */
-    public Body.Status encode(Body.Status beat) {
+    public Body.Status encode(Body.Status heartbeat) {
         List<OwnershipReport.Entry> entries =
-                beat.ownership().map(OwnershipReport::entries).orElse(List.of());
-        if (entries.size() < ENTRIES_MIN || list.size() > OwnershipReport.ENTRIES_MAX) {
-            return beat;
+                heartbeat.ownership().map(OwnershipReport::entries).orElse(List.of());
+        if (entries.size() < ENTRIES_MIN || groupNames.size() > OwnershipReport.ENTRIES_MAX) {
+            return heartbeat;
         }
         Cached cached =
-                last.compute(
+                cache.compute(
                         self,
-                        (_, was) ->
-                                was != null && was.entries().equals(entries)
-                                        ? was
-                                        : new Cached(entries, runs(entries)));
+                        (_, previous) ->
+                                previous != null && previous.entries().equals(entries)
+                                        ? previous
+                                        : new Cached(entries, toRuns(entries)));
         return cached.runs()
-                .map(runs -> beat.withOwnership(beat.ownership().orElseThrow().withEntries(runs)))
-                .orElse(beat);
+                .map(
+                        runs ->
+                                heartbeat.withOwnership(
+                                        heartbeat.ownership().orElseThrow().withEntries(runs)))
+                .orElse(heartbeat);
     }
 
     /** Absent if an entry refers to a group that is not in the list. */
-    private Optional<OwnershipReport.Runs> runs(List<OwnershipReport.Entry> entries) {
+    private Optional<OwnershipReport.Runs> toRuns(List<OwnershipReport.Entry> entries) {
         Map<GroupName, OwnershipReport.Entry> remaining = new LinkedHashMap<>();
         entries.forEach(entry -> remaining.put(entry.group(), entry));
         List<OwnershipReport.Run> runs = new ArrayList<>();
-        for (GroupName group : list) {
+        for (GroupName group : groupNames) {
             OwnershipReport.Entry entry =
                     Objects.requireNonNullElse(
-                            remaining.remove(group), OwnershipReport.Entry.nothing(group));
-            boolean goesOn = !runs.isEmpty() && runs.getLast().of(group).equals(entry);
-            int before = goesOn ? runs.removeLast().groups() : 0;
+                            remaining.remove(group), OwnershipReport.Entry.idle(group));
+            boolean continuesRun = !runs.isEmpty() && runs.getLast().of(group).equals(entry);
+            int runLength = continuesRun ? runs.removeLast().groups() : 0;
             runs.add(
                     new OwnershipReport.Run(
-                            before + 1, entry.stance(), entry.vote(), entry.handover()));
+                            runLength + 1, entry.stance(), entry.vote(), entry.handover()));
         }
         return remaining.isEmpty()
-                ? Optional.of(new OwnershipReport.Runs(sum, runs))
+                ? Optional.of(new OwnershipReport.Runs(checksum, runs))
                 : Optional.empty();
     }
 
@@ -93,36 +96,42 @@ public final class ReportCompactor {
      * mismatch and send full reports.
      */
     public Message decode(Message message) {
-        if (!(message.body() instanceof Body.Status beat)) {
+        if (!(message.body() instanceof Body.Status heartbeat)) {
             return message;
         }
         Optional<OwnershipReport.Runs> runs =
-                beat.ownership()
+                heartbeat
+                        .ownership()
                         .flatMap(OwnershipReport::runs)
-                        .filter(it -> it.list().equals(sum) && it.groups() == list.size());
+                        .filter(
+                                it ->
+                                        it.list().equals(checksum)
+                                                && it.groups() == groupNames.size());
         if (runs.isEmpty()) {
             return message;
         }
         Cached cached =
-                last.compute(
+                cache.compute(
                         message.header().source(),
-                        (_, was) ->
-                                was != null && was.runs().equals(runs)
-                                        ? was
-                                        : new Cached(entries(runs.get()), runs));
+                        (_, previous) ->
+                                previous != null && previous.runs().equals(runs)
+                                        ? previous
+                                        : new Cached(toEntries(runs.get()), runs));
         return new Message(
                 message.header(),
-                beat.withOwnership(beat.ownership().orElseThrow().withEntries(cached.entries())),
+                heartbeat.withOwnership(
+                        heartbeat.ownership().orElseThrow().withEntries(cached.entries())),
                 message.extra());
     }
 
-    private List<OwnershipReport.Entry> entries(OwnershipReport.Runs runs) {
+    private List<OwnershipReport.Entry> toEntries(OwnershipReport.Runs runs) {
         List<OwnershipReport.Entry> entries = new ArrayList<>();
         for (OwnershipReport.Run run : runs.all()) {
-            list.subList(entries.size(), entries.size() + run.groups())
+            groupNames
+                    .subList(entries.size(), entries.size() + run.groups())
                     .forEach(group -> entries.add(run.of(group)));
         }
-        entries.removeIf(OwnershipReport.Entry::empty);
+        entries.removeIf(OwnershipReport.Entry::isEmpty);
         return List.copyOf(entries);
     }
 }

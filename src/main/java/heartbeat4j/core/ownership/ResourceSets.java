@@ -37,13 +37,13 @@ public final class ResourceSets {
     private final Outbox outbox;
 
     /** The peer was gone in the previous step, so its loss has been logged. */
-    private boolean alone;
+    private boolean peerWasGone;
 
     /** From the peer's latest claim: none of its groups is in transition. */
     private boolean peerStable;
 
-    private Holdings giving = Holdings.NONE;
-    private Holdings taking = Holdings.NONE;
+    private Holdings loggedOutgoing = Holdings.NONE;
+    private Holdings loggedIncoming = Holdings.NONE;
 
     ResourceSets(
             Electorate electorate,
@@ -56,14 +56,19 @@ public final class ResourceSets {
         this.outbox = outbox;
     }
 
-    /** The scope is from this node's viewpoint. */
-    public List<Candidacy> within(Holdings scope) {
-        return candidacies.stream().filter(each -> !resourceSet(each).disjoint(scope)).toList();
+    /**
+     * The candidacies with a group in these resource sets, which are named from this node's
+     * viewpoint.
+     */
+    public List<Candidacy> candidaciesIn(Holdings scope) {
+        return candidacies.stream()
+                .filter(each -> !resourceSet(each).isDisjointFrom(scope))
+                .toList();
     }
 
     public Holdings resourceSet(Candidacy candidacy) {
         List<Group> lines = candidacy.bundle().groups();
-        if (lines.size() > 1 && !electorate.translated()) {
+        if (lines.size() > 1 && !electorate.hasLegacyPeer()) {
             // An address may tie lines of different nodes together.
             Predicate<Group> local = line -> line.preferred().equals(electorate.self());
             return Holdings.of(lines.stream().anyMatch(local), !lines.stream().allMatch(local));
@@ -73,67 +78,72 @@ public final class ResourceSets {
                 : Holdings.FOREIGN;
     }
 
-    public Holdings where(Predicate<Candidacy> rule) {
-        Holdings sides = Holdings.NONE;
+    public Holdings setsMatching(Predicate<Candidacy> filter) {
+        Holdings sets = Holdings.NONE;
         for (Candidacy candidacy : candidacies) {
-            if (resourceSet(candidacy).minus(sides) != Holdings.NONE && rule.test(candidacy)) {
-                sides = sides.plus(resourceSet(candidacy));
+            if (resourceSet(candidacy).minus(sets) != Holdings.NONE && filter.test(candidacy)) {
+                sets = sets.plus(resourceSet(candidacy));
             }
         }
-        return sides;
+        return sets;
     }
 
-    Holdings mine(Phase phase) {
-        if (!phase.stable() || electorate.members().size() > 1) {
-            return phase.joined() ? resources.held() : Holdings.NONE;
+    Holdings ownHoldings(Phase phase) {
+        if (!phase.isStable() || electorate.peers().size() > 1) {
+            return phase.joined() ? resources.heldSets() : Holdings.NONE;
         }
-        return electorate.members().isEmpty()
+        return electorate.peers().isEmpty()
                 ? Holdings.ALL
-                : where(each -> each.stance().occupies());
+                : setsMatching(each -> each.stance().mayRun());
     }
 
     /** The sets that the only peer holds, from its viewpoint. */
     Optional<Holdings> heldBy(Moment now, Peer peer) {
         return electorate
                 .onlyPeer()
-                .filter(other -> other.peer() == peer && other.informed())
-                .map(other -> where(each -> other.stance(now, each.name()).occupies()).swapped());
+                .filter(other -> other.peer() == peer && other.isInContact())
+                .map(
+                        other ->
+                                setsMatching(each -> other.stance(now, each.name()).mayRun())
+                                        .swapped());
     }
 
     /**
      * Lines of a pair that fail over together may depend on each other, so none starts here while
      * the peer is still stopping another line of the same node.
      */
-    Predicate<GroupName> stoppedByPeer(Moment now, GroupMoves moves) {
+    Predicate<GroupName> startCondition(Moment now, GroupMoves moves) {
         if (moves != GroupMoves.LINKED || electorate.onlyPeer().isEmpty()) {
             return _ -> true;
         }
-        Holdings stopping = where(each -> peer().stance(now, each.name()) == Stance.RELEASING);
-        return group -> resources.holds(group) || !resources.within(group, stopping);
+        Holdings stopping =
+                setsMatching(each -> peer().stance(now, each.name()) == Stance.RELEASING);
+        return group -> resources.holds(group) || !resources.isWithin(group, stopping);
     }
 
     /** The claim for a legacy peer, which takes no part of a set that is partly active here. */
-    Optional<Body.Claim> claim(boolean stable) {
-        return electorate.onlyPeer().map(other -> other.peer().claim(occupied(), stable));
+    Optional<Body.Claim> buildClaim(boolean stable) {
+        return electorate.onlyPeer().map(other -> other.peer().claim(claimedSets(), stable));
     }
 
-    private Holdings occupied() {
-        return where(each -> each.stance().occupies() && !each.unstarted()).plus(resources.held());
+    private Holdings claimedSets() {
+        return setsMatching(each -> each.stance().mayRun() && !each.hasWithdrawableClaim())
+                .plus(resources.heldSets());
     }
 
     /** Applies the only peer's latest claim. */
-    void claimed(Body.Claim claim) {
+    void onPeerClaim(Body.Claim claim) {
         if (claim.stable() && !peerStable) {
-            outbox.announce(INFO, "remote resource transition completed.");
+            outbox.log(INFO, "remote resource transition completed.");
         }
         peerStable = claim.stable();
     }
 
     /** A pair is in transition while either node is, or while a dead peer is awaited. */
-    boolean peerSettled(Moment now) {
+    boolean isPeerSettled(Moment now) {
         return electorate
                 .onlyPeer()
-                .map(other -> other.gone(now) || (other.ready() && peerStable))
+                .map(other -> other.isGone(now) || (other.isReady() && peerStable))
                 .orElse(true);
     }
 
@@ -145,56 +155,60 @@ public final class ResourceSets {
 
     /** Logs the loss of the peer; called before the groups are evaluated. */
     void logPeerLoss(Moment now, PeerOwnershipState other) {
-        if (!other.present() && giving.plus(taking) != Holdings.NONE) {
-            outbox.decide(
+        if (!other.isPresent() && loggedOutgoing.plus(loggedIncoming) != Holdings.NONE) {
+            outbox.logDecision(
                     INFO,
                     "Cancelling pending standby operation",
-                    other.name() + " " + other.unready().orElseThrow());
-            giving = Holdings.NONE;
-            taking = Holdings.NONE;
+                    other.name() + " " + other.notReadyReason().orElseThrow());
+            loggedOutgoing = Holdings.NONE;
+            loggedIncoming = Holdings.NONE;
         }
-        if (other.gone(now)
-                && !alone
-                && where(each -> !each.stance().occupies()) != Holdings.NONE) {
-            outbox.decide(
+        if (other.isGone(now)
+                && !peerWasGone
+                && setsMatching(each -> !each.stance().mayRun()) != Holdings.NONE) {
+            outbox.logDecision(
                     WARN,
                     "Resources being acquired from %s.".formatted(other.name()),
-                    other.left()
+                    other.hasShutDown()
                             ? "it has shut down cleanly"
-                            : other.off()
+                            : other.isConfirmedOff()
                                     ? "it has been fenced"
                                     : "no heartbeats are received from it");
         }
-        alone = other.gone(now);
+        peerWasGone = other.isGone(now);
     }
 
     /** Logs handovers, after the evaluation; scopes are from the releasing node's viewpoint. */
     void logHandover(PeerOwnershipState other, BooleanSupplier settled) {
-        Holdings gives = where(each -> each.claim().handover().isPresent());
-        if (gives.minus(giving) != Holdings.NONE) {
-            logStandby(electorate.self(), gives);
+        Holdings outgoing = setsMatching(each -> each.claim().handover().isPresent());
+        if (outgoing.minus(loggedOutgoing) != Holdings.NONE) {
+            logStandby(electorate.self(), outgoing);
         }
-        giving = gives;
-        Holdings takes =
-                other.ready()
-                        ? where(each -> other.handover(each.name()).isPresent())
+        loggedOutgoing = outgoing;
+        Holdings incoming =
+                other.isReady()
+                        ? setsMatching(each -> other.handover(each.name()).isPresent())
                         : Holdings.NONE;
-        if (takes.minus(taking) != Holdings.NONE) {
-            taking = taking.plus(takes);
-            logStandby(other.name(), taking.swapped());
-        } else if (taking != Holdings.NONE && takes == Holdings.NONE && settled.getAsBoolean()) {
-            boolean taken = taking.minus(where(each -> each.stance().occupies())) == Holdings.NONE;
-            outbox.announce(
+        if (incoming.minus(loggedIncoming) != Holdings.NONE) {
+            loggedIncoming = loggedIncoming.plus(incoming);
+            logStandby(other.name(), loggedIncoming.swapped());
+        } else if (loggedIncoming != Holdings.NONE
+                && incoming == Holdings.NONE
+                && settled.getAsBoolean()) {
+            boolean taken =
+                    loggedIncoming.minus(setsMatching(each -> each.stance().mayRun()))
+                            == Holdings.NONE;
+            outbox.log(
                     taken ? INFO : WARN,
                     taken
                             ? "Standby resource acquisition done [%s]."
-                                    .formatted(taking.swapped().word())
+                                    .formatted(loggedIncoming.swapped().word())
                             : "Standby request cancelled.");
-            taking = Holdings.NONE;
+            loggedIncoming = Holdings.NONE;
         }
     }
 
-    private void logStandby(NodeName giver, Holdings scope) {
-        outbox.announce(INFO, "%s wants to go standby [%s]".formatted(giver, scope.word()));
+    private void logStandby(NodeName releasingNode, Holdings scope) {
+        outbox.log(INFO, "%s wants to go standby [%s]".formatted(releasingNode, scope.word()));
     }
 }

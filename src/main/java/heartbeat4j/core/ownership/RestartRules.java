@@ -34,7 +34,7 @@ import java.util.TreeMap;
  */
 public final class RestartRules {
     /** The heartbeats that announce the restart when no peer is alive to acknowledge it. */
-    public static final int UNACKED_BEATS = 3;
+    public static final int UNACKNOWLEDGED_HEARTBEATS = 3;
 
     private final Policy policy;
     private final BundleTable table;
@@ -58,46 +58,50 @@ public final class RestartRules {
 
     /** Why a restart would stop a group or leave it unmanaged, and what to do about it. */
     public Optional<String> obstacle(Moment now) {
-        if (!context.stage().phase().stable()) {
+        if (!context.phaseTracker().phase().isStable()) {
             return Optional.empty();
         }
-        return electorate.members().stream()
-                .flatMap(it -> lostMajority(now, it).or(() -> unresolved(now, it)).stream())
+        return electorate.peers().stream()
+                .flatMap(
+                        it ->
+                                majorityObstacle(now, it)
+                                        .or(() -> silentPeerObstacle(now, it))
+                                        .stream())
                 .findFirst()
                 .or(
                         () ->
                                 electorate
                                         .memberChange()
-                                        .dependentOwner()
-                                        .map(RestartRules::unfinishedChange));
+                                        .findDependentOwner()
+                                        .map(RestartRules::describeUnfinishedChange));
     }
 
     /** Whether a shutdown would stop groups here, none of which another node could take. */
-    public boolean lastOwner(Moment now) {
+    public boolean isLastPossibleOwner(Moment now) {
         List<Candidacy> stopped =
                 candidacies.all().stream()
-                        .filter(it -> holds(it) && !voting.admin().pinned(it.claim()))
+                        .filter(it -> holdsGroups(it) && !voting.admin().isPinned(it.claim()))
                         .toList();
         return !stopped.isEmpty()
                 && stopped.stream()
-                        .noneMatch(it -> voting.eligibility().otherEligible(now, it.claim()));
+                        .noneMatch(it -> voting.eligibility().isAnyPeerEligible(now, it.claim()));
     }
 
-    private static boolean holds(Candidacy candidacy) {
-        return candidacy.stance().occupies() && !candidacy.bundle().empty();
+    private static boolean holdsGroups(Candidacy candidacy) {
+        return candidacy.stance().mayRun() && !candidacy.bundle().isEmpty();
     }
 
-    private Optional<String> lostMajority(Moment now, PeerOwnershipState owner) {
+    private Optional<String> majorityObstacle(Moment now, PeerOwnershipState owner) {
         Optional<OwnershipReport> report = owner.ownershipReport();
-        if (!electorate.majority().decides() || report.isEmpty() || !runsGroups(owner)) {
+        if (!electorate.majority().isRequired() || report.isEmpty() || !runsGroups(owner)) {
             return Optional.empty();
         }
         List<NodeName> missing =
-                electorate.members().stream()
+                electorate.peers().stream()
                         .filter(it -> it != owner && !keepsVoting(now, it, report.get()))
                         .map(PeerOwnershipState::name)
                         .toList();
-        if (electorate.members().size() - missing.size() >= electorate.majority().votesNeeded()) {
+        if (electorate.peers().size() - missing.size() >= electorate.majority().votesNeeded()) {
             return Optional.empty();
         }
         String names = String.join(", ", missing.stream().map(NodeName::text).toList());
@@ -107,38 +111,41 @@ public final class RestartRules {
                         .formatted(owner.name(), names));
     }
 
-    private static String unfinishedChange(NodeName owner) {
+    private static String describeUnfinishedChange(NodeName owner) {
         return ("%s would stop its groups, because it needs this node until the change"
                         + " of the cluster settings is complete; \"ha status\" names the next step")
                 .formatted(owner);
     }
 
     private boolean runsGroups(PeerOwnershipState member) {
-        return !candidacies.bundles().groupsOf(member.occupied()).isEmpty()
-                || (!electorate.sameFiles() && !member.occupied().isEmpty());
+        return !candidacies.bundles().groupsOf(member.heldBundles()).isEmpty()
+                || (!electorate.hasSameHaresources() && !member.heldBundles().isEmpty());
     }
 
     /** The owner counts a voter as alive until its deadtime, although it may already have left. */
-    private boolean keepsVoting(Moment now, PeerOwnershipState voter, OwnershipReport owner) {
+    private boolean keepsVoting(Moment now, PeerOwnershipState voter, OwnershipReport ownerReport) {
         Peer peer = voter.peer();
         boolean leaves =
-                !voter.present()
-                        || !peer.recentlySeen(now)
+                !voter.isPresent()
+                        || !peer.wasRecentlySeen(now)
                         || AddressLease.announcesRestart(peer.deadtime(), policy.timing());
-        return owner.echo(voter.name()).isPresent() && !(peer.alive() && leaves);
+        return ownerReport.echo(voter.name()).isPresent() && !(peer.isAlive() && leaves);
     }
 
-    /** The next daemon would wait for this peer, and meanwhile monitor no group. */
-    private Optional<String> unresolved(Moment now, PeerOwnershipState member) {
-        if (!member.peer().dead() || reason(now, member).isPresent()) {
+    /**
+     * Refuses the restart while a dead peer may still run resources: the next daemon would wait for
+     * that peer, and meanwhile monitor no group.
+     */
+    private Optional<String> silentPeerObstacle(Moment now, PeerOwnershipState member) {
+        if (!member.peer().isDead() || absenceReason(now, member).isPresent()) {
             return Optional.empty();
         }
         boolean awaitsOperator = voting.watchdog().awaitsOperator(member);
-        if (!awaitsOperator && candidacies.all().stream().noneMatch(RestartRules::holds)) {
+        if (!awaitsOperator && candidacies.all().stream().noneMatch(RestartRules::holdsGroups)) {
             return Optional.empty();
         }
         String remedy;
-        if (electorate.reachableElsewhere(member)) {
+        if (electorate.isReachableElsewhere(member)) {
             remedy = "only other nodes receive its heartbeats, so repair the link first";
         } else if (awaitsOperator || member.awaitsFence()) {
             remedy =
@@ -154,15 +161,19 @@ public final class RestartRules {
     // ---- inheritance ----
 
     /** The state for the next daemon, which is due by {@code until}. */
-    public RestartState state(Moment now, Moment until) {
+    public RestartState captureState(Moment now, Moment until) {
         // Without a live peer, "until" counts from the first announcement, but a peer that boots
         // now waits from the last one.
-        boolean alone = !electorate.any(PeerOwnershipState::present);
+        boolean alone = !electorate.anyPeerMatches(PeerOwnershipState::isPresent);
         return new RestartState(
-                alone ? until.plus(policy.timing().keepalives(UNACKED_BEATS)) : until,
-                electorate.majority().decides(),
-                electorate.members().stream()
-                        .flatMap(it -> reason(now, it).map(why -> absent(it, why)).stream())
+                alone ? until.plus(policy.timing().keepalives(UNACKNOWLEDGED_HEARTBEATS)) : until,
+                electorate.majority().isRequired(),
+                electorate.peers().stream()
+                        .flatMap(
+                                it ->
+                                        absenceReason(now, it)
+                                                .map(reason -> toAbsentPeer(it, reason))
+                                                .stream())
                         .toList(),
                 manualMoves());
     }
@@ -176,52 +187,54 @@ public final class RestartRules {
                             end ->
                                     candidacy
                                             .bundle()
-                                            .names()
+                                            .groupNames()
                                             .forEach(group -> moves.put(group, end)));
         }
         return moves;
     }
 
-    private Optional<Reason> reason(Moment now, PeerOwnershipState member) {
-        if (fences.settled(member)) {
-            return Optional.of(member.off() ? Reason.OFF : Reason.SHUT_DOWN);
+    private Optional<Reason> absenceReason(Moment now, PeerOwnershipState member) {
+        if (fences.isKnownStopped(member)) {
+            return Optional.of(member.isConfirmedOff() ? Reason.OFF : Reason.SHUT_DOWN);
         }
-        if (member.left()
-                || member.off()
-                || !member.gone(now)
-                || electorate.reachableElsewhere(member)
+        if (member.hasShutDown()
+                || member.isConfirmedOff()
+                || !member.isGone(now)
+                || electorate.isReachableElsewhere(member)
                 || voting.watchdog().awaitsOperator(member)) {
             return Optional.empty();
         }
         // With a device, a pair does not count a peer as gone that could have acquired a group.
         boolean guarded =
-                electorate.majority().decides()
-                        || (electorate.reliesOnFences() && electorate.onlyPeer().isPresent());
+                electorate.majority().isRequired()
+                        || (electorate.reliesOnFencing() && electorate.onlyPeer().isPresent());
         return Optional.of(
-                guarded && !member.asOnlyPeer().mayHold() ? Reason.IDLE : Reason.TIMED_OUT);
+                guarded && !member.asOnlyPeer().mayHoldResources()
+                        ? Reason.IDLE
+                        : Reason.TIMED_OUT);
     }
 
-    private static AbsentPeer absent(PeerOwnershipState member, Reason reason) {
+    private static AbsentPeer toAbsentPeer(PeerOwnershipState member, Reason reason) {
         Peer peer = member.peer();
         return new AbsentPeer(
                 member.name(),
                 reason,
                 peer.generation(),
-                peer.lastStatusSequence(),
-                peer.lastStatus(),
+                peer.lastHeartbeatSequence(),
+                peer.lastHeartbeatAt(),
                 member.voteTimeout(),
-                member.off() ? member.offUpTo() : member.generation());
+                member.isConfirmedOff() ? member.offUpTo() : member.generation());
     }
 
     /** Applies the previous daemon's state; names that are no longer members are ignored. */
     public void inherit(RestartState state) {
-        context.stage().inheritManualMoves(state.manualMoves());
+        context.phaseTracker().inheritManualMoves(state.manualMoves());
         boolean sameRules =
-                electorate.majority().decides()
+                electorate.majority().isRequired()
                         ? state.majorityDecided()
                         : !state.majorityDecided() && electorate.onlyPeer().isPresent();
         for (AbsentPeer absent : state.peers()) {
-            electorate.member(absent.name()).ifPresent(it -> inherit(it, absent, sameRules));
+            electorate.findPeer(absent.name()).ifPresent(it -> inherit(it, absent, sameRules));
         }
     }
 
@@ -230,22 +243,22 @@ public final class RestartRules {
         boolean ended = absent.reason() == Reason.SHUT_DOWN || absent.reason() == Reason.OFF;
         if (!ended && !idle && !(sameRules && policy.quorum().selfFence())) {
             // Nothing has stopped it: it may run groups behind a partition that has just healed.
-            member.assume(member.peer().deadtime());
+            member.assumeWithoutReport(member.peer().deadtime());
             member.peer().limitStartupWait(member.peer().deadtime());
             return;
         }
         member.peer().inherit(absent);
         if (absent.upTo().compareTo(member.generation()) > 0) {
-            member.restore(absent.upTo());
+            member.restoreGeneration(absent.upTo());
         }
-        member.assume(absent.voteTimeout());
+        member.assumeWithoutReport(absent.voteTimeout());
         if (idle) {
             member.assumeIdle();
         }
-        String because =
+        String reason =
                 switch (absent.reason()) {
                     case SHUT_DOWN -> {
-                        member.leave();
+                        member.recordShutdown();
                         yield "it had shut down cleanly";
                     }
                     case OFF -> {
@@ -256,9 +269,9 @@ public final class RestartRules {
                     case TIMED_OUT -> "it was dead";
                 };
         context.outbox()
-                .decide(
+                .logDecision(
                         INFO,
                         "Not waiting for node %s".formatted(member.name()),
-                        because + " before the restart");
+                        reason + " before the restart");
     }
 }

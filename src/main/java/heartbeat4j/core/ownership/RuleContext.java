@@ -13,5 +13,5 @@ public record RuleContext(
         ResourceTable resources,
         ConfigConsistency consistency,
         LocalCondition condition,
-        PhaseTracker stage,
-        PlacementFactory placement) {}
+        PhaseTracker phaseTracker,
+        PlacementFactory placementFactory) {}

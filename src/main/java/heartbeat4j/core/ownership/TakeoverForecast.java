@@ -17,7 +17,7 @@ public interface TakeoverForecast {
     /**
      * The earliest time at which this node may take over from the peer.
      *
-     * @param death when the peer will be declared dead
+     * @param deadAt when the peer will be declared dead
      */
-    Moment takeoverAt(Peer silent, Moment death);
+    Moment takeoverAt(Peer silent, Moment deadAt);
 }

@@ -60,7 +60,10 @@ import java.util.function.Predicate;
  * them in a fixed order. The rules themselves are in their own packages.
  */
 public final class VotingOwnership implements OwnershipProtocol {
-    /** The batching delay per answer that one peer reads from another; 16 nodes have 210. */
+    /**
+     * The batching delay for each ordered pair of peers, because every peer answers a change and
+     * all others read that answer. With 16 nodes, there are 210 such pairs.
+     */
     private static final Duration BATCH_DELAY = Duration.ofMillis(1);
 
     private final RuleContext context;
@@ -74,14 +77,14 @@ public final class VotingOwnership implements OwnershipProtocol {
     private final Election election;
     private final SelfFence selfFence;
     private final Moves moves;
-    private final ResourceSets sides;
-    private final HeartbeatReader heartbeats;
+    private final ResourceSets resourceSets;
+    private final HeartbeatReader heartbeatReader;
     private final Fences fences;
     private final Tiebreak tiebreak;
-    private final DirtyGroups dirty = new DirtyGroups();
+    private final DirtyGroups dirtyGroups = new DirtyGroups();
     private final Candidacies candidacies;
     private Policy policy;
-    private final PhaseTracker stage;
+    private final PhaseTracker phaseTracker;
     private Moment now;
 
     /** The quorum state that was logged last. */
@@ -92,42 +95,56 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     /** Creates the protocol, which first waits for the local resources to be probed. */
     public VotingOwnership(Policy policy, Collection<Peer> peers, RuleContext context, Moment now) {
-        this(policy, new BundleTable(policy, peers, context.placement(), context), context, now);
+        this(
+                policy,
+                new BundleTable(policy, peers, context.placementFactory(), context),
+                context,
+                now);
     }
 
     /** Creates the protocol around a table that the caller has adapted to its peer. */
     public VotingOwnership(Policy policy, BundleTable table, RuleContext context, Moment now) {
-        LocalCondition own = context.condition();
+        LocalCondition condition = context.condition();
         this.policy = policy;
         this.context = context;
         this.outbox = context.outbox();
         this.transmitter = context.transmitter();
         this.resources = context.resources();
-        this.checks = own.checks();
+        this.checks = condition.checks();
         this.now = now;
-        this.stage = context.stage();
+        this.phaseTracker = context.phaseTracker();
         this.table = table;
         this.voting = table.voting();
         this.electorate = voting.electorate();
-        this.selfFence = own.selfFence();
+        this.selfFence = condition.selfFence();
         this.candidacies = table.candidacies();
-        this.sides = new ResourceSets(electorate, candidacies.all(), resources, outbox);
+        this.resourceSets = new ResourceSets(electorate, candidacies.all(), resources, outbox);
         this.election = new Election(now, voting, candidacies, resources);
-        this.moves = new Moves(table.placementContext(), candidacies::of, transmitter, outbox);
-        this.heartbeats = new HeartbeatReader(voting, sides, moves, dirty, context);
+        this.moves = new Moves(table.placementContext(), candidacies::find, transmitter, outbox);
+        this.heartbeatReader =
+                new HeartbeatReader(voting, resourceSets, moves, dirtyGroups, context);
         this.fences =
                 new Fences(
-                        policy, voting, this::groupsHeldBy, own.health(), transmitter, outbox, now);
-        BooleanSupplier certain = () -> fences.runsNothing(electorate.onlyPeer().orElseThrow());
-        this.tiebreak = new Tiebreak(policy, other(), certain, own.tiebreaker(), outbox, now);
-        bundle();
+                        policy,
+                        voting,
+                        this::countGroupsHeldBy,
+                        condition.health(),
+                        transmitter,
+                        outbox,
+                        now);
+        BooleanSupplier peerRunsNothing =
+                () -> fences.runsNothing(electorate.onlyPeer().orElseThrow());
+        this.tiebreak =
+                new Tiebreak(
+                        policy, onlyPeer(), peerRunsNothing, condition.tiebreaker(), outbox, now);
+        syncBundles();
     }
 
     /** Applies changes of haresources. */
-    private void bundle() {
+    private void syncBundles() {
         if (candidacies.syncWithConfig(now, policy, phase())) {
-            checks.colocate(policy);
-            dirty.all();
+            checks.updateColocation(policy);
+            dirtyGroups.markAll();
             updateFences();
         }
     }
@@ -138,18 +155,18 @@ public final class VotingOwnership implements OwnershipProtocol {
         electorate.setPolicy(changed);
         fences.setPolicy(changed);
         tiebreak.setPolicy(changed);
-        bundle();
+        syncBundles();
     }
 
     @Override
-    public void beginStep(Moment moment, StallDetector pulse, Event event) {
+    public void beginStep(Moment moment, StallDetector stallDetector, Event event) {
         now = moment;
-        fences.beginStep(pulse);
-        dirty.onEvent(event);
+        fences.beginStep(stallDetector);
+        dirtyGroups.onEvent(event);
         if (event instanceof Event.ScriptEnds) {
-            dirty.of(
+            dirtyGroups.mark(
                     entries.stream()
-                            .filter(word -> word.stance() != Stance.IDLE)
+                            .filter(entry -> entry.stance() != Stance.IDLE)
                             .map(OwnershipReport.Entry::group)
                             .toList());
         }
@@ -160,14 +177,14 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public boolean concerns(Peer peer) {
-        return electorate.member(peer.name()).isPresent();
+    public boolean isMember(Peer peer) {
+        return electorate.findPeer(peer.name()).isPresent();
     }
 
     @Override
     public boolean retire() {
-        fences.end();
-        return sides.within(Holdings.FOREIGN).stream()
+        fences.cancelAll();
+        return resourceSets.candidaciesIn(Holdings.FOREIGN).stream()
                 .flatMap(it -> table.placementOf(it).manualMoveEnd().stream())
                 .anyMatch(Moment.NEVER::equals);
     }
@@ -175,39 +192,39 @@ public final class VotingOwnership implements OwnershipProtocol {
     // ---- events ----
 
     @Override
-    public void peerDied(Peer peer) {
+    public void onPeerDied(Peer peer) {
         // The takeover itself is derived from the peer's state, not from this event.
-        if (!leaving()) {
-            electorate.onlyPeer().ifPresent(fences::died);
+        if (!isLeaving()) {
+            electorate.onlyPeer().ifPresent(fences::onPeerDied);
         }
-        if (electorate.onlyPeer().filter(PeerOwnershipState::left).isPresent()) {
-            outbox.announce(INFO, "Dead node %s gave up resources.".formatted(peer.name()));
+        if (electorate.onlyPeer().filter(PeerOwnershipState::hasShutDown).isPresent()) {
+            outbox.log(INFO, "Dead node %s gave up resources.".formatted(peer.name()));
         }
     }
 
     @Override
-    public void peerGenerationChanged(Peer peer, Membership.PeerChange change) {
+    public void onPeerGenerationChanged(Peer peer, Membership.PeerChange change) {
         if (change != Membership.PeerChange.NONE) {
-            candidacies.all().forEach(each -> each.reconsider(now));
+            candidacies.all().forEach(each -> each.dropIfUnstarted(now));
         }
         switch (change) {
             case NONE -> {}
             case RETURNED -> {
-                electorate.member(peer.name()).orElseThrow().returned();
+                electorate.findPeer(peer.name()).orElseThrow().clearConfirmedOff();
                 // The peer may still be serving groups that this node has taken over.
-                voting.renewal().answerWith(electorate.nextBeat());
+                voting.renewal().scheduleAnswer(electorate.nextSequence());
             }
             case FIRST_SEEN, RESTARTED -> {
-                PeerOwnershipState member = electorate.member(peer.name()).orElseThrow();
+                PeerOwnershipState member = electorate.findPeer(peer.name()).orElseThrow();
                 member.beginGeneration();
-                candidacies.all().forEach(each -> each.voterRestarted(member));
+                candidacies.all().forEach(each -> each.onVoterRestarted(member));
             }
         }
     }
 
     @Override
     public List<GroupName> incomingGroups() {
-        return candidacies.bundles().groupsOf(electorate.handedToUs());
+        return candidacies.bundles().groupsOf(electorate.incomingBundles());
     }
 
     @Override
@@ -215,39 +232,39 @@ public final class VotingOwnership implements OwnershipProtocol {
         return candidacies.all().stream()
                 .filter(
                         each ->
-                                concerns(silent)
-                                        && !leaving()
+                                isMember(silent)
+                                        && !isLeaving()
                                         && table.ranking()
                                                 .isSuccessor(now, each.claim(), silent.name()))
-                .flatMap(each -> each.bundle().names().stream())
+                .flatMap(each -> each.bundle().groupNames().stream())
                 .toList();
     }
 
     @Override
-    public Moment takeoverAt(Peer silent, Moment death) {
+    public Moment takeoverAt(Peer silent, Moment deadAt) {
         return electorate
-                .member(silent.name())
-                .map(member -> Moment.later(death, member.goneAt()))
-                .orElse(death);
+                .findPeer(silent.name())
+                .map(member -> Moment.later(deadAt, member.goneAt()))
+                .orElse(deadAt);
     }
 
     @Override
-    public void arrived(Message message) {
-        PeerOwnershipState member = electorate.member(message.header().source()).orElseThrow();
+    public void onMessage(Message message) {
+        PeerOwnershipState member = electorate.findPeer(message.header().source()).orElseThrow();
         switch (message.body()) {
             case Body.Status status ->
-                    heartbeats.read(
+                    heartbeatReader.read(
                             policy,
                             candidacies.bundles(),
                             member,
                             message.header().sequence(),
                             status);
             case Body.MoveRequest request -> {
-                moves.moveRequested(now, phase(), member.name(), request);
-                dirty.all();
+                moves.onMoveRequested(now, phase(), member.name(), request);
+                dirtyGroups.markAll();
             }
-            case Body.TakeoverRequest(String scope) -> takeoverRequested(scope);
-            case Body.ShutdownDone _ -> left(member);
+            case Body.TakeoverRequest(String scope) -> onTakeoverRequested(scope);
+            case Body.ShutdownDone _ -> onShutdownNotice(member);
             case Body.Ack _,
                     Body.Retransmit _,
                     Body.CannotRetransmit _,
@@ -268,64 +285,68 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     /** Applies the translated report of a peer that uses Heartbeat 3's protocol. */
-    public void applyLegacyReport(LegacyPeerReport translation) {
-        electorate.onlyPeer().orElseThrow().applyReport(now, translation);
-        mayStart = translation.mayStart();
-        dirty.all();
+    public void applyLegacyReport(LegacyPeerReport report) {
+        electorate.onlyPeer().orElseThrow().applyReport(now, report);
+        mayStart = report.mayStart();
+        dirtyGroups.markAll();
     }
 
     /** Handles hb_takeover in a pair; larger clusters request each group by name. */
-    private void takeoverRequested(String scope) {
-        Optional<Holdings> theirs = Holdings.parseRequest(scope);
-        if (theirs.isPresent() && electorate.onlyPeer().isPresent()) {
-            moves.takeoverRequested(now, phase(), sides.within(theirs.get().swapped()));
-            dirty.all();
+    private void onTakeoverRequested(String scope) {
+        Optional<Holdings> requested = Holdings.parseRequest(scope);
+        if (requested.isPresent() && electorate.onlyPeer().isPresent()) {
+            moves.onTakeoverRequested(
+                    now, phase(), resourceSets.candidaciesIn(requested.get().swapped()));
+            dirtyGroups.markAll();
         }
     }
 
-    private void left(PeerOwnershipState member) {
+    private void onShutdownNotice(PeerOwnershipState member) {
         if (member.generation().compareTo(member.peer().generation()) > 0) {
             // The notice is delayed: another node has relayed the report of a later generation.
             return;
         }
-        outbox.decide(
+        outbox.logDecision(
                 INFO,
                 "Received shutdown notice from '%s'.".formatted(member.name()),
                 "it has stopped all its resources");
-        member.leave();
+        member.recordShutdown();
     }
 
     // ---- operator commands ----
 
     @Override
-    public CommandResult begin(Holdings scope, MoveReason motive, String because) {
-        dirty.all();
+    public CommandResult beginHandover(Holdings scope, MoveReason moveReason, String reason) {
+        dirtyGroups.markAll();
         return scope == Holdings.NONE
-                ? CommandResult.refused(Moves.NOTHING)
-                : moves.giveAway(now, phase(), sides.within(scope), motive, because);
+                ? CommandResult.refused(Moves.NO_RESOURCES_SPECIFIED)
+                : moves.beginHandover(
+                        now, phase(), resourceSets.candidaciesIn(scope), moveReason, reason);
     }
 
     @Override
-    public Optional<String> holdsBack(Holdings scope) {
+    public Optional<String> moveDeferralReason(Holdings scope) {
         return electorate
                 .onlyPeer()
                 .flatMap(
                         other ->
-                                sides.within(scope).stream()
+                                resourceSets.candidaciesIn(scope).stream()
                                         .flatMap(
                                                 it ->
                                                         table
                                                                 .placementOf(it)
-                                                                .heldBack(now, other.name())
+                                                                .moveDeferralReason(
+                                                                        now, other.name())
                                                                 .stream())
                                         .findFirst());
     }
 
     @Override
-    public CommandResult askForTakeover(String scope) {
-        List<Candidacy> groups = sides.within(Holdings.parseRequest(scope).orElse(Holdings.NONE));
+    public CommandResult requestTakeover(String scope) {
+        List<Candidacy> groups =
+                resourceSets.candidaciesIn(Holdings.parseRequest(scope).orElse(Holdings.NONE));
         return CommandResult.runUnless(
-                Moves.unknown(scope),
+                Moves.unknownScopeRefusal(scope),
                 () ->
                         policy.nodes().size() <= 2
                                 ? moves.requestTakeover(now, phase(), scope, groups)
@@ -333,28 +354,29 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public CommandResult move(Event.OperatorCommand.Move order) {
-        return moves.order(now, phase(), order);
+    public CommandResult move(Event.OperatorCommand.Move command) {
+        return moves.executeMove(now, phase(), command);
     }
 
     @Override
-    public void leave(String why) {
-        if (stage.shuttingDown()) {
+    public void beginShutdown(String reason) {
+        if (phaseTracker.isShuttingDown()) {
             return;
         }
-        stage.enter(new Phase.Leaving(/* rejoin= */ false, phase().joined(), why), why);
+        phaseTracker.enter(
+                new Phase.Leaving(/* rejoin= */ false, phase().joined(), reason), reason);
     }
 
     @Override
-    public void assumeTakenOver(String why) {
-        resources.abortAll(why);
-        if (leaving()) {
+    public void releaseAndRejoin(String reason) {
+        resources.abortAll(reason);
+        if (isLeaving()) {
             return;
         }
-        stage.enter(new Phase.Leaving(/* rejoin= */ true, phase().joined(), why), why);
+        phaseTracker.enter(new Phase.Leaving(/* rejoin= */ true, phase().joined(), reason), reason);
         outbox.add(new Action.DropAddresses());
         fences.stopReporting();
-        electorate.updateSelf(/* willing= */ false, checks.points());
+        electorate.updateSelf(/* willing= */ false, checks.penalty());
         election.releaseAll(now);
         applyTargets();
     }
@@ -370,82 +392,83 @@ public final class VotingOwnership implements OwnershipProtocol {
     // ---- evaluation ----
 
     @Override
-    public void settle(boolean communicationUp) {
-        bundle();
-        settlePhase(communicationUp);
-        electorate.updateSelf(willing(), checks.points());
-        settleTiebreak();
-        settleAdmin();
+    public void evaluate(boolean communicationUp) {
+        syncBundles();
+        joinIfReady(communicationUp);
+        electorate.updateSelf(isWilling(), checks.penalty());
+        evaluateTiebreak();
+        applyAdminSettings();
         if (phase() instanceof Phase.Init
-                && electorate.majority().expired(now)
-                && resources.held() != Holdings.NONE) {
-            assumeTakenOver("this node lost quorum during startup");
+                && electorate.majority().hasQuorumExpired(now)
+                && resources.heldSets() != Holdings.NONE) {
+            releaseAndRejoin("this node lost quorum during startup");
         }
-        fences.settle(now, tiebreak.undecided(now));
-        voting.relay().settle(now);
-        Optional<PeerOwnershipState> partner = electorate.onlyPeer().filter(_ -> phase().stable());
-        partner.ifPresent(other -> sides.logPeerLoss(now, other));
+        fences.evaluate(now, tiebreak.isUndecided(now));
+        voting.relay().update(now);
+        Optional<PeerOwnershipState> onlyPeer =
+                electorate.onlyPeer().filter(_ -> phase().isStable());
+        onlyPeer.ifPresent(other -> resourceSets.logPeerLoss(now, other));
         logQuorum();
-        evaluate();
+        runElection();
         applyTargets();
-        partner.filter(other -> !other.translated())
-                .ifPresent(other -> sides.logHandover(other, this::settledHere));
-        resources.settle(now);
-        selfFence.settle(now, electorate, candidacies.claims());
+        onlyPeer.filter(other -> !other.usesLegacyProtocol())
+                .ifPresent(other -> resourceSets.logHandover(other, this::isSettledLocally));
+        resources.evaluate(now);
+        selfFence.evaluate(now, electorate, candidacies.claims());
         table.forgetRemoved();
         switch (phase()) {
             case Phase.Leaving leaving ->
-                    stage.settleLeaving(
+                    phaseTracker.advanceLeaving(
                             now,
                             leaving,
-                            electorate.members().stream().anyMatch(PeerOwnershipState::present));
-            case Phase.Left left -> stage.settleLeft(now, left);
+                            electorate.peers().stream().anyMatch(PeerOwnershipState::isPresent));
+            case Phase.Left left -> phaseTracker.exitIfDue(now, left);
             case Phase.Init _, Phase.Starting _, Phase.Stable _ -> {}
         }
     }
 
     /** An isolated node releases the groups that its peer may take over. */
-    private void settleTiebreak() {
-        if (tiebreak.isolated(now) && holdsAnything()) {
-            assumeTakenOver(tiebreak.isolation());
+    private void evaluateTiebreak() {
+        if (tiebreak.isIsolated(now) && holdsAnything()) {
+            releaseAndRejoin(tiebreak.isolationReason());
         }
-        electorate.onlyPeer().ifPresent(it -> it.awaitTiebreak(tiebreak.awaited(now)));
-        tiebreak.settle(now);
-        voting.settle(now, tiebreak, candidacies.claims());
+        electorate.onlyPeer().ifPresent(it -> it.setAwaitsTiebreak(tiebreak.blocksTakeover(now)));
+        tiebreak.update(now);
+        voting.update(now, tiebreak, candidacies.claims());
     }
 
     /** What a probe after maintenance has found is treated as if found at daemon start. */
-    private void settleAdmin() {
+    private void applyAdminSettings() {
         for (Candidacy each : candidacies.all()) {
-            if (voting.admin().pinned(each.claim())
-                    && each.bundle().any(resources::takeDiscovered)
-                    && phase().stable()
-                    && !each.stance().occupies()) {
-                each.found(now);
-                dirty.all();
+            if (voting.admin().isPinned(each.claim())
+                    && each.bundle().anyGroupMatches(resources::takeDiscovered)
+                    && phase().isStable()
+                    && !each.stance().mayRun()) {
+                each.onFoundRunning(now);
+                dirtyGroups.markAll();
             }
         }
-        if (voting.admin().settle(now, leaving())) {
-            dirty.all();
+        if (voting.admin().update(now, isLeaving())) {
+            dirtyGroups.markAll();
         }
     }
 
     /** Includes owned groups that do not run, because a failed start would be retried. */
     private boolean holdsAnything() {
-        return resources.runs(Holdings.ALL)
+        return resources.isAnyRunning(Holdings.ALL)
                 || candidacies.all().stream()
-                        .anyMatch(it -> it.stance() == Stance.OWNING && !it.bundle().empty());
+                        .anyMatch(it -> it.stance() == Stance.OWNING && !it.bundle().isEmpty());
     }
 
     /** Updates the votes and candidacies of the groups that may have changed. */
-    private void evaluate() {
-        boolean all = dirty.begin(now, globalInputs(), policy.timing());
-        Set<GroupName> groups = new LinkedHashSet<>(dirty.changed());
-        if (all) {
-            groups.addAll(election.names());
+    private void runElection() {
+        boolean evaluateAll = dirtyGroups.beginEvaluation(now, globalInputs(), policy.timing());
+        Set<GroupName> groups = new LinkedHashSet<>(dirtyGroups.takeMarked());
+        if (evaluateAll) {
+            groups.addAll(election.votedNames());
         } else {
             candidacies.all().stream()
-                    .filter(each -> each.inProgress() || now.reached(each.evaluateAt()))
+                    .filter(each -> each.isInProgress() || now.hasReached(each.evaluateAt()))
                     .forEach(each -> groups.add(each.name()));
         }
         if (groups.isEmpty() && phase().joined()) {
@@ -462,70 +485,76 @@ public final class VotingOwnership implements OwnershipProtocol {
     private DirtyGroups.GlobalInputs globalInputs() {
         return new DirtyGroups.GlobalInputs(
                 phase(),
-                willing(),
-                electorate.quorate(now),
+                isWilling(),
+                electorate.hasQuorum(now),
                 election.mayElect(now, phase()),
-                electorate.memberChange().holdsStarts(),
+                electorate.memberChange().blocksStarts(),
                 electorate.memberChange().evictsGroups(),
                 electorate.ownPenalty(),
-                electorate.members().stream().map(member -> member.summary(now)).toList());
+                electorate.peers().stream().map(member -> member.summary(now)).toList());
     }
 
-    private int groupsHeldBy(PeerOwnershipState member) {
-        return candidacies.bundles().groupsOf(member.occupied()).size();
+    private int countGroupsHeldBy(PeerOwnershipState member) {
+        return candidacies.bundles().groupsOf(member.heldBundles()).size();
     }
 
     private void updateFences() {
-        boolean all = candidacies.all().stream().allMatch(each -> each.stance() == Stance.OWNING);
-        fences.holds(now, candidacies.bundles().groupsOf(entries, Stance::occupies), all);
+        boolean ownsAll =
+                candidacies.all().stream().allMatch(each -> each.stance() == Stance.OWNING);
+        fences.recordHeldGroups(
+                now, candidacies.bundles().groupsOf(entries, Stance::mayRun), ownsAll);
     }
 
     /** Whether this node takes groups, given a majority. */
-    private boolean willing() {
-        return phase().stable()
+    private boolean isWilling() {
+        return phase().isStable()
                 && !policy.quorum().witnesses().contains(policy.self())
-                && selfFence.unarmed().isEmpty();
+                && selfFence.unarmedReason().isEmpty();
     }
 
     private void applyTargets() {
-        election.applyTargets(now, phase(), mayStart.and(sides.stoppedByPeer(now, policy.moves())));
+        election.applyTargets(
+                now, phase(), mayStart.and(resourceSets.startCondition(now, policy.moves())));
     }
 
     @Override
     public List<Wait> waits() {
-        if (!phase().stable()) {
+        if (!phase().isStable()) {
             return List.of();
         }
         List<Wait> waits = new ArrayList<>(GroupWaits.of(now, table));
         waits.addAll(fences.waits(now));
-        voting.admin().waits().ifPresent(waits::add);
+        voting.admin().currentWait().ifPresent(waits::add);
         electorate
                 .onlyPeer()
                 .map(other -> "Groups of %s are not acquired".formatted(other.name()))
-                .flatMap(what -> tiebreak.waits(now, what))
+                .flatMap(subject -> tiebreak.currentWait(now, subject))
                 .ifPresent(waits::add);
         return waits;
     }
 
-    private void settlePhase(boolean communicationUp) {
-        if (!(phase() instanceof Phase.Init) || !communicationUp || !resources.probed()) {
+    private void joinIfReady(boolean communicationUp) {
+        if (!(phase() instanceof Phase.Init)
+                || !communicationUp
+                || !resources.isInitialProbeDone()) {
             return;
         }
         for (Candidacy each : candidacies.all()) {
-            if (!each.claim().released()) {
-                each.found(now);
-                stage.manualMoveEnd(each.bundle())
+            if (!each.claim().isReleased()) {
+                each.onFoundRunning(now);
+                phaseTracker
+                        .manualMoveEnd(each.bundle())
                         .ifPresent(table.placementOf(each)::inheritManualMove);
             }
         }
-        stage.joins(electorate.translated() ? new Phase.Starting() : new Phase.Stable());
+        phaseTracker.join(electorate.hasLegacyPeer() ? new Phase.Starting() : new Phase.Stable());
     }
 
     private void logQuorum() {
-        boolean quorate = electorate.quorate(now);
+        boolean quorate = electorate.hasQuorum(now);
         if (phase().joined() && quorate != wasQuorate && policy.nodes().size() > 2) {
             String votes = electorate.majority().describe(now);
-            outbox.decide(
+            outbox.logDecision(
                     quorate ? INFO : ERROR,
                     quorate ? "This node has quorum." : "This node has lost quorum.",
                     votes);
@@ -540,83 +569,85 @@ public final class VotingOwnership implements OwnershipProtocol {
         wake = Moment.earlier(wake, selfFence.wakeAt());
         wake = Moment.earlier(wake, fences.wakeAt());
         wake = Moment.earlier(wake, tiebreak.wakeAt(now, holdsAnything()));
-        return Moment.earlier(wake, stage.wakeAt());
+        return Moment.earlier(wake, phaseTracker.wakeAt());
     }
 
     // ---- queries ----
 
     @Override
     public Duration batchDelay() {
-        long peers = electorate.members().size();
+        long peers = electorate.peers().size();
         return Durations.shorter(
-                Durations.times(BATCH_DELAY, peers * (peers - 1)),
-                Durations.part(policy.timing().keepalive(), 2));
+                Durations.multiply(BATCH_DELAY, peers * (peers - 1)),
+                Durations.divide(policy.timing().keepalive(), 2));
     }
 
     @Override
-    public Moment extraBeatAt(Moment lastBeat) {
+    public Moment extraHeartbeatAt(Moment lastSentAt) {
         return Moment.later(
-                voting.renewal().dueAt(now, lastBeat, transmitter.lastBeat()),
-                lastBeat.plus(batchDelay()));
+                voting.renewal().dueAt(now, lastSentAt, transmitter.lastHeartbeatSequence()),
+                lastSentAt.plus(batchDelay()));
     }
 
     @Override
-    public Body.Status heartbeat(String state, Duration deadtime) {
+    public Body.Status buildHeartbeat(String state, Duration deadtime) {
         return new Body.Status(
                 state,
                 OptionalLong.of(deadtime.toMillis()),
                 /* protocol= */ true,
-                reportablePhase().flatMap(_ -> sides.claim(settledHere())),
-                reportablePhase().map(_ -> voting.ownReport(now, entries)));
+                reportablePhase().flatMap(_ -> resourceSets.buildClaim(isSettledLocally())),
+                reportablePhase().map(_ -> voting.buildReport(now, entries)));
     }
 
     /** Nothing is reported before the resources have been probed. */
     private Optional<Phase> reportablePhase() {
-        return phase().joined() || resources.probed() ? Optional.of(phase()) : Optional.empty();
+        return phase().joined() || resources.isInitialProbeDone()
+                ? Optional.of(phase())
+                : Optional.empty();
     }
 
     @Override
     public Phase phase() {
-        return stage.phase();
+        return phaseTracker.phase();
     }
 
     @Override
-    public HealthReport healthReport(HealthReport alone) {
+    public HealthReport healthReport(HealthReport base) {
         return new HealthReport(
-                alone.health(),
-                alone.failedStarts(),
+                base.health(),
+                base.failedStarts(),
                 tiebreak.advertisedWait(),
-                alone.penalty(),
-                alone.undecided());
+                base.penalty(),
+                base.undecided());
     }
 
     @Override
-    public String tiebreakers() {
+    public String describeTiebreakers() {
         return tiebreak.describe(now);
     }
 
     @Override
-    public Holdings mine() {
-        return sides.mine(phase());
+    public Holdings ownHoldings() {
+        return resourceSets.ownHoldings(phase());
     }
 
     @Override
     public Optional<Holdings> heldBy(Peer peer) {
-        return sides.heldBy(now, peer);
+        return resourceSets.heldBy(now, peer);
     }
 
     @Override
-    public boolean settled() {
-        return settledHere() && sides.peerSettled(now);
+    public boolean isSettled() {
+        return isSettledLocally() && resourceSets.isPeerSettled(now);
     }
 
-    private boolean settledHere() {
-        return phase().stable() && handOverIdle() && resources.settled(Holdings.ALL);
+    private boolean isSettledLocally() {
+        return phase().isStable() && isHandoverIdle() && resources.isSettled(Holdings.ALL);
     }
 
     @Override
-    public boolean handOverIdle() {
-        return candidacies.all().stream().allMatch(Candidacy::settled);
+    public boolean isHandoverIdle() {
+        return candidacies.all().stream().allMatch(Candidacy::isSettled);
     }
 
     @Override
@@ -624,13 +655,13 @@ public final class VotingOwnership implements OwnershipProtocol {
         return policy.nodes().size() > 2
                 ? Optional.of(
                         new Status.Quorate(
-                                electorate.quorate(now), electorate.majority().describe(now)))
+                                electorate.hasQuorum(now), electorate.majority().describe(now)))
                 : Optional.empty();
     }
 
     @Override
-    public List<Status.GroupView> explained(List<Status.GroupView> views) {
-        return table.explained(now, views);
+    public List<Status.GroupView> withExplanations(List<Status.GroupView> views) {
+        return table.withExplanations(now, views);
     }
 
     @Override
@@ -644,7 +675,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public Optional<OnlyPeer> other() {
+    public Optional<OnlyPeer> onlyPeer() {
         return electorate.onlyPeer().map(PeerOwnershipState::asOnlyPeer);
     }
 
@@ -663,7 +694,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         return Optional.of(new OwnershipState(this, policy, table, context));
     }
 
-    public ResourceSets sides() {
-        return sides;
+    public ResourceSets resourceSets() {
+        return resourceSets;
     }
 }

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Advises where one bundle should run: on its preferred node, unless health or an operator differs.
+ * Advises where one bundle should run: on its preferred node, unless another node is healthier or
+ * an operator has moved it.
  */
 public class BundlePlacement implements PlacementAdvisor {
     private final ClaimState claim;
@@ -32,7 +33,7 @@ public class BundlePlacement implements PlacementAdvisor {
     private boolean everOwned;
 
     /** Applies in the stance FOUND: when the manual move that brought the bundle here ends. */
-    private Optional<Moment> foundMoveEnd = Optional.empty();
+    private Optional<Moment> inheritedMoveEnd = Optional.empty();
 
     public BundlePlacement(ClaimState claim, PlacementContext context) {
         this.claim = claim;
@@ -47,12 +48,12 @@ public class BundlePlacement implements PlacementAdvisor {
 
     @Override
     public List<NodeName> priority() {
-        return ranking.order(claim);
+        return ranking.priorityOrder(claim);
     }
 
     @Override
     public boolean shouldRequest(Moment now) {
-        return now.reached(schedule.retryFrom()) && now.reached(turnAt(now, schedule));
+        return now.hasReached(schedule.retryFrom()) && now.hasReached(turnAt(now, schedule));
     }
 
     /** When the better nodes have had their chance to take the unowned bundle. */
@@ -62,18 +63,20 @@ public class BundlePlacement implements PlacementAdvisor {
 
     @Override
     public boolean shouldYield(Moment now) {
-        return ranking.betterNodeRequests(now, claim);
+        return ranking.isBetterNodeRequesting(now, claim);
     }
 
     @Override
     public Advice evaluateOwned(Moment now) {
         Optional<Move> move =
-                claim.failedHere() ? moveAfterFailure(now) : preemption.evaluate(now, isRunning());
+                claim.hasFailedGroup()
+                        ? moveAfterFailure(now)
+                        : preemption.evaluate(now, isRunning());
         return move.map(this::beginMove).orElseGet(Advice.Keep::new);
     }
 
     private Optional<Move> moveAfterFailure(Moment now) {
-        if (preemption.held(now)) {
+        if (preemption.isDamped(now)) {
             return Optional.empty();
         }
         String detail = "group %s failed to start on this node".formatted(claim.failedGroupNames());
@@ -84,35 +87,35 @@ public class BundlePlacement implements PlacementAdvisor {
     protected Advice beginMove(Move move) {
         return move.reason() == MoveReason.FAILED_START
                 ? new Advice.LeaveToOthers()
-                : new Advice.HandOver(move.to(), move.reason().released(), move.detail());
+                : new Advice.HandOver(move.to(), move.reason().toOwnershipReason(), move.detail());
     }
 
     private boolean isRunning() {
         return claim.isRunningExcept(
                 it ->
                         claim.bundle().excludes(electorate.self(), it)
-                                || voting.admin().disabled(it));
+                                || voting.admin().isDisabled(it));
     }
 
     @Override
     public Optional<NodeName> successor(Moment now) {
-        return ranking.bestOther(now, claim);
+        return ranking.bestPeer(now, claim);
     }
 
     @Override
     public boolean shouldRetry(Moment now) {
         Duration wait =
-                voting.eligibility().otherEligible(now, claim)
+                voting.eligibility().isAnyPeerEligible(now, claim)
                         ? HealthReport.FAILED_START_TIMEOUT
                         : GroupRunner.RETRY;
-        return now.reached(claim.since().plus(wait))
-                || electorate.handedToUs(claim.name()).filter(Handover::manual).isPresent()
-                || !voting.eligibility().otherPresent(claim);
+        return now.hasReached(claim.since().plus(wait))
+                || electorate.incomingHandover(claim.name()).filter(Handover::manual).isPresent()
+                || !voting.eligibility().isAnyAllowedPeerPresent(claim);
     }
 
     @Override
     public boolean isUndecided() {
-        return (claim.stance() == Stance.OWNING && !isRunning()) || preemption.undecided();
+        return (claim.stance() == Stance.OWNING && !isRunning()) || preemption.isMoveDeferred();
     }
 
     @Override
@@ -128,44 +131,46 @@ public class BundlePlacement implements PlacementAdvisor {
 
     private Moment nextRequestAt(Moment now) {
         if (schedule.unownedSince().equals(Moment.NEVER)
-                || !voting.eligibility().eligible(now, electorate.self(), claim)) {
+                || !voting.eligibility().isEligible(now, electorate.self(), claim)) {
             return Moment.NEVER;
         }
         Moment due = Moment.later(schedule.retryFrom(), turnAt(now, schedule));
         // A request that is already due waits for a peer's report, not for a timer.
-        return now.reached(due) ? Moment.NEVER : due;
+        return now.hasReached(due) ? Moment.NEVER : due;
     }
 
     private Moment nextRetryAt(Moment now) {
         Moment retry = claim.since().plus(GroupRunner.RETRY);
-        return now.reached(retry) ? claim.since().plus(HealthReport.FAILED_START_TIMEOUT) : retry;
+        return now.hasReached(retry)
+                ? claim.since().plus(HealthReport.FAILED_START_TIMEOUT)
+                : retry;
     }
 
     // ---- notifications ----
 
     @Override
-    public void observe(Moment now, boolean occupied) {
-        everOwned |= occupied;
-        schedule.observe(now, occupied);
+    public void beginEvaluation(Moment now, boolean mayRunOnPeer) {
+        everOwned |= mayRunOnPeer;
+        schedule.update(now, mayRunOnPeer);
     }
 
     @Override
     public void onStanceChanged(Moment now, Stance previous) {
         boolean owns = claim.stance() == Stance.OWNING;
         if (everOwned && (owns || previous == Stance.OWNING)) {
-            preemption.moved(now);
+            preemption.recordMove(now);
         }
         everOwned |= owns;
         if (!owns) {
-            preemption.end();
+            preemption.onOwnershipEnded();
         } else if (previous == Stance.RELEASING) {
-            preemption.stopFailed(now);
-        } else if (foundMoveEnd.isPresent()) {
-            preemption.resume(now, foundMoveEnd.get());
+            preemption.onStopFailed(now);
+        } else if (inheritedMoveEnd.isPresent()) {
+            preemption.resumeManualMove(now, inheritedMoveEnd.get());
         } else {
-            preemption.begin(now, electorate.handedToUs(claim.name()));
+            preemption.onAcquired(now, electorate.incomingHandover(claim.name()));
         }
-        foundMoveEnd = Optional.empty();
+        inheritedMoveEnd = Optional.empty();
     }
 
     @Override
@@ -174,40 +179,42 @@ public class BundlePlacement implements PlacementAdvisor {
         if (claim.stance() == Stance.OWNING
                 && electorate.onlyPeer().isPresent()
                 && !preferred.equals(previous.preferred())) {
-            preemption.preferredChanged(preferred);
+            preemption.onPreferredNodeChanged(preferred);
         }
     }
 
     @Override
     public void onRequestTimedOut(Moment now) {
-        schedule.timedOut(now);
+        schedule.onRequestTimedOut(now);
     }
 
     // ---- manual moves and explanations ----
 
     /** Records that an operator had moved the bundle, which has just been found running, here. */
     public void inheritManualMove(Moment end) {
-        foundMoveEnd = Optional.of(end);
+        inheritedMoveEnd = Optional.of(end);
     }
 
     /** Until when a manual move keeps the bundle here. */
     public Optional<Moment> manualMoveEnd() {
-        return foundMoveEnd.or(preemption::manualMoveEnd);
+        return inheritedMoveEnd.or(preemption::manualMoveEnd);
     }
 
     /** Why the bundle stays here for now, although the ping nodes favour the other node. */
-    public Optional<String> heldBack(Moment now, NodeName to) {
-        return claim.stance() == Stance.OWNING ? preemption.heldBack(now, to) : Optional.empty();
+    public Optional<String> moveDeferralReason(Moment now, NodeName to) {
+        return claim.stance() == Stance.OWNING
+                ? preemption.moveDeferralReason(now, to)
+                : Optional.empty();
     }
 
     /** The node on which the bundle belongs, and why. */
-    public Optional<Status.Wanted> wanted(Moment now) {
-        return ranking.handover(claim)
+    public Optional<Status.Wanted> wantedOwner(Moment now) {
+        return ranking.pendingHandover(claim)
                 .map(it -> new Status.Wanted(it.to(), "a handover is in progress"))
                 .or(
                         () ->
-                                ranking.verdict(now, claim, preemption::whyAway)
-                                        .map(Placement.Verdict::wanted));
+                                ranking.verdict(now, claim, preemption::noFailbackReason)
+                                        .map(Placement.Verdict::toWanted));
     }
 
     public Preemption preemption() {

@@ -30,7 +30,7 @@ public final class HealthComparison {
     }
 
     /** Why the ping nodes prevent a move to an otherwise better node. */
-    Optional<String> pingsAgainst(NodeName node, MoveReason reason) {
+    Optional<String> pingObstacle(NodeName node, MoveReason reason) {
         boolean allowed =
                 reason == MoveReason.FAILBACK
                         ? pingLimits.allowsFailback()
@@ -41,25 +41,25 @@ public final class HealthComparison {
     }
 
     /** How much lower the node's penalty for the bundle is than this node's. */
-    public int lead(NodeName node, ClaimState claim) {
-        return HealthPenalty.lead(
+    public int advantage(NodeName node, ClaimState claim) {
+        return HealthPenalty.advantage(
                 electorate.penalty(electorate.self(), claim), electorate.penalty(node, claim));
     }
 
     /** A clause that lists this node's health problems for the bundle; may be empty. */
     public String healthProblems(ClaimState claim) {
-        if (electorate.ownPenalty().none()) {
+        if (electorate.ownPenalty().isNone()) {
             return "";
         }
-        return claim.bundle().names().stream()
-                .map(checks::failures)
-                .filter(why -> !why.isEmpty())
+        return claim.bundle().groupNames().stream()
+                .map(checks::describeFailures)
+                .filter(reason -> !reason.isEmpty())
                 .distinct()
                 .collect(Collectors.joining(", "));
     }
 
     /** A clause that explains a health-based move to the node. */
-    String because(NodeName node, ClaimState claim) {
+    String describeHealthMove(NodeName node, ClaimState claim) {
         return "%s; %s is %s"
                 .formatted(
                         healthProblems(claim),
@@ -68,8 +68,8 @@ public final class HealthComparison {
     }
 
     /** Why the peer should not take the group now, according to its heartbeats. */
-    Optional<String> unready(Moment now, NodeName node, ClaimState claim) {
-        Optional<String> staleReport = staleReport(now, node);
+    Optional<String> notReadyReason(Moment now, NodeName node, ClaimState claim) {
+        Optional<String> staleReport = staleReportReason(now, node);
         if (staleReport.isPresent()) {
             return staleReport;
         }
@@ -80,18 +80,21 @@ public final class HealthComparison {
     }
 
     /** Why the peer's current health is unknown. */
-    Optional<String> unsure(Moment now, NodeName node) {
-        return staleReport(now, node).or(() -> electorate.peer(node).peer().health().unsure(node));
+    Optional<String> unknownHealthReason(Moment now, NodeName node) {
+        return staleReportReason(now, node)
+                .or(() -> electorate.peer(node).peer().health().pendingChecksReason(node));
     }
 
     /** The peer's last report may predate a fault that has hit both nodes. */
-    private Optional<String> staleReport(Moment now, NodeName node) {
-        boolean heard = electorate.peer(node).peer().recentlySeen(now) && !health.unplugged();
-        return heard ? Optional.empty() : Optional.of("no recent heartbeat from " + node);
+    private Optional<String> staleReportReason(Moment now, NodeName node) {
+        boolean recent =
+                electorate.peer(node).peer().wasRecentlySeen(now) && !health.hasNoCarrier();
+        return recent ? Optional.empty() : Optional.of("no recent heartbeat from " + node);
     }
 
     /** Why the peer is no better than this node, for an optional move. */
-    Optional<String> worse(Moment now, NodeName node) {
-        return unsure(now, node).or(() -> health.worse(electorate.peer(node).peer()));
+    Optional<String> optionalMoveObstacle(Moment now, NodeName node) {
+        return unknownHealthReason(now, node)
+                .or(() -> health.degradedPeerReason(electorate.peer(node).peer()));
     }
 }

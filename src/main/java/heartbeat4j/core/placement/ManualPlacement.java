@@ -24,7 +24,7 @@ final class ManualPlacement {
     }
 
     /** The group has left this node. */
-    void end() {
+    void clear() {
         state = State.NONE;
         until = Moment.NEVER;
     }
@@ -36,26 +36,26 @@ final class ManualPlacement {
     }
 
     void expireIfDue(Moment now) {
-        if (manual() && now.reached(until)) {
+        if (isHolding() && now.hasReached(until)) {
             expire();
         }
     }
 
-    boolean manual() {
+    boolean isHolding() {
         return state == State.HOLDING;
     }
 
-    boolean expired() {
+    boolean isExpired() {
         return state == State.EXPIRED;
     }
 
     /** When the manual move ends, if there is one. */
     Optional<Moment> until() {
-        return manual() ? Optional.of(until) : Optional.empty();
+        return isHolding() ? Optional.of(until) : Optional.empty();
     }
 
     /** An expired placement needs no timer: it waits until the group runs or is released. */
     Moment wakeAt(Moment now) {
-        return now.reached(until) ? Moment.NEVER : until;
+        return now.hasReached(until) ? Moment.NEVER : until;
     }
 }

@@ -15,7 +15,7 @@ public enum MoveReason {
     /** The other node has a lower health penalty. */
     HEALTH;
 
-    OwnershipReason released() {
+    OwnershipReason toOwnershipReason() {
         return switch (this) {
             case OPERATOR -> OwnershipReason.OPERATOR;
             case FAILBACK -> OwnershipReason.FAILBACK;

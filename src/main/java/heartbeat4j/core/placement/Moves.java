@@ -35,10 +35,11 @@ import java.util.function.Function;
 /** Validates and executes requests to move groups between live nodes. */
 public final class Moves {
     /** The refusal to move a single group; the format argument is the cause. */
-    public static final String TOGETHER =
+    public static final String GROUPS_MOVE_TOGETHER =
             "the groups of a node move together: %s; use hb_standby or hb_takeover";
 
-    public static final String NOTHING = "no resources specified; use all, local or foreign";
+    public static final String NO_RESOURCES_SPECIFIED =
+            "no resources specified; use all, local or foreign";
 
     private final Voting voting;
     private final Ranking ranking;
@@ -63,25 +64,25 @@ public final class Moves {
     /**
      * Hands groups over to the best other node.
      *
-     * @param motive groups that an operator moves do not fail back
+     * @param moveReason groups that an operator moves do not fail back
      */
-    public CommandResult giveAway(
-            Moment now, Phase phase, List<Candidacy> groups, MoveReason motive, String because) {
-        boolean manual = motive == MoveReason.OPERATOR;
+    public CommandResult beginHandover(
+            Moment now, Phase phase, List<Candidacy> groups, MoveReason moveReason, String detail) {
+        boolean manual = moveReason == MoveReason.OPERATOR;
         List<Candidacy> owned =
                 groups.stream().filter(each -> each.stance() == Stance.OWNING).toList();
-        if (!phase.stable()) {
+        if (!phase.isStable()) {
             return CommandResult.refused("this node is " + phase.label());
         }
         Optional<PeerOwnershipState> other = electorate.onlyPeer();
-        if (electorate.members().isEmpty()) {
+        if (electorate.peers().isEmpty()) {
             return CommandResult.refused("there is no other node to take over");
         }
-        if (other.filter(it -> !it.present()).isPresent()) {
+        if (other.filter(it -> !it.isPresent()).isPresent()) {
             return CommandResult.refused(
                     "node %s is not available to take over".formatted(other.orElseThrow().name()));
         }
-        if (other.isPresent() && groups.stream().anyMatch(this::inHandover)) {
+        if (other.isPresent() && groups.stream().anyMatch(this::isInHandover)) {
             return CommandResult.refused("a handover is in progress");
         }
         if (owned.isEmpty()) {
@@ -92,13 +93,13 @@ public final class Moves {
         }
         List<Candidacy> movable = new ArrayList<>();
         for (Candidacy candidacy : owned) {
-            if (nextOwner(now, candidacy.claim(), motive).isPresent()) {
+            if (handoverToSuccessor(now, candidacy.claim(), moveReason).isPresent()) {
                 movable.add(candidacy);
             }
         }
-        Optional<String> barred = restriction(owned, other.map(PeerOwnershipState::name));
-        if (barred.isPresent() && (manual || movable.isEmpty())) {
-            return CommandResult.refused(barred.get());
+        Optional<String> adminRefusal = adminRefusal(owned, other.map(PeerOwnershipState::name));
+        if (adminRefusal.isPresent() && (manual || movable.isEmpty())) {
+            return CommandResult.refused(adminRefusal.get());
         }
         if (movable.isEmpty()) {
             return CommandResult.refused("no other node can take over now");
@@ -107,22 +108,23 @@ public final class Moves {
                 each ->
                         each.release(
                                 now,
-                                nextOwner(now, each.claim(), motive),
-                                motive.released(),
-                                because));
+                                handoverToSuccessor(now, each.claim(), moveReason),
+                                moveReason.toOwnershipReason(),
+                                detail));
         return CommandResult.accepted();
     }
 
     /** An operator's move may also go to a peer on which the last start has failed. */
-    private Optional<Handover> nextOwner(Moment now, ClaimState claim, MoveReason motive) {
-        boolean manual = motive == MoveReason.OPERATOR;
-        Optional<NodeName> best = ranking.bestOther(now, claim);
-        return (manual ? best.or(() -> voting.eligibility().readyOther(claim)) : best)
+    private Optional<Handover> handoverToSuccessor(
+            Moment now, ClaimState claim, MoveReason moveReason) {
+        boolean manual = moveReason == MoveReason.OPERATOR;
+        Optional<NodeName> best = ranking.bestPeer(now, claim);
+        return (manual ? best.or(() -> voting.eligibility().readyOnlyPeer(claim)) : best)
                 .map(to -> new Handover(to, manual, Duration.ZERO));
     }
 
-    private Optional<String> restriction(List<Candidacy> moved, Optional<NodeName> to) {
-        return voting.admin().refusal(moved.stream().map(Candidacy::claim).toList(), to);
+    private Optional<String> adminRefusal(List<Candidacy> moved, Optional<NodeName> to) {
+        return voting.admin().moveRefusal(moved.stream().map(Candidacy::claim).toList(), to);
     }
 
     /**
@@ -132,122 +134,127 @@ public final class Moves {
      */
     public CommandResult requestTakeover(
             Moment now, Phase phase, String scope, List<Candidacy> groups) {
-        if (electorate.onlyPeer().filter(PeerOwnershipState::present).isEmpty()) {
+        if (electorate.onlyPeer().filter(PeerOwnershipState::isPresent).isEmpty()) {
             return CommandResult.refused("there is no other node to take over from");
         }
-        if (!phase.stable()) {
+        if (!phase.isStable()) {
             return CommandResult.refused("this node is in transition: " + phase.label());
         }
-        Optional<String> barred = restriction(groups, Optional.of(electorate.self()));
-        if (barred.isPresent()) {
-            return CommandResult.refused(barred.get());
+        Optional<String> adminRefusal = adminRefusal(groups, Optional.of(electorate.self()));
+        if (adminRefusal.isPresent()) {
+            return CommandResult.refused(adminRefusal.get());
         }
-        groups.forEach(each -> each.tryAgain(now));
+        groups.forEach(each -> each.retryFailedStart(now));
         sendTakeover(transmitter, outbox, scope);
         return CommandResult.accepted();
     }
 
-    private boolean inHandover(Candidacy candidacy) {
+    private boolean isInHandover(Candidacy candidacy) {
         return candidacy.stance() == Stance.RELEASING
                 || (candidacy.stance() != Stance.OWNING
-                        && electorate.handedToUs(candidacy.name()).isPresent());
+                        && electorate.incomingHandover(candidacy.name()).isPresent());
     }
 
     /** Handles the only peer's request for these groups. */
-    public void takeoverRequested(Moment now, Phase phase, List<Candidacy> groups) {
+    public void onTakeoverRequested(Moment now, Phase phase, List<Candidacy> groups) {
         PeerOwnershipState requester = electorate.onlyPeer().orElseThrow();
-        groups.forEach(each -> requester.wants(each.name()));
+        groups.forEach(each -> requester.clearStartFailure(each.name()));
         NodeName other = requester.name();
         CommandResult result =
-                giveAway(
+                beginHandover(
                         now,
                         phase,
                         groups,
                         MoveReason.OPERATOR,
                         other + " requested the handover with hb_takeover");
         if (result instanceof CommandResult.Refused(String refusal)) {
-            outbox.announce(WARN, "hb_takeover from %s ignored: %s".formatted(other, refusal));
+            outbox.log(WARN, "hb_takeover from %s ignored: %s".formatted(other, refusal));
         }
     }
 
     /** Requests these groups from their owners. */
     public CommandResult requestTakeover(Phase phase, List<Candidacy> groups) {
-        if (!phase.stable()) {
+        if (!phase.isStable()) {
             return CommandResult.refused("this node is " + phase.label());
         }
-        List<Candidacy> foreign =
+        List<Candidacy> notOwned =
                 groups.stream().filter(each -> each.stance() == Stance.IDLE).toList();
-        if (foreign.isEmpty()) {
+        if (notOwned.isEmpty()) {
             return CommandResult.refused("this node already owns these groups");
         }
-        Optional<String> barred = restriction(foreign, Optional.of(electorate.self()));
-        if (barred.isPresent()) {
-            return CommandResult.refused(barred.get());
+        Optional<String> adminRefusal = adminRefusal(notOwned, Optional.of(electorate.self()));
+        if (adminRefusal.isPresent()) {
+            return CommandResult.refused(adminRefusal.get());
         }
-        foreign.forEach(each -> request(each, electorate.self(), Duration.ZERO, "hb_takeover"));
+        notOwned.forEach(
+                each -> sendMoveRequests(each, electorate.self(), Duration.ZERO, "hb_takeover"));
         return CommandResult.accepted();
     }
 
     /** Executes {@code ha move}. */
-    public CommandResult order(Moment now, Phase phase, Event.OperatorCommand.Move order) {
-        Candidacy candidacy = candidacies.apply(order.group()).orElse(null);
+    public CommandResult executeMove(Moment now, Phase phase, Event.OperatorCommand.Move command) {
+        Candidacy candidacy = candidacies.apply(command.group()).orElse(null);
         if (candidacy == null) {
             return CommandResult.refused(
-                    order.group()
+                    command.group()
                             .notFoundMessage(
                                     electorate.policy().groups().stream()
                                             .map(Group::name)
                                             .toList()));
         }
-        if (candidacy.bundle().excludes(order.to(), order.group())) {
+        if (candidacy.bundle().excludes(command.to(), command.group())) {
             return CommandResult.refused(
                     "%s cannot own group %s; its line in haresources does not list that node"
-                            .formatted(order.to(), order.group()));
+                            .formatted(command.to(), command.group()));
         }
-        Optional<String> refusal = refusal(now, phase, candidacy, order.to());
+        Optional<String> refusal = moveRefusal(now, phase, candidacy, command.to());
         if (refusal.isPresent()) {
             return CommandResult.refused(refusal.get());
         }
         if (candidacy.stance() == Stance.OWNING) {
-            handOver(now, candidacy, order.to(), order.left(), order.reason());
+            handOver(now, candidacy, command.to(), command.left(), command.reason());
         } else {
-            request(candidacy, order.to(), order.left(), order.reason());
+            sendMoveRequests(candidacy, command.to(), command.left(), command.reason());
         }
         return CommandResult.accepted();
     }
 
     /** Sends one request per part, since the owner may hold the parts separately. */
-    private void request(Candidacy candidacy, NodeName to, Duration left, String reason) {
+    private void sendMoveRequests(
+            Candidacy candidacy, NodeName to, Duration lifetime, String reason) {
         for (GroupName part : candidacy.bundle().parts()) {
-            transmitter.send(new Body.MoveRequest(part, to, left, reason));
+            transmitter.send(new Body.MoveRequest(part, to, lifetime, reason));
         }
     }
 
     /** Requests a part without which this node cannot take what a peer is handing over. */
-    public void takeAlong(GroupName part, Handover handing) {
+    public void requestOmittedPart(GroupName part, Handover handover) {
         String reason = "it shares a resource with a group that moves";
-        transmitter.send(new Body.MoveRequest(part, handing.to(), handing.left(), reason));
+        transmitter.send(new Body.MoveRequest(part, handover.to(), handover.left(), reason));
     }
 
-    private Optional<String> refusal(Moment now, Phase phase, Candidacy candidacy, NodeName to) {
-        if (!phase.stable()) {
+    private Optional<String> moveRefusal(
+            Moment now, Phase phase, Candidacy candidacy, NodeName to) {
+        if (!phase.isStable()) {
             return Optional.of("this node is " + phase.label());
         }
         Bundle bundle = candidacy.bundle();
-        if (bundle.empty()
-                || (bundle.wholeResourceSet() && bundle.groups().size() > bundle.parts().size())) {
+        if (bundle.isEmpty()
+                || (bundle.isWholeResourceSet()
+                        && bundle.groups().size() > bundle.parts().size())) {
             return Optional.of(
-                    TOGETHER.formatted("\"groups_move alone\" on both nodes would separate them"));
+                    GROUPS_MOVE_TOGETHER.formatted(
+                            "\"groups_move alone\" on both nodes would separate them"));
         }
-        GroupName group = bundle.names().getFirst();
+        GroupName group = bundle.groupNames().getFirst();
         if (!candidacy.claim().mayBeOwnedBy(to)) {
             return Optional.of(
                     "%s cannot own group %s; allowed nodes: %s"
                             .formatted(to, group, bundle.order()));
         }
-        Optional<String> barred = restriction(List.of(candidacy), Optional.of(to));
-        if (barred.isPresent()) {
-            return barred;
+        Optional<String> adminRefusal = adminRefusal(List.of(candidacy), Optional.of(to));
+        if (adminRefusal.isPresent()) {
+            return adminRefusal;
         }
         Optional<NodeName> owner = electorate.owners(now, candidacy.claim()).stream().findFirst();
         if (owner.isEmpty()) {
@@ -256,7 +263,7 @@ public final class Moves {
         if (owner.get().equals(to)) {
             return Optional.of("%s already owns group %s".formatted(to, group));
         }
-        return voting.eligibility().eligible(now, to, candidacy.claim())
+        return voting.eligibility().isEligible(now, to, candidacy.claim())
                 ? Optional.empty()
                 : Optional.of(
                         "%s cannot take group %s now: it is dead, is stopping, has no quorum"
@@ -265,15 +272,15 @@ public final class Moves {
     }
 
     /** Handles a move command that a peer has forwarded. */
-    public void moveRequested(
+    public void onMoveRequested(
             Moment now, Phase phase, NodeName requester, Body.MoveRequest request) {
         Candidacy candidacy = candidacies.apply(request.group()).orElse(null);
         if (candidacy == null || candidacy.stance() != Stance.OWNING) {
             return;
         }
-        Optional<String> refusal = refusal(now, phase, candidacy, request.to());
+        Optional<String> refusal = moveRefusal(now, phase, candidacy, request.to());
         if (refusal.isPresent()) {
-            outbox.announce(
+            outbox.log(
                     WARN,
                     "move of %s to %s, requested on %s, ignored: %s"
                             .formatted(request.group(), request.to(), requester, refusal.get()));
@@ -283,13 +290,13 @@ public final class Moves {
     }
 
     private static void handOver(
-            Moment now, Candidacy candidacy, NodeName to, Duration left, String reason) {
-        String because = "moved by an operator" + (reason.isEmpty() ? "" : ": " + reason);
+            Moment now, Candidacy candidacy, NodeName to, Duration lifetime, String reason) {
+        String detail = "moved by an operator" + (reason.isEmpty() ? "" : ": " + reason);
         candidacy.release(
                 now,
-                Optional.of(new Handover(to, /* manual= */ true, left)),
+                Optional.of(new Handover(to, /* manual= */ true, lifetime)),
                 OwnershipReason.OPERATOR,
-                because);
+                detail);
     }
 
     /** Sends hb_takeover to the peer and to the local handlers. */
@@ -304,7 +311,7 @@ public final class Moves {
     }
 
     /** The refusal of an invalid hb_takeover argument, if any. */
-    public static Optional<String> unknown(String scope) {
+    public static Optional<String> unknownScopeRefusal(String scope) {
         return Holdings.parseRequest(scope).isPresent()
                 ? Optional.empty()
                 : Optional.of(

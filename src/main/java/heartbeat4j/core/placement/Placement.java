@@ -26,12 +26,13 @@ public record Placement(List<Candidate> candidates) {
     /**
      * One allowed owner of the group.
      *
-     * @param unable why the node would not take it now, such as "is dead"
+     * @param ineligibilityReason why the node would not take it now, such as "is dead"
      * @param penalty the node's health penalty
      */
-    public record Candidate(NodeName node, boolean owns, Optional<String> unable, int penalty) {
-        boolean able() {
-            return unable.isEmpty();
+    public record Candidate(
+            NodeName node, boolean owns, Optional<String> ineligibilityReason, int penalty) {
+        boolean isEligible() {
+            return ineligibilityReason.isEmpty();
         }
     }
 
@@ -48,35 +49,35 @@ public record Placement(List<Candidate> candidates) {
     }
 
     /** The node on which the group belongs, with the reason for operators. */
-    public record Verdict(NodeName node, Rule rule, String because) {
-        public Status.Wanted wanted() {
-            return new Status.Wanted(node, because);
+    public record Verdict(NodeName node, Rule rule, String reason) {
+        public Status.Wanted toWanted() {
+            return new Status.Wanted(node, reason);
         }
     }
 
     /** Sorts the healthiest node first; equally healthy nodes keep their order. */
-    static List<NodeName> byHealth(List<NodeName> order, ToIntFunction<NodeName> penalty) {
+    static List<NodeName> sortByHealth(List<NodeName> order, ToIntFunction<NodeName> penalty) {
         List<NodeName> sorted = new ArrayList<>(order);
         sorted.sort(Comparator.comparingInt(penalty));
         return sorted;
     }
 
     /** The eligible nodes, best first. */
-    Stream<NodeName> eligible(List<NodeName> order) {
+    Stream<NodeName> eligibleNodes(List<NodeName> order) {
         Map<NodeName, Candidate> byName = new LinkedHashMap<>();
         candidates.forEach(candidate -> byName.put(candidate.node(), candidate));
-        return byHealth(order, node -> byName.get(node).penalty()).stream()
-                .filter(node -> byName.get(node).able());
+        return sortByHealth(order, node -> byName.get(node).penalty()).stream()
+                .filter(node -> byName.get(node).isEligible());
     }
 
     /** The verdict when equally healthy nodes take over in haresources order. */
-    public Optional<Verdict> verdict(Function<NodeName, Optional<String>> stays) {
-        return verdict(candidates.stream().map(Candidate::node).toList(), stays);
+    public Optional<Verdict> verdict(Function<NodeName, Optional<String>> reasonToStay) {
+        return verdict(candidates.stream().map(Candidate::node).toList(), reasonToStay);
     }
 
-    /** See {@link DualOwnership#keeper}. */
-    private Optional<NodeName> keeper() {
-        return DualOwnership.keeper(
+    /** See {@link DualOwnership#prevailingOwner}. */
+    private Optional<NodeName> prevailingOwner() {
+        return DualOwnership.prevailingOwner(
                         candidates.stream().filter(Candidate::owns).toList(), Candidate::penalty)
                 .map(Candidate::node);
     }
@@ -86,7 +87,7 @@ public record Placement(List<Candidate> candidates) {
      * no higher penalty.
      */
     Optional<NodeName> failbackTarget(NodeName owner) {
-        int now =
+        int ownerPenalty =
                 candidates.stream()
                         .filter(it -> it.node().equals(owner))
                         .mapToInt(Candidate::penalty)
@@ -96,9 +97,9 @@ public record Placement(List<Candidate> candidates) {
                 .takeWhile(candidate -> !candidate.node().equals(owner))
                 .filter(
                         candidate ->
-                                candidate.able()
+                                candidate.isEligible()
                                         && candidate.penalty() < HealthPenalty.UNHEALTHY
-                                        && candidate.penalty() <= now)
+                                        && candidate.penalty() <= ownerPenalty)
                 .map(Candidate::node)
                 .findFirst();
     }
@@ -107,19 +108,26 @@ public record Placement(List<Candidate> candidates) {
      * The verdict; absent if the group has no owner and no eligible node.
      *
      * @param order the takeover order of equally healthy nodes
-     * @param stays why an owner does not fail back although it could; empty if it does
+     * @param reasonToStay why an owner does not fail back although it could; empty if it does
      */
     public Optional<Verdict> verdict(
-            List<NodeName> order, Function<NodeName, Optional<String>> stays) {
-        return keeper().map(owner -> owned(owner, stays))
+            List<NodeName> order, Function<NodeName, Optional<String>> reasonToStay) {
+        return prevailingOwner()
+                .map(owner -> verdictForOwner(owner, reasonToStay))
                 .or(
                         () ->
-                                eligible(order)
+                                eligibleNodes(order)
                                         .findFirst()
-                                        .map(node -> new Verdict(node, Rule.UNOWNED, whyOn(node))));
+                                        .map(
+                                                node ->
+                                                        new Verdict(
+                                                                node,
+                                                                Rule.UNOWNED,
+                                                                placementReason(node))));
     }
 
-    private Verdict owned(NodeName owner, Function<NodeName, Optional<String>> stays) {
+    private Verdict verdictForOwner(
+            NodeName owner, Function<NodeName, Optional<String>> reasonToStay) {
         if (candidates.stream().filter(Candidate::owns).count() > 1) {
             return new Verdict(
                     owner,
@@ -128,10 +136,11 @@ public record Placement(List<Candidate> candidates) {
         }
         NodeName first = candidates.getFirst().node();
         if (failbackTarget(owner).filter(first::equals).isEmpty()) {
-            return new Verdict(owner, Rule.STAYS, whyOn(owner));
+            return new Verdict(owner, Rule.STAYS, placementReason(owner));
         }
-        return stays.apply(owner)
-                .map(why -> new Verdict(owner, Rule.STAYS, why))
+        return reasonToStay
+                .apply(owner)
+                .map(reason -> new Verdict(owner, Rule.STAYS, reason))
                 .orElseGet(
                         () ->
                                 new Verdict(
@@ -141,21 +150,22 @@ public record Placement(List<Candidate> candidates) {
                                                 .formatted(first)));
     }
 
-    private String whyOn(NodeName node) {
+    private String placementReason(NodeName node) {
         Candidate first = candidates.getFirst();
         if (first.node().equals(node)) {
             return node
                     + " is the preferred node in haresources"
-                    + first.unable().map(why -> ", but " + why).orElse("");
+                    + first.ineligibilityReason().map(reason -> ", but " + reason).orElse("");
         }
         return "preferred node "
                 + first.node()
                 + " "
-                + first.unable().orElseGet(() -> "is " + HealthPenalty.describe(first.penalty()));
+                + first.ineligibilityReason()
+                        .orElseGet(() -> "is " + HealthPenalty.describe(first.penalty()));
     }
 
     /** Why a group does not fail back to an eligible node, as far as any node can know. */
-    public static String stays(Failback failback, NodeName owner) {
+    public static String noFailbackReason(Failback failback, NodeName owner) {
         return failback == Failback.OFF
                 ? "auto_failback off: it stays until it is moved or %s fails".formatted(owner)
                 : "a manual move or a failback delay keeps it there; see the log on %s"

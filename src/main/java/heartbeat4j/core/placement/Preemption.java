@@ -27,16 +27,16 @@ public final class Preemption {
     private final ClaimState claim;
     private final Electorate electorate;
 
-    private final ManualPlacement stay = new ManualPlacement();
+    private final ManualPlacement manualPlacement = new ManualPlacement();
     private final FlapDamping damping = new FlapDamping();
-    private int toleratedLead;
+    private int toleratedAdvantage;
 
     /** Set when the group was handed over to this node; cleared once it runs here. */
-    private boolean arriving;
+    private boolean awaitingFirstStart;
 
-    private Optional<NodeName> failback = Optional.empty();
+    private Optional<NodeName> failbackTarget = Optional.empty();
     private Moment targetHealthySince = Moment.NEVER;
-    private String holdReason = "";
+    private String deferralReason = "";
     private Moment retryAt = Moment.LONG_AGO;
 
     Preemption(ClaimState claim, PlacementContext context) {
@@ -48,68 +48,68 @@ public final class Preemption {
     }
 
     /** Records a move to or from this node, for flap damping. */
-    void moved(Moment now) {
-        damping.moved(now, electorate.policy().flaps());
+    void recordMove(Moment now) {
+        damping.recordMove(now, electorate.policy().flaps());
     }
 
     /** This node now owns the group, possibly through a handover. */
-    public void begin(Moment now, Optional<Handover> given) {
-        arriving = given.isPresent();
-        boolean manual = given.filter(Handover::manual).isPresent();
+    public void onAcquired(Moment now, Optional<Handover> handover) {
+        awaitingFirstStart = handover.isPresent();
+        boolean manual = handover.filter(Handover::manual).isPresent();
         if (manual) {
-            Duration limit = given.orElseThrow().left();
-            stay.holdUntil(limit.isPositive() ? now.plus(limit) : Moment.NEVER);
+            Duration limit = handover.orElseThrow().left();
+            manualPlacement.holdUntil(limit.isPositive() ? now.plus(limit) : Moment.NEVER);
         }
-        toleratedLead = manual ? lead(now) : 0;
+        toleratedAdvantage = manual ? bestPeerAdvantage(now) : 0;
     }
 
     /** This node owns the group again, under a manual move that precedes a restart. */
-    void resume(Moment now, Moment moveEnd) {
-        arriving = true;
-        stay.holdUntil(moveEnd);
-        toleratedLead = lead(now);
+    void resumeManualMove(Moment now, Moment moveEnd) {
+        awaitingFirstStart = true;
+        manualPlacement.holdUntil(moveEnd);
+        toleratedAdvantage = bestPeerAdvantage(now);
     }
 
     /** A handover has failed at a stop: the group is restarted here before the next attempt. */
-    void stopFailed(Moment now) {
+    void onStopFailed(Moment now) {
         retryAt = now.plus(GroupRunner.RETRY);
     }
 
     /** This node no longer owns the group. */
-    void end() {
-        stay.end();
-        holdReason = "";
-        failback = Optional.empty();
+    void onOwnershipEnded() {
+        manualPlacement.clear();
+        deferralReason = "";
+        failbackTarget = Optional.empty();
         targetHealthySince = Moment.NEVER;
     }
 
     /** A reload has changed the group's preferred node in a pair. */
-    void preferredChanged(NodeName to) {
+    void onPreferredNodeChanged(NodeName to) {
         if (to.equals(electorate.self())) {
-            stay.end();
+            manualPlacement.clear();
         } else {
-            stay.expire();
+            manualPlacement.expire();
         }
     }
 
     /** Whether a manual move keeps the group here, with or without a time limit. */
-    public boolean manual() {
-        return stay.manual();
+    public boolean isManuallyPlaced() {
+        return manualPlacement.isHolding();
     }
 
     Optional<Moment> manualMoveEnd() {
-        return stay.until();
+        return manualPlacement.until();
     }
 
     /** Why the owner keeps the group although the preferred node could take it. */
-    Optional<String> whyAway(NodeName owner) {
+    Optional<String> noFailbackReason(NodeName owner) {
         boolean here = owner.equals(electorate.self());
-        if (here && stay.manual()) {
+        if (here && manualPlacement.isHolding()) {
             return Optional.of("moved there by an operator");
         }
         return here && isAutoFailbackOn()
-                ? Optional.of(holdReason).filter(why -> !why.isEmpty())
-                : Optional.of(Placement.stays(electorate.policy().failback(), owner));
+                ? Optional.of(deferralReason).filter(reason -> !reason.isEmpty())
+                : Optional.of(Placement.noFailbackReason(electorate.policy().failback(), owner));
     }
 
     /** The flap damping message; may be empty. */
@@ -118,13 +118,13 @@ public final class Preemption {
     }
 
     /** How much lower the penalty of the best other node is; 0 if it is not. */
-    private int lead(Moment now) {
+    private int bestPeerAdvantage(Moment now) {
         if (electorate.penalty(electorate.self(), claim) == 0) {
             return 0;
         }
-        return ranking.bestOther(now, claim)
-                .map(other -> health.lead(other, claim))
-                .filter(lead -> lead > 0)
+        return ranking.bestPeer(now, claim)
+                .map(other -> health.advantage(other, claim))
+                .filter(advantage -> advantage > 0)
                 .orElse(0);
     }
 
@@ -132,78 +132,86 @@ public final class Preemption {
      * Returns the move that is due. A group that was handed over must run here before it moves on,
      * because the previous owner waits for that.
      */
-    Optional<Move> evaluate(Moment now, boolean runs) {
-        arriving &= !runs;
-        if (arriving) {
+    Optional<Move> evaluate(Moment now, boolean running) {
+        awaitingFirstStart &= !running;
+        if (awaitingFirstStart) {
             return Optional.empty();
         }
-        String keptBefore = holdReason;
-        holdReason = "";
-        int lead = lead(now);
-        toleratedLead = Math.min(toleratedLead, lead);
-        Optional<Move> move = lead > toleratedLead ? toHealthiest(now, lead) : failback(now);
-        if (holdReason.isEmpty() && move.isPresent() && !now.reached(retryAt)) {
-            holdReason = "its last stop failed";
+        String previousDeferral = deferralReason;
+        deferralReason = "";
+        int advantage = bestPeerAdvantage(now);
+        toleratedAdvantage = Math.min(toleratedAdvantage, advantage);
+        Optional<Move> move =
+                advantage > toleratedAdvantage
+                        ? evaluateHealthMove(now, advantage)
+                        : evaluateFailback(now);
+        if (deferralReason.isEmpty() && move.isPresent() && !now.hasReached(retryAt)) {
+            deferralReason = "its last stop failed";
         }
-        if (move.isPresent() && !holdReason.isEmpty()) {
-            if (keptBefore.isEmpty() && !claim.bundle().empty()) {
+        if (move.isPresent() && !deferralReason.isEmpty()) {
+            if (previousDeferral.isEmpty() && !claim.bundle().isEmpty()) {
                 context.outbox()
-                        .decide(
+                        .logDecision(
                                 INFO,
                                 "%s not handed over to %s"
                                         .formatted(claim.bundle().asSubject(), move.get().to()),
-                                holdReason);
+                                deferralReason);
             }
             return Optional.empty();
         }
         return move;
     }
 
-    private Optional<Move> toHealthiest(Moment now, int lead) {
-        NodeName other = ranking.bestOther(now, claim).orElseThrow();
+    private Optional<Move> evaluateHealthMove(Moment now, int advantage) {
+        NodeName other = ranking.bestPeer(now, claim).orElseThrow();
         // Leaving an unhealthy node is mandatory, so flap damping does not apply.
-        String held =
-                lead == HealthPenalty.UNHEALTHY
+        String dampingReason =
+                advantage == HealthPenalty.UNHEALTHY
                         ? ""
                         : damping.describe(now, electorate.policy().flaps());
-        holdReason =
-                held.isEmpty()
-                        ? health.unsure(now, other)
-                                .or(() -> health.pingsAgainst(other, MoveReason.HEALTH))
+        deferralReason =
+                dampingReason.isEmpty()
+                        ? health.unknownHealthReason(now, other)
+                                .or(() -> health.pingObstacle(other, MoveReason.HEALTH))
                                 .orElse("")
-                        : held;
-        return Optional.of(new Move(other, MoveReason.HEALTH, health.because(other, claim)));
+                        : dampingReason;
+        return Optional.of(
+                new Move(other, MoveReason.HEALTH, health.describeHealthMove(other, claim)));
     }
 
     /** Failback is optional: it waits while the group is flapping or the target is no better. */
-    private Optional<Move> failback(Moment now) {
-        Optional<NodeName> before = failback;
-        failback = ranking.failbackTarget(now, claim);
+    private Optional<Move> evaluateFailback(Moment now) {
+        Optional<NodeName> before = failbackTarget;
+        failbackTarget = ranking.failbackTarget(now, claim);
         targetHealthySince =
-                failback.isEmpty()
+                failbackTarget.isEmpty()
                         ? Moment.NEVER
-                        : failback.equals(before) ? targetHealthySince : now;
-        if (failback.isEmpty()) {
+                        : failbackTarget.equals(before) ? targetHealthySince : now;
+        if (failbackTarget.isEmpty()) {
             return Optional.empty();
         }
-        stay.expireIfDue(now);
-        if (stay.manual() || !(stay.expired() || isAutoFailbackOn())) {
+        manualPlacement.expireIfDue(now);
+        if (manualPlacement.isHolding() || !(manualPlacement.isExpired() || isAutoFailbackOn())) {
             return Optional.empty();
         }
-        NodeName to = failback.get();
-        String held = damping.describe(now, electorate.policy().flaps());
-        holdReason =
-                held.isEmpty()
-                        ? health.worse(now, to)
-                                .or(() -> health.pingsAgainst(to, MoveReason.FAILBACK))
-                                .or(() -> stay.expired() ? Optional.empty() : notYet(now, to))
+        NodeName to = failbackTarget.get();
+        String dampingReason = damping.describe(now, electorate.policy().flaps());
+        deferralReason =
+                dampingReason.isEmpty()
+                        ? health.optionalMoveObstacle(now, to)
+                                .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
+                                .or(
+                                        () ->
+                                                manualPlacement.isExpired()
+                                                        ? Optional.empty()
+                                                        : failbackDeferralReason(now, to))
                                 .orElse("")
-                        : held;
+                        : dampingReason;
         return Optional.of(
                 new Move(
                         to,
                         MoveReason.FAILBACK,
-                        stay.expired()
+                        manualPlacement.isExpired()
                                 ? "its placement on this node has expired"
                                 : "auto_failback: preferred node %s is available again"
                                         .formatted(to)));
@@ -213,48 +221,48 @@ public final class Preemption {
         return electorate.policy().failback() != Failback.OFF;
     }
 
-    private Optional<String> notYet(Moment now, NodeName to) {
-        return context.failbackSchedule().held(now, to, targetHealthySince);
+    private Optional<String> failbackDeferralReason(Moment now, NodeName to) {
+        return context.failbackSchedule().deferralReason(now, to, targetHealthySince);
     }
 
     /** Whether a move is held back, for example until the target's health is known. */
-    boolean undecided() {
-        return !holdReason.isEmpty();
+    boolean isMoveDeferred() {
+        return !deferralReason.isEmpty();
     }
 
     /** Why the group does not move to the node now, whatever favours the move. */
-    Optional<String> heldBack(Moment now, NodeName to) {
-        return held(now)
+    Optional<String> moveDeferralReason(Moment now, NodeName to) {
+        return isDamped(now)
                 ? Optional.of(damping.describe(now, electorate.policy().flaps()))
-                : health.unready(now, to, claim);
+                : health.notReadyReason(now, to, claim);
     }
 
-    public boolean held(Moment now) {
-        return damping.held(now, electorate.policy().flaps());
+    public boolean isDamped(Moment now) {
+        return damping.isSuppressed(now, electorate.policy().flaps());
     }
 
     Moment wakeAt(Moment now) {
         Moment wake = damping.wakeAt(now, electorate.policy().flaps());
-        if (!claim.stance().occupies()) {
+        if (!claim.stance().mayRun()) {
             return wake;
         }
-        if (!now.reached(retryAt)) {
+        if (!now.hasReached(retryAt)) {
             wake = Moment.earlier(wake, retryAt);
         }
-        Moment well = context.failbackSchedule().wakeAt(now, targetHealthySince);
-        return Moment.earlier(Moment.earlier(wake, well), stay.wakeAt(now));
+        Moment failbackAt = context.failbackSchedule().wakeAt(now, targetHealthySince);
+        return Moment.earlier(Moment.earlier(wake, failbackAt), manualPlacement.wakeAt(now));
     }
 
     /** Why the group stays here, for status output; may be empty. */
     public String describe(Moment now) {
-        String held = damping.describe(now, electorate.policy().flaps());
-        String against = health.healthProblems(claim);
-        String why = held.isEmpty() ? holdReason : held;
-        if (against.isEmpty() || !why.isEmpty()) {
-            return against.isEmpty() ? why : against + "; " + why;
+        String dampingReason = damping.describe(now, electorate.policy().flaps());
+        String problems = health.healthProblems(claim);
+        String reason = dampingReason.isEmpty() ? deferralReason : dampingReason;
+        if (problems.isEmpty() || !reason.isEmpty()) {
+            return problems.isEmpty() ? reason : problems + "; " + reason;
         }
-        return against
-                + (lead(now) > 0
+        return problems
+                + (bestPeerAdvantage(now) > 0
                         ? "; an operator moved it to this node"
                         : "; no other node is healthier");
     }

@@ -15,7 +15,7 @@ public final class RequestSchedule {
     private Moment unownedSince = Moment.NEVER;
 
     /** Set for good once any node has held the bundle; until then, absent nodes are expected. */
-    private boolean taken;
+    private boolean everHeld;
 
     RequestSchedule(ClaimState claim, Ranking ranking) {
         this.claim = claim;
@@ -26,23 +26,26 @@ public final class RequestSchedule {
     /**
      * Records whether the bundle has an owner.
      *
-     * @param occupied a peer may run the bundle
+     * @param mayRunOnPeer whether a peer may run the bundle
      */
-    void observe(Moment now, boolean occupied) {
+    void update(Moment now, boolean mayRunOnPeer) {
         // The wait for better nodes starts only once this node is willing to take over.
-        boolean takes =
-                electorate.willing()
-                        && ranking.eligibility().excludes(electorate.self(), claim).isEmpty();
-        boolean held = claim.stance().occupies();
-        boolean unowned = takes && !occupied && !held;
+        boolean willing =
+                electorate.isWilling()
+                        && ranking.eligibility()
+                                .exclusionReason(electorate.self(), claim)
+                                .isEmpty();
+        boolean held = claim.stance().mayRun();
+        boolean unowned = willing && !mayRunOnPeer && !held;
         unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
-        taken = taken || held || electorate.takenByOther(now, claim.name());
+        everHeld = everHeld || held || electorate.isHeldByPeer(now, claim.name());
     }
 
     /** Delays the next request. The vote may be split, so a higher-priority node retries sooner. */
-    void timedOut(Moment now) {
-        int place = 1 + ranking.place(claim);
-        retryFrom = now.plus(Durations.part(Durations.times(electorate.voteTimeout(), place), 4));
+    void onRequestTimedOut(Moment now) {
+        int rank = 1 + ranking.ownRank(claim);
+        retryFrom =
+                now.plus(Durations.divide(Durations.multiply(electorate.voteTimeout(), rank), 4));
     }
 
     /** The end of the pause after a request that has timed out. */
@@ -57,18 +60,20 @@ public final class RequestSchedule {
 
     /** When it is this node's turn: each better node gets one vote timeout first. */
     Moment turnAt(Moment now) {
-        Moment second = unownedSince.plus(electorate.voteTimeout());
-        if (!taken
-                && !now.reached(second)
-                && ranking.expected(now, claim.bundle().preferred(), claim)) {
+        Moment secondTurnAt = unownedSince.plus(electorate.voteTimeout());
+        if (!everHeld
+                && !now.hasReached(secondTurnAt)
+                && ranking.isExpected(now, claim.bundle().preferred(), claim)) {
             // Returning early spares each node from ranking all groups at a cold start.
-            return second;
+            return secondTurnAt;
         }
-        int better =
-                taken ? ranking.eligibleBefore(now, claim) : ranking.expectedBefore(now, claim);
-        if (better > 0 && electorate.peerMayLackLines()) {
+        int nodesAhead =
+                everHeld
+                        ? ranking.countEligibleAhead(now, claim)
+                        : ranking.countExpectedAhead(now, claim);
+        if (nodesAhead > 0 && electorate.mayPeerLackLines()) {
             return Moment.NEVER;
         }
-        return unownedSince.plus(Durations.times(electorate.voteTimeout(), better));
+        return unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));
     }
 }

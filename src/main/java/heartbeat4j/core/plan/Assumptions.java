@@ -37,7 +37,7 @@ final class Assumptions {
             case Change.Standby _ -> {}
             case Change.Reload _ -> addReload(all, snapshot, policy);
         }
-        if (policy.tiebreaker().configured() || !policy.pings().nodes().isEmpty()) {
+        if (policy.tiebreaker().isConfigured() || !policy.pings().nodes().isEmpty()) {
             all.add("The peers reach all ping nodes and tie-breakers.");
         }
         if (snapshot.settings().stream().anyMatch(it -> it.on() && it.left().isPresent())) {
@@ -69,7 +69,7 @@ final class Assumptions {
         }
         if (policy.health().preemptDelay().isPositive()
                 || policy.health().failbackHours().isPresent()
-                || !policy.flaps().off()) {
+                || !policy.flaps().isOff()) {
             all.add("No preempt_delay, auto_failback window or flap_damping postpones a failback.");
         }
     }

@@ -48,20 +48,20 @@ final class Model {
     private Model(ClusterSnapshot snapshot, BooleanSupplier timedOut) {
         this.snapshot = snapshot;
         this.cluster = new ModelCluster(timedOut);
-        snapshot.members().forEach(member -> cluster.add(host(member)));
+        snapshot.members().forEach(member -> cluster.add(newHost(member)));
         this.local = cluster.host(snapshot.policy().self());
     }
 
     /**
      * Builds a model. Groups that only a manual move or a delay holds in place move away in it,
-     * unless they are listed; see {@link #displaced}.
+     * unless they are listed; see {@link #displacedBundles}.
      *
      * @param manual selects the claims that result from a manual move
      */
     static Model of(ClusterSnapshot snapshot, Predicate<Claim> manual, BooleanSupplier timedOut)
             throws NoPlanException {
         Model model = new Model(snapshot, timedOut);
-        model.settle(snapshot.policy());
+        model.runUntilSteady(snapshot.policy());
         model.placeEmptySets();
         model.stopAbsentNodes();
         model.requireSame("owners", Model::owners);
@@ -69,7 +69,7 @@ final class Model {
         return model;
     }
 
-    private ModelHost host(Member member) {
+    private ModelHost newHost(Member member) {
         Policy policy = snapshot.policy();
         Set<GroupName> owned = new TreeSet<>();
         snapshot.claims().stream()
@@ -100,8 +100,9 @@ final class Model {
             if (claim.groups().isEmpty() && claim.owner().isPresent()) {
                 Optional<NodeName> owner = owners(cluster.snapshot(local)).get(claim.bundle());
                 if (owner.isPresent() && !owner.equals(claim.owner())) {
-                    command(cluster.host(owner.get()), new OperatorCommand.Standby(Holdings.LOCAL));
-                    settle(snapshot.policy());
+                    sendCommand(
+                            cluster.host(owner.get()), new OperatorCommand.Standby(Holdings.LOCAL));
+                    runUntilSteady(snapshot.policy());
                 }
             }
         }
@@ -119,7 +120,7 @@ final class Model {
                 case SILENT -> host.powerOff();
             }
         }
-        settle(snapshot.policy());
+        runUntilSteady(snapshot.policy());
     }
 
     private void restoreHistory(Predicate<Claim> manual) throws NoPlanException {
@@ -132,12 +133,12 @@ final class Model {
                 state(cluster.host(node)).restoreFailedStart(cluster.now(), claim.bundle());
             }
         }
-        if (anyFailedStart()) {
+        if (hasFailedStart()) {
             // The peers must learn of them before groups may move.
-            settle(snapshot.policy());
+            runUntilSteady(snapshot.policy());
         }
-        cluster.live().forEach(host -> host.post(ModelPolicy.END_HOLD));
-        settle(snapshot.policy());
+        cluster.liveHosts().forEach(host -> host.post(ModelPolicy.END_HOLD));
+        runUntilSteady(snapshot.policy());
     }
 
     private static OwnershipState state(ModelHost host) {
@@ -145,7 +146,7 @@ final class Model {
     }
 
     /** The bundles that have another owner in the model than in the snapshot. */
-    Set<GroupName> displaced() {
+    Set<GroupName> displacedBundles() {
         Map<GroupName, Optional<NodeName>> owners = owners(cluster.snapshot(local));
         Set<GroupName> displaced = new TreeSet<>();
         snapshot.claims().stream()
@@ -162,10 +163,10 @@ final class Model {
         requireSame("progress", ClusterSnapshot::obstacles);
     }
 
-    private void requireSame(String what, Function<ClusterSnapshot, Object> part)
+    private void requireSame(String aspect, Function<ClusterSnapshot, Object> part)
             throws NoPlanException {
         if (!part.apply(snapshot).equals(part.apply(cluster.snapshot(local)))) {
-            throw NoPlanException.ofModel("the simulation cannot reproduce the present " + what);
+            throw NoPlanException.ofModel("the simulation cannot reproduce the present " + aspect);
         }
     }
 
@@ -192,7 +193,7 @@ final class Model {
         switch (change) {
             case Change.Kill(NodeName node) -> cluster.host(node).powerOff();
             case Change.Standby(NodeName node) ->
-                    command(
+                    sendCommand(
                             local,
                             new OperatorCommand.Administer(
                                     AdminSetting.Kind.STANDBY,
@@ -203,21 +204,21 @@ final class Model {
                                     0));
             case Change.Reload(Policy changed) -> {
                 policy = changed;
-                for (ModelHost host : cluster.live()) {
+                for (ModelHost host : cluster.liveHosts()) {
                     host.reload(ModelPolicy.of(snapshot, snapshot.member(host.name()), changed));
                 }
             }
         }
-        settle(policy);
+        runUntilSteady(policy);
         return cluster.drainSteps();
     }
 
-    private static void command(ModelHost host, OperatorCommand command) {
+    private static void sendCommand(ModelHost host, OperatorCommand command) {
         host.post(new Event.CommandReceived(new RequestId(1), command));
     }
 
-    private void settle(Policy policy) throws NoPlanException {
-        cluster.settle(
+    private void runUntilSteady(Policy policy) throws NoPlanException {
+        cluster.runUntilSteady(
                 policy.timing().keepalive(),
                 Durations.longer(longestWait(policy), longestWait(snapshot.policy())));
     }
@@ -225,26 +226,26 @@ final class Model {
     /** An upper bound for the time between one script or fencing operation and the next. */
     private Duration longestWait(Policy policy) {
         Timing timing = policy.timing();
-        Duration wait = timing.deadtime().plus(Durations.times(VoteLease.waitOf(policy), 2));
+        Duration wait = timing.deadtime().plus(Durations.multiply(VoteLease.timeoutOf(policy), 2));
         wait =
                 wait.plus(
                         AddressLease.expiredAfter(
                                 policy.lease().seconds(timing, /* peersProbe= */ true).orElse(0)));
-        wait = wait.plus(policy.fence().map(FenceDevice::delay).orElse(Duration.ZERO));
+        wait = wait.plus(policy.fenceDevice().map(FenceDevice::delay).orElse(Duration.ZERO));
         if (policy.quorum().selfFence()) {
             wait = wait.plus(WatchdogTiming.of(timing).takeoverWait());
         }
-        return anyFailedStart() ? wait.plus(GroupRunner.RETRY) : wait;
+        return hasFailedStart() ? wait.plus(GroupRunner.RETRY) : wait;
     }
 
-    private boolean anyFailedStart() {
+    private boolean hasFailedStart() {
         return snapshot.claims().stream().anyMatch(it -> !it.failedOn().isEmpty());
     }
 
     /** The node of each running group. */
     Map<GroupName, NodeName> locations() {
         Map<GroupName, NodeName> locations = new TreeMap<>();
-        for (ModelHost host : cluster.live()) {
+        for (ModelHost host : cluster.liveHosts()) {
             host.node().groups().stream()
                     .filter(it -> it.state() == Status.GroupState.RUNNING)
                     .forEach(it -> locations.put(it.name(), host.name()));
@@ -258,11 +259,11 @@ final class Model {
     }
 
     private Optional<ModelHost> survivor() {
-        return local.up() ? Optional.of(local) : cluster.live().stream().findFirst();
+        return local.isUp() ? Optional.of(local) : cluster.liveHosts().stream().findFirst();
     }
 
     /** Explains why a group runs nowhere. */
-    Function<GroupName, String> whyNowhere() {
+    Function<GroupName, String> notRunningReasons() {
         if (survivor().isEmpty()) {
             return _ -> "no node is left";
         }
@@ -270,7 +271,7 @@ final class Model {
         List<String> obstacles = cluster.snapshot(host).obstacles();
         return group ->
                 Stream.concat(
-                                state(host).ineligible(cluster.now(), group).stream(),
+                                state(host).ineligibilityReasons(cluster.now(), group).stream(),
                                 obstacles.stream())
                         .collect(Collectors.joining("; "));
     }

@@ -35,7 +35,7 @@ final class ModelCluster {
     private final BooleanSupplier timedOut;
     private Optional<String> refusal = Optional.empty();
     private Moment now = new Moment(0);
-    private Moment activeAt = now;
+    private Moment lastActivityAt = now;
     private int stepCount;
 
     ModelCluster(BooleanSupplier timedOut) {
@@ -50,8 +50,8 @@ final class ModelCluster {
         return hosts.get(name);
     }
 
-    List<ModelHost> live() {
-        return hosts.values().stream().filter(ModelHost::up).toList();
+    List<ModelHost> liveHosts() {
+        return hosts.values().stream().filter(ModelHost::isUp).toList();
     }
 
     Moment now() {
@@ -74,26 +74,26 @@ final class ModelCluster {
      * Runs until all nodes report a steady state. Without quorum or fencing they never do, so it
      * also ends when nothing has happened for longer than any timer runs.
      */
-    void settle(Duration keepalive, Duration longestWait) throws NoPlanException {
-        Duration quiet = Durations.times(keepalive, QUIET_BEATS);
-        activeAt = now;
+    void runUntilSteady(Duration keepalive, Duration longestWait) throws NoPlanException {
+        Duration quiet = Durations.multiply(keepalive, QUIET_BEATS);
+        lastActivityAt = now;
         do {
             runUntil(now.plus(quiet));
             if (refusal.isPresent()) {
                 throw new NoPlanException("the command would be refused: " + refusal.get());
             }
-        } while (!now.reached(activeAt.plus(quiet))
-                || !(now.reached(activeAt.plus(longestWait)) || steady()));
+        } while (!now.hasReached(lastActivityAt.plus(quiet))
+                || !(now.hasReached(lastActivityAt.plus(longestWait)) || isSteady()));
     }
 
-    private boolean steady() {
-        return live().stream().map(this::snapshot).allMatch(this::steady);
+    private boolean isSteady() {
+        return liveHosts().stream().map(this::snapshot).allMatch(this::isSteady);
     }
 
-    private boolean steady(ClusterSnapshot view) {
+    private boolean isSteady(ClusterSnapshot view) {
         return view.obstacles().isEmpty()
                 && view.members().stream()
-                        .allMatch(it -> host(it.name()).up() == (it.presence() == Presence.UP));
+                        .allMatch(it -> host(it.name()).isUp() == (it.presence() == Presence.UP));
     }
 
     private void runUntil(Moment end) throws NoPlanException {
@@ -105,9 +105,9 @@ final class ModelCluster {
                     busy = true;
                     countStep();
                 }
-                next = host.up() ? Moment.earlier(next, host.node().wakeAt()) : next;
+                next = host.isUp() ? Moment.earlier(next, host.node().wakeAt()) : next;
             }
-            if (!busy && now.reached(end)) {
+            if (!busy && now.hasReached(end)) {
                 return;
             }
             now = busy ? now : next;
@@ -130,29 +130,29 @@ final class ModelCluster {
         }
     }
 
-    void fence(NodeName by, NodeName victim) {
+    void fence(NodeName fencer, NodeName victim) {
         host(victim).powerOff();
-        steps.add(new Plan.Fence(by, victim));
+        steps.add(new Plan.Fence(fencer, victim));
         openSteps.clear();
-        activeAt = now;
+        lastActivityAt = now;
     }
 
-    void refused(String reason) {
+    void recordRefusal(String reason) {
         refusal = Optional.of(reason);
     }
 
     /** A group's scripts form one step, although those of other groups run between them. */
-    void ran(NodeName node, Action.RunScript job) {
-        if (!now.equals(activeAt)) {
+    void recordScript(NodeName node, Action.RunScript job) {
+        if (!now.equals(lastActivityAt)) {
             openSteps.clear();
         }
-        activeAt = now;
+        lastActivityAt = now;
         String key = job.group() + " " + node;
         Integer index = openSteps.get(key);
         if (index != null
                 && steps.get(index) instanceof Plan.Scripts open
                 && open.verb() == job.verb()
-                && sameKind(steps.getLast(), open)) {
+                && hasSameVerb(steps.getLast(), open)) {
             List<Resource> resources = new ArrayList<>(open.resources());
             resources.add(job.resource());
             steps.set(index, new Plan.Scripts(node, job.verb(), job.group(), resources));
@@ -163,7 +163,7 @@ final class ModelCluster {
     }
 
     /** A start must not be listed ahead of a stop that it may have waited for. */
-    private static boolean sameKind(Plan.Step last, Plan.Scripts open) {
+    private static boolean hasSameVerb(Plan.Step last, Plan.Scripts open) {
         return last instanceof Plan.Scripts scripts && scripts.verb() == open.verb();
     }
 }

@@ -79,7 +79,7 @@ final class ModelHost {
         return node;
     }
 
-    boolean up() {
+    boolean isUp() {
         return up;
     }
 
@@ -122,7 +122,7 @@ final class ModelHost {
             finished.clear();
         } else if (!queue.isEmpty()) {
             event = queue.remove();
-        } else if (up && cluster.now().reached(node.wakeAt())) {
+        } else if (up && cluster.now().hasReached(node.wakeAt())) {
             event = new Event.TimePassed();
         } else {
             return false;
@@ -152,14 +152,14 @@ final class ModelHost {
             case Action.StoreAdminState(AdminState state) -> admin = state;
             case Action.Reply(_, boolean accepted, String text) -> {
                 if (!accepted) {
-                    cluster.refused(text);
+                    cluster.recordRefusal(text);
                 }
             }
             case Action.Rejoin(boolean joined, _) ->
                     begin(
                             new Generation(node.generation().number() + 1),
-                            node.status(cluster.now()).possiblyActive(),
-                            node.remember(joined));
+                            node.status(cluster.now()).possiblyActiveGroups(),
+                            node.asPreviousGeneration(joined));
             case Action.Exit _, Action.Reboot _, Action.LeaveRunning _ -> powerOff();
             case Action.Resend _,
                     Action.AbortScript _,
@@ -196,7 +196,7 @@ final class ModelHost {
             case STATUS -> {}
         }
         if (job.verb() != Verb.STATUS) {
-            cluster.ran(name(), job);
+            cluster.recordScript(name(), job);
         }
         return running.contains(key) ? RUNNING : STOPPED;
     }

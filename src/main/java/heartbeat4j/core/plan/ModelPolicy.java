@@ -75,8 +75,8 @@ final class ModelPolicy {
     /** A node that differs from the local one, as a witness may, also does so after a reload. */
     private static Optional<FenceDevice> device(
             ClusterSnapshot snapshot, Member member, Policy local) {
-        if (member.fenceDevice() == snapshot.policy().fence().isPresent()) {
-            return local.fence();
+        if (member.fenceDevice() == snapshot.policy().fenceDevice().isPresent()) {
+            return local.fenceDevice();
         }
         return Optional.of(PEER_DEVICE).filter(_ -> member.fenceDevice());
     }

@@ -21,7 +21,7 @@ public final class NoPlanException extends Exception {
     }
 
     /** Whether the cause is a limit of the model, although the cluster is in a steady state. */
-    public boolean modelFailed() {
+    public boolean hasModelFailed() {
         return modelFailed;
     }
 }

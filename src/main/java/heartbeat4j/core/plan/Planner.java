@@ -54,7 +54,7 @@ public final class Planner {
             requireKnownHealth();
         }
         Model model = Model.of(snapshot, Claim::manual, timedOut);
-        Set<GroupName> held = model.displaced();
+        Set<GroupName> held = model.displacedBundles();
         Predicate<Claim> manual = it -> it.manual() || held.contains(it.bundle());
         if (!held.isEmpty()) {
             requireSameFailbackRules();
@@ -67,7 +67,7 @@ public final class Planner {
         List<Outcome> outcomes = outcomes(model, before, after);
         // Only a reload can make another node the better one for a group that stays in place.
         if (change instanceof Change.Reload && !steps.isEmpty()) {
-            model = Model.of(snapshot, manual.or(this::onPeer), timedOut);
+            model = Model.of(snapshot, manual.or(this::isOnPeer), timedOut);
             model.verify();
             model.apply(change);
             outcomes = withAlternatives(outcomes, model.locations());
@@ -88,17 +88,17 @@ public final class Planner {
 
     /** A node's penalty does not reveal which of its checks fail. */
     private void requireKnownHealth() throws NoPlanException {
-        Policy now = snapshot.policy();
-        boolean sameChecks = now.health().checks().equals(policyAfter.health().checks());
+        Policy current = snapshot.policy();
+        boolean sameChecks = current.health().checks().equals(policyAfter.health().checks());
         boolean sameGroups =
-                now.groups().equals(policyAfter.groups())
-                        && now.moves() == policyAfter.moves()
-                        && now.health().monitors().equals(policyAfter.health().monitors());
+                current.groups().equals(policyAfter.groups())
+                        && current.moves() == policyAfter.moves()
+                        && current.health().monitors().equals(policyAfter.health().monitors());
         for (Member member : snapshot.members()) {
             HealthPenalty penalty = member.penalty();
             // An unhealthy group may take others along, whereas a weight counts only where set.
             boolean spreads = !sameGroups && penalty.named().containsValue(HealthPenalty.UNHEALTHY);
-            if (spreads || (!sameChecks && !penalty.none())) {
+            if (spreads || (!sameChecks && !penalty.isNone())) {
                 throw new NoPlanException(
                         ("a health check or monitor is failing on %s, and its effect under the new"
                                         + " configuration is unknown")
@@ -112,17 +112,17 @@ public final class Planner {
 
     /** The model cannot distinguish a manual move from a delay that the reload may end. */
     private void requireSameFailbackRules() throws NoPlanException {
-        Policy now = snapshot.policy();
-        if (!now.flaps().equals(policyAfter.flaps())
-                || !now.health().preemptDelay().equals(policyAfter.health().preemptDelay())
-                || !now.health().failbackHours().equals(policyAfter.health().failbackHours())) {
+        Policy current = snapshot.policy();
+        if (!current.flaps().equals(policyAfter.flaps())
+                || !current.health().preemptDelay().equals(policyAfter.health().preemptDelay())
+                || !current.health().failbackHours().equals(policyAfter.health().failbackHours())) {
             throw new NoPlanException(
                     "a failback may be pending, and the new configuration changes preempt_delay,"
                             + " the auto_failback window or flap_damping");
         }
     }
 
-    private boolean onPeer(Claim claim) {
+    private boolean isOnPeer(Claim claim) {
         return !claim.owner().equals(Optional.of(snapshot.policy().self()));
     }
 
@@ -135,7 +135,7 @@ public final class Planner {
                 .forEach(view -> view.wanted().ifPresent(it -> wanted.put(view.name(), it)));
         List<GroupName> disabled = status.map(it -> it.admin().disabled()).orElse(List.of());
         List<GroupName> unmanaged = status.map(it -> it.admin().unmanaged()).orElse(List.of());
-        Function<GroupName, String> whyNowhere = model.whyNowhere();
+        Function<GroupName, String> notRunningReasons = model.notRunningReasons();
         Map<GroupName, Outcome> outcomes = new LinkedHashMap<>();
         for (Group group : policyAfter.groups()) {
             GroupName name = group.name();
@@ -148,8 +148,9 @@ public final class Planner {
                                     && !snapshot.policy().groups().contains(group)
                             ? "in maintenance, so its new line takes effect only when that ends"
                             : switch (effect) {
-                                case NOWHERE -> whyNowhere.apply(name);
-                                case MOVES, STARTS -> whyThere(wanted.get(name), to.orElseThrow());
+                                case NOWHERE -> notRunningReasons.apply(name);
+                                case MOVES, STARTS ->
+                                        placementReason(wanted.get(name), to.orElseThrow());
                                 case STAYS, DISABLED, REMOVED -> "";
                             };
             if (to.isPresent() && !unmanaged.contains(name) && hasDisabledResource(status, name)) {
@@ -193,8 +194,8 @@ public final class Planner {
         return from.equals(to) ? Effect.STAYS : Effect.MOVES;
     }
 
-    private static String whyThere(Status.Wanted wanted, NodeName node) {
-        return wanted != null && wanted.node().equals(node) ? wanted.because() : "";
+    private static String placementReason(Status.Wanted wanted, NodeName node) {
+        return wanted != null && wanted.node().equals(node) ? wanted.reason() : "";
     }
 
     private static List<Outcome> withAlternatives(

@@ -64,15 +64,16 @@ public sealed interface AddressLease {
                 long deadtime = Math.min(timing.deadtime().toSeconds(), SECONDS_MAX);
                 yield OptionalInt.of(Math.max((int) deadtime, minSeconds(timing.keepalive())));
             }
-            case Auto _ -> longest(timing);
+            case Auto _ -> longestLease(timing);
             case Off _ -> OptionalInt.empty();
             case Fixed(int seconds) -> OptionalInt.of(seconds);
         };
     }
 
-    private static OptionalInt longest(Timing timing) {
+    private static OptionalInt longestLease(Timing timing) {
         for (int lost = LOST_HEARTBEATS; lost >= 0; lost--) {
-            int longest = longest(SECONDS_MAX, timing.deadtime().minus(timing.keepalives(lost)));
+            int longest =
+                    longestLease(SECONDS_MAX, timing.deadtime().minus(timing.keepalives(lost)));
             if (longest >= minSeconds(timing.keepalive())) {
                 return OptionalInt.of(longest);
             }
@@ -81,7 +82,7 @@ public sealed interface AddressLease {
     }
 
     /** The longest lease that has expired by the time a peer may take over without waiting. */
-    private static int longest(int wanted, Duration takeoverAfter) {
+    private static int longestLease(int wanted, Duration takeoverAfter) {
         int longest = (int) Math.min(takeoverAfter.toSeconds(), wanted);
         while (longest > 0 && expiredAfter(longest).compareTo(takeoverAfter) > 0) {
             longest--;
@@ -95,12 +96,12 @@ public sealed interface AddressLease {
      * after initdead.
      */
     static int restartSeconds(int wanted, Timing timing) {
-        return longest(wanted, timing.initdead());
+        return longestLease(wanted, timing.initdead());
     }
 
     /** Whether a peer's advertised deadtime is one that only a planned restart produces. */
     static boolean announcesRestart(Duration deadtime, Timing own) {
-        int seconds = longest(SECONDS_MAX, deadtime.plusMillis(1));
+        int seconds = longestLease(SECONDS_MAX, deadtime.plusMillis(1));
         return deadtime.compareTo(own.deadtime()) > 0
                 && expiredAfter(seconds).toMillis() == deadtime.toMillis();
     }

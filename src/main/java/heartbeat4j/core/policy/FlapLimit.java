@@ -15,7 +15,7 @@ import java.time.Duration;
 public record FlapLimit(int moves, Duration period) {
     public static final FlapLimit OFF = new FlapLimit(0, Duration.ofMinutes(5));
 
-    /** Where ha.cf says nothing. */
+    /** The limit if ha.cf has no {@code flap_damping} directive. */
     public static final FlapLimit DEFAULT = new FlapLimit(4, Duration.ofMinutes(5));
 
     /** The maximum number of moves that is remembered. */
@@ -26,17 +26,17 @@ public record FlapLimit(int moves, Duration period) {
         check(period.isPositive(), "period %s", period);
     }
 
-    public boolean off() {
+    public boolean isOff() {
         return moves == 0;
     }
 
     /** A penalty halves in this time. */
     public Duration halfLife() {
-        return Durations.part(period, 2);
+        return Durations.divide(period, 2);
     }
 
     /** The longest time for which a group is held after its last move. */
     public Duration holdMax() {
-        return Durations.times(halfLife(), Integer.numberOfTrailingZeros(MOVES_MAX));
+        return Durations.multiply(halfLife(), Integer.numberOfTrailingZeros(MOVES_MAX));
     }
 }

@@ -37,10 +37,10 @@ public enum GroupMoves {
         if (kinds.size() != 1 || kinds.getFirst().isEmpty()) {
             return TOGETHER;
         }
-        return onlyAddresses(groups) ? ALONE : LINKED;
+        return haveOnlyAddresses(groups) ? ALONE : LINKED;
     }
 
-    public static boolean onlyAddresses(List<Group> groups) {
+    public static boolean haveOnlyAddresses(List<Group> groups) {
         return groups.stream()
                 .flatMap(group -> group.resources().stream())
                 .allMatch(resource -> AddressArgument.of(resource).isPresent());
@@ -60,7 +60,7 @@ public enum GroupMoves {
         return this == LINKED ? ALONE : this;
     }
 
-    public GroupMoves and(GroupMoves other) {
+    public GroupMoves combineWith(GroupMoves other) {
         return compareTo(other) < 0 ? this : other;
     }
 }

@@ -34,10 +34,10 @@ public record MemberList(SortedSet<NodeName> nodes, SortedSet<NodeName> witnesse
         return new MemberList(
                 new TreeSet<>(policy.nodes()),
                 new TreeSet<>(policy.quorum().witnesses()),
-                policy.majorityDecides());
+                policy.requiresMajority());
     }
 
-    /** Reads the result of {@link #encoded}; empty if the text is malformed. */
+    /** Reads the result of {@link #encode}; empty if the text is malformed. */
     public static Optional<MemberList> parse(String text) {
         List<String> words = List.of(text.split(" ", -1));
         if (words.size() < 3
@@ -62,7 +62,7 @@ public record MemberList(SortedSet<NodeName> nodes, SortedSet<NodeName> witnesse
      * The form in heartbeats and on disk: 1 or 0 for quorum, the number of witnesses, the witnesses
      * and the other nodes, as in "1 1 carol alice bob".
      */
-    public String encoded() {
+    public String encode() {
         List<NodeName> ordered = new ArrayList<>(witnesses);
         ordered.addAll(owners());
         return (quorum ? "1 " : "0 ") + witnesses.size() + " " + names(ordered);

@@ -63,7 +63,7 @@ public record Policy(
     }
 
     /** The device that fences dead nodes. */
-    public Optional<FenceDevice> fence() {
+    public Optional<FenceDevice> fenceDevice() {
         return fencing.device();
     }
 
@@ -73,21 +73,21 @@ public record Policy(
 
     /** With a tie-breaker: how long an isolated node keeps its groups running. */
     public Duration tiebreakHold() {
-        return VoteLease.holdOf(VoteLease.waitOf(timing));
+        return VoteLease.holdTimeOf(VoteLease.timeoutOf(timing));
     }
 
     /** With a tie-breaker: the time from a node's last heartbeat to the takeover of its groups. */
     public Duration tiebreakWait() {
-        return VoteLease.waitOf(timing);
+        return VoteLease.timeoutOf(timing);
     }
 
     /** Whether ownership is tracked per resource set: all groups of a node move together. */
-    public boolean pair() {
+    public boolean isPair() {
         return nodes.size() < 2 || (nodes.size() == 2 && moves.advertised() != GroupMoves.ALONE);
     }
 
     /** Whether an owner needs votes from a majority; never the case with two nodes. */
-    public boolean majorityDecides() {
+    public boolean requiresMajority() {
         return nodes.size() > 2 && quorum.required();
     }
 
@@ -118,7 +118,7 @@ public record Policy(
     }
 
     /** Returns a copy with another mode of moving groups. */
-    public Policy with(GroupMoves other) {
+    public Policy withMoves(GroupMoves other) {
         return with(groups, other);
     }
 

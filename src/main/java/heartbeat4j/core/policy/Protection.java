@@ -17,7 +17,7 @@ public enum Protection {
 
     /** The protections that a node has configured. */
     public static SortedSet<Protection> of(Policy policy) {
-        return of(policy.fence().isPresent(), policy.quorum().selfFence());
+        return of(policy.fenceDevice().isPresent(), policy.quorum().selfFence());
     }
 
     public static SortedSet<Protection> of(boolean fenceDevice, boolean selfFence) {

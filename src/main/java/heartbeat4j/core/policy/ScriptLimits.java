@@ -62,12 +62,12 @@ public record ScriptLimits(
     }
 
     public Duration of(Resource resource, Verb verb) {
-        return own(resource, verb).orElse(of(verb));
+        return specificTimeout(resource, verb).orElse(of(verb));
     }
 
-    public Optional<Duration> own(Resource resource, Verb verb) {
+    public Optional<Duration> specificTimeout(Resource resource, Verb verb) {
         for (ResourceTimeout timeout : timeouts) {
-            if (timeout.verb() == verb && timeout.resource().same(resource)) {
+            if (timeout.verb() == verb && timeout.resource().isSameAs(resource)) {
                 return Optional.of(timeout.limit());
             }
         }
@@ -82,9 +82,9 @@ public record ScriptLimits(
         List<ResourceTimeout> all = new ArrayList<>(timeouts);
         for (ResourceTimeout timeout : earlier.timeouts) {
             Resource resource = timeout.resource();
-            if (present.resources().stream().anyMatch(resource::same)
-                    && wanted.resources().stream().noneMatch(resource::same)
-                    && own(resource, timeout.verb()).isEmpty()) {
+            if (present.resources().stream().anyMatch(resource::isSameAs)
+                    && wanted.resources().stream().noneMatch(resource::isSameAs)
+                    && specificTimeout(resource, timeout.verb()).isEmpty()) {
                 all.add(timeout);
             }
         }
@@ -105,7 +105,7 @@ public record ScriptLimits(
             for (Resource resource : group.resources()) {
                 starting = Durations.longer(starting, of(resource, Verb.START));
                 stopping = stopping.plus(of(resource, Verb.STOP));
-                raised |= raised(resource, Verb.START) || raised(resource, Verb.STOP);
+                raised |= isRaised(resource, Verb.START) || isRaised(resource, Verb.STOP);
             }
             if (raised) {
                 longest = Durations.longer(longest, starting.plus(stopping));
@@ -114,7 +114,7 @@ public record ScriptLimits(
         return longest;
     }
 
-    private boolean raised(Resource resource, Verb verb) {
+    private boolean isRaised(Resource resource, Verb verb) {
         return of(resource, verb).compareTo(DEFAULT.of(verb)) > 0;
     }
 }

@@ -15,12 +15,12 @@ public record Tiebreaker(List<NodeName> addresses) {
         addresses = List.copyOf(addresses);
     }
 
-    public boolean configured() {
+    public boolean isConfigured() {
         return !addresses.isEmpty();
     }
 
     /** The number of addresses that must reply: at least half, and at least one. */
-    public int needed() {
+    public int repliesNeeded() {
         return Math.max(1, (addresses.size() + 1) / 2);
     }
 }

@@ -25,7 +25,7 @@ public record Timing(
         check(keepalive.isPositive(), "keepalive %s is not positive", keepalive);
         check(warntime.isPositive(), "warntime %s is not positive", warntime);
         check(
-                deadtime.compareTo(Durations.times(keepalive, 2)) > 0,
+                deadtime.compareTo(Durations.multiply(keepalive, 2)) > 0,
                 "deadtime %s <= 2 x keepalive %s",
                 deadtime,
                 keepalive);
@@ -35,6 +35,6 @@ public record Timing(
 
     /** The duration of that many heartbeat intervals. */
     public Duration keepalives(int beats) {
-        return Durations.times(keepalive, beats);
+        return Durations.multiply(keepalive, beats);
     }
 }

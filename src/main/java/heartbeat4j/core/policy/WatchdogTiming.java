@@ -19,16 +19,17 @@ public record WatchdogTiming(Duration feedWindow, int timeoutSeconds) {
     private static final Duration RESET_LATENCY = Duration.ofSeconds(1);
 
     /** The clocks of the device and of the voters may differ by a sixteenth. */
-    private static final int DRIFT_PART = 16;
+    private static final int DRIFT_DIVISOR = 16;
 
     public static WatchdogTiming of(Timing timing) {
-        Duration wait = VoteLease.waitOf(timing);
+        Duration wait = VoteLease.timeoutOf(timing);
         int seconds = Math.toIntExact(wait.plusSeconds(1).minusNanos(1).toSeconds());
-        return new WatchdogTiming(Durations.part(wait, 2), Math.max(seconds, TIMEOUT_SECONDS_MIN));
+        return new WatchdogTiming(
+                Durations.divide(wait, 2), Math.max(seconds, TIMEOUT_SECONDS_MIN));
     }
 
     /** Returns a copy with at least the given timeout. */
-    public WatchdogTiming atLeast(int seconds) {
+    public WatchdogTiming withTimeoutAtLeast(int seconds) {
         return new WatchdogTiming(feedWindow, Math.max(seconds, timeoutSeconds));
     }
 
@@ -38,7 +39,7 @@ public record WatchdogTiming(Duration feedWindow, int timeoutSeconds) {
      */
     public Duration takeoverWait() {
         Duration reset = feedWindow.plusSeconds(2L * timeoutSeconds);
-        Duration wait = reset.plus(Durations.part(reset, DRIFT_PART)).plus(RESET_LATENCY);
+        Duration wait = reset.plus(Durations.divide(reset, DRIFT_DIVISOR)).plus(RESET_LATENCY);
         // Heartbeats carry whole milliseconds.
         return Duration.ofMillis(wait.toMillis());
     }

@@ -39,16 +39,16 @@ public record AddressArgument(
         }
         // haresources splits "2001:db8::10" into two arguments at the "::".
         boolean v6 = !v4Script || SLASHES.split(arguments.getFirst(), 2)[0].contains(":");
-        return v6 ? Optional.of(readV6(String.join("::", arguments))) : v4(arguments);
+        return v6 ? Optional.of(readV6(String.join("::", arguments))) : parseV4(arguments);
     }
 
     /** Returns a copy with another interface. */
-    public AddressArgument at(String otherInterface) {
+    public AddressArgument withInterface(String otherInterface) {
         return new AddressArgument(v6, address, mask, otherInterface, label, broadcast);
     }
 
     /** Files that Heartbeat accepts may have "::" before the broadcast address. */
-    private static Optional<AddressArgument> v4(List<String> arguments) {
+    private static Optional<AddressArgument> parseV4(List<String> arguments) {
         List<String> parts =
                 arguments.stream().flatMap(word -> Arrays.stream(word.split("::"))).toList();
         boolean valid =
@@ -63,18 +63,28 @@ public record AddressArgument(
         String mask = nextMask(parts, MASK_V4);
         // A broadcast address may take the place of the interface; it is then the last part.
         boolean device = parts.isEmpty() || !DOTTED.matcher(parts.getFirst()).matches();
-        String[] on = (device ? next(parts) : "").split(":", 2);
+        String[] interfaceAndLabel = (device ? next(parts) : "").split(":", 2);
         return new AddressArgument(
-                /* v6= */ false, address, mask, on[0], on.length > 1 ? on[1] : "", next(parts));
+                /* v6= */ false,
+                address,
+                mask,
+                interfaceAndLabel[0],
+                interfaceAndLabel.length > 1 ? interfaceAndLabel[1] : "",
+                next(parts));
     }
 
     private static AddressArgument readV6(String text) {
         Deque<String> parts = new ArrayDeque<>(List.of(SLASHES.split(text)));
         String address = next(parts);
         String mask = nextMask(parts, MASK_V6);
-        String[] on = next(parts).split(":", 2);
+        String[] interfaceAndLabel = next(parts).split(":", 2);
         return new AddressArgument(
-                /* v6= */ true, address, mask, on[0], on.length > 1 ? on[1] : "", "");
+                /* v6= */ true,
+                address,
+                mask,
+                interfaceAndLabel[0],
+                interfaceAndLabel.length > 1 ? interfaceAndLabel[1] : "",
+                "");
     }
 
     private static String nextMask(Deque<String> parts, Pattern masks) {

@@ -8,18 +8,18 @@ public final class GroupFinder {
     private GroupFinder() {}
 
     /** The name is usable if exactly one group matches. */
-    public static List<Group> matches(List<Group> groups, String name) {
+    public static List<Group> findMatches(List<Group> groups, String name) {
         List<Group> named = groups.stream().filter(it -> it.name().text().equals(name)).toList();
         if (!named.isEmpty() || name.replace(":", "").isEmpty()) {
             return named;
         }
-        List<Group> exact = with(groups, it -> it.text().equals(name));
+        List<Group> exact = groupsWith(groups, it -> it.text().equals(name));
         if (!exact.isEmpty()) {
             return exact;
         }
         String asResource = Resource.parse(name).key().what();
         String asIpv6 = Resource.parse("IPv6addr::" + name).key().what();
-        return with(
+        return groupsWith(
                 groups,
                 it ->
                         it.script().equals(name)
@@ -27,13 +27,13 @@ public final class GroupFinder {
                                 || it.key().what().equals(asIpv6));
     }
 
-    private static List<Group> with(List<Group> groups, Predicate<Resource> rule) {
+    private static List<Group> groupsWith(List<Group> groups, Predicate<Resource> rule) {
         return groups.stream().filter(it -> it.resources().stream().anyMatch(rule)).toList();
     }
 
     /** The error message for a name that matches no group, or several. */
-    public static String problem(List<Group> groups, String name) {
-        List<GroupName> found = matches(groups, name).stream().map(Group::name).toList();
+    public static String errorMessage(List<Group> groups, String name) {
+        List<GroupName> found = findMatches(groups, name).stream().map(Group::name).toList();
         return found.isEmpty()
                 ? new GroupName(name).notFoundMessage(groups.stream().map(Group::name).toList())
                 : "%s occurs in %d groups; name one of %s".formatted(name, found.size(), found);

@@ -37,7 +37,7 @@ public record Resource(String text, String script, List<String> arguments, Resou
     }
 
     /** Compares the canonical forms, which include an address's mask and interface. */
-    public boolean same(Resource other) {
+    public boolean isSameAs(Resource other) {
         return key.equals(other.key);
     }
 

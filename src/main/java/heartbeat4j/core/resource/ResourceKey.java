@@ -33,12 +33,12 @@ public record ResourceKey(String what, String place) {
 
     /** The label and the broadcast address are ignored. */
     private static Optional<ResourceKey> of(AddressArgument written) {
-        String place = bits(written.mask()) + "/" + written.interfaceName();
-        return (written.v6() ? v6(written.address()) : v4(written.address()))
+        String place = prefixLength(written.mask()) + "/" + written.interfaceName();
+        return (written.v6() ? canonicalV6(written.address()) : canonicalV4(written.address()))
                 .map(address -> new ResourceKey(address, place));
     }
 
-    private static Optional<String> v4(String text) {
+    private static Optional<String> canonicalV4(String text) {
         return V4.matcher(text).matches()
                 ? Optional.of(
                         Arrays.stream(text.split("\\."))
@@ -48,7 +48,7 @@ public record ResourceKey(String what, String place) {
     }
 
     /** All eight parts, without leading zeros. */
-    private static Optional<String> v6(String text) {
+    private static Optional<String> canonicalV6(String text) {
         if (!V6.matcher(text).matches()) {
             return Optional.empty();
         }
@@ -71,7 +71,7 @@ public record ResourceKey(String what, String place) {
     }
 
     /** Converts a dotted netmask to a prefix length. */
-    private static String bits(String mask) {
+    private static String prefixLength(String mask) {
         if (!V4.matcher(mask).matches()) {
             return NUMBER.matcher(mask).matches() ? "" + Integer.parseInt(mask) : mask;
         }

@@ -37,7 +37,7 @@ public enum ResourceStatus {
         if (result.succeeded()) {
             return lastLine.equals("unknown")
                     ? UNKNOWN
-                    : StatusText.alive(result) ? RUNNING : STOPPED;
+                    : StatusText.isAlive(result) ? RUNNING : STOPPED;
         }
         boolean ocf = resource.script().equals(OCF_WRAPPER);
         if (AGENT_ERROR.matcher(lastLine).matches() || (ocf && lastLine.equals("failed"))) {
@@ -47,7 +47,7 @@ public enum ResourceStatus {
         if (code >= ScriptResult.NOT_EXECUTED && code <= LAST_SIGNAL_CODE) {
             return UNKNOWN;
         }
-        boolean saysStopped = StatusText.saysStopped(result.output());
+        boolean saysStopped = StatusText.reportsStopped(result.output());
         return switch (code) {
             case 1, 2 -> ocf ? FAILED : STOPPED;
             case 3, 7 -> STOPPED;

@@ -46,7 +46,7 @@ public record ScriptResult(
     }
 
     /** In LSB and OCF: invalid arguments, not installed, not configured; or no script at all. */
-    public boolean setupError() {
+    public boolean isSetupError() {
         return switch (exitCode) {
             case 2, 5, 6, NOT_EXECUTED, NOT_FOUND -> !timedOut;
             default -> false;
@@ -62,15 +62,15 @@ public record ScriptResult(
 
     /** A clause such as "the start of db failed with exit code 1 (disk full)". */
     public String describeFailure(Verb verb, Resource resource) {
-        String how = timedOut ? "timed out" : "failed with exit code " + exitCode;
-        String clause = "the %s of %s %s".formatted(verb.word(), resource, how);
+        String outcome = timedOut ? "timed out" : "failed with exit code " + exitCode;
+        String clause = "the %s of %s %s".formatted(verb.word(), resource, outcome);
         return errorLine.isEmpty() ? clause : clause + " (" + errorLine + ")";
     }
 
     /** Describes the failure in the wording of Heartbeat's log. */
-    public String explained(Verb verb) {
-        String how =
+    public String describeForLog(Verb verb) {
+        String outcome =
                 timedOut ? verb.word() + " timed out and was killed" : "Return code " + exitCode;
-        return errorLine.isEmpty() ? how : how + " (" + errorLine + ")";
+        return errorLine.isEmpty() ? outcome : outcome + " (" + errorLine + ")";
     }
 }

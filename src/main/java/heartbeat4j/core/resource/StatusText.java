@@ -29,12 +29,12 @@ public final class StatusText {
      * code for "stopped" overrides the output, which may quote an old log; otherwise the output
      * decides, as in Heartbeat 3.
      */
-    public static boolean running(ScriptResult result) {
+    public static boolean reportsRunning(ScriptResult result) {
         return (result.timedOut() || !STOPPED_CODES.contains(result.exitCode()))
-                && running(result.output());
+                && reportsRunning(result.output());
     }
 
-    private static boolean running(String output) {
+    private static boolean reportsRunning(String output) {
         return !NOT_RUNNING.matcher(output).find() && RUNNING.matcher(output).find();
     }
 
@@ -42,12 +42,12 @@ public final class StatusText {
      * Whether a started service is still running. The exit code decides, as in LSB, and empty
      * output is fine; but scripts written for Heartbeat may print "stopped" and exit with 0.
      */
-    static boolean alive(ScriptResult result) {
-        return result.succeeded() && !saysStopped(result.output());
+    static boolean isAlive(ScriptResult result) {
+        return result.succeeded() && !reportsStopped(result.output());
     }
 
-    static boolean saysStopped(String output) {
-        return output.lines().noneMatch(StatusText::running)
+    static boolean reportsStopped(String output) {
+        return output.lines().noneMatch(StatusText::reportsRunning)
                 && (output.lines().anyMatch(StatusText::reportsDown)
                         || DOWN.matcher(output.strip()).matches());
     }

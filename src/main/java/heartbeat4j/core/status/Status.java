@@ -61,7 +61,7 @@ public record Status(
     }
 
     /** The groups that may have an active resource on this node. */
-    public List<Group> possiblyActive() {
+    public List<Group> possiblyActiveGroups() {
         return groups.stream()
                 .filter(group -> group.state().mayRun())
                 .map(GroupView::line)
@@ -142,35 +142,37 @@ public record Status(
             return new Group(name, preferred, all);
         }
 
-        public GroupView because(String words) {
+        public GroupView withReason(String newReason) {
             return new GroupView(
-                    name, preferred, claimed, state, words, ownership, wanted, resources);
+                    name, preferred, claimed, state, newReason, ownership, wanted, resources);
         }
 
-        public GroupView placed(Optional<Ownership> told, Optional<Wanted> where) {
-            return new GroupView(name, preferred, claimed, state, reason, told, where, resources);
+        public GroupView withPlacement(
+                Optional<Ownership> newOwnership, Optional<Wanted> newWanted) {
+            return new GroupView(
+                    name, preferred, claimed, state, reason, newOwnership, newWanted, resources);
         }
     }
 
     /** The node that placement has chosen for a group, and the reason as a sentence. */
-    public record Wanted(NodeName node, String because) {}
+    public record Wanted(NodeName node, String reason) {}
 
     /**
      * The owners of a group, according to the nodes' reports.
      *
-     * @param words this node's pending action on the group, and its votes; may be empty
+     * @param detail this node's pending action on the group, and its votes; may be empty
      * @param failedStart this node refuses the group because its start has recently failed here
      * @param damped flap damping on this node suppresses the group's optional moves
      */
     public record Ownership(
-            List<NodeName> owners, String words, boolean failedStart, boolean damped) {
+            List<NodeName> owners, String detail, boolean failedStart, boolean damped) {
         public Ownership {
             owners = List.copyOf(owners);
         }
     }
 
     /** Whether this node has quorum, and the vote counts as text. */
-    public record Quorate(boolean present, String words) {}
+    public record Quorate(boolean present, String detail) {}
 
     /** One resource and its last script run: the operation, the result and any error text. */
     public record ResourceView(String text, String lastRun) {}
@@ -217,16 +219,16 @@ public record Status(
     /**
      * How long two nodes can hold the same address after a failure.
      *
-     * @param when the kind of failure, a clause
+     * @param failure the kind of failure, a clause
      * @param atMost absent: as long as the failure lasts
      */
-    public record Overlap(String when, Optional<Duration> atMost, String because) {}
+    public record Overlap(String failure, Optional<Duration> atMost, String reason) {}
 
     /**
      * This node's assessment of itself.
      *
      * @param health 0 is healthy, 4 is worst
-     * @param words the cause and effect of degraded health; empty if healthy
+     * @param detail the cause and effect of degraded health; empty if healthy
      * @param tiebreaker how many tie-breakers this node reaches; empty if none is configured
      * @param waits the pending decisions with their reasons, and configuration mismatches with
      *     peers
@@ -237,7 +239,7 @@ public record Status(
      */
     public record Condition(
             int health,
-            String words,
+            String detail,
             String tiebreaker,
             List<String> waits,
             SortedMap<String, String> diagnoses,
@@ -264,17 +266,17 @@ public record Status(
      * @param since the time in that state
      * @param streak consecutive results that contradict the state, which changes at {@code fall} or
      *     {@code rise}
-     * @param words the details of the last result; may be empty
-     * @param answered the age of the last result; absent before the first
+     * @param detail the details of the last result; may be empty
+     * @param resultAge the age of the last result; absent before the first
      */
     public record CheckView(
             Check check,
             Optional<Boolean> good,
             Optional<Duration> since,
             int streak,
-            String words,
-            Optional<Duration> answered) {}
+            String detail,
+            Optional<Duration> resultAge) {}
 
     /** What was decided, and why. */
-    public record Decision(Moment at, String what, String because) {}
+    public record Decision(Moment at, String what, String reason) {}
 }

@@ -119,7 +119,7 @@ public sealed interface Action {
     record StoreMembers(MemberState state, boolean promised) implements Action {}
 
     /** Reboot this machine at once, without stopping anything. */
-    record Reboot(String why) implements Action {}
+    record Reboot(String reason) implements Action {}
 
     /** Run the rc.d handler of this type, if there is one, with the message's fields. */
     record RunHandler(String type, Message message) implements Action {}
@@ -134,9 +134,9 @@ public sealed interface Action {
      * Notify the operator's programs of this node's new role for a group.
      *
      * @param before the previous role; absent in the first notification of this generation
-     * @param because a sentence
+     * @param reason a sentence
      */
-    record NotifyRole(GroupName group, Role role, Optional<Role> before, String because)
+    record NotifyRole(GroupName group, Role role, Optional<Role> before, String reason)
             implements Action {}
 
     /** Answer an operator. */
@@ -153,7 +153,7 @@ public sealed interface Action {
      *
      * @param joined this node had joined, so deadtime applies to silent peers instead of initdead
      */
-    record Rejoin(boolean joined, String why) implements Action {}
+    record Rejoin(boolean joined, String reason) implements Action {}
 
     /**
      * Exit and leave all resources running and marked; the peers wait for the next daemon. The
@@ -162,5 +162,5 @@ public sealed interface Action {
     record LeaveRunning(Moment until) implements Action {}
 
     /** Everything is released; end the process. */
-    record Exit(String why) implements Action {}
+    record Exit(String reason) implements Action {}
 }

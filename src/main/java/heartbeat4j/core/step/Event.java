@@ -137,9 +137,9 @@ public sealed interface Event {
     /**
      * The cause of the group's last failed start is resolved; repeated until the group starts.
      *
-     * @param because a sentence
+     * @param reason a sentence
      */
-    record StartUnblocked(GroupName group, String because) implements Event {}
+    record StartUnblocked(GroupName group, String reason) implements Event {}
 
     /** A fencing attempt has ended or was aborted. */
     record FenceFinished(FenceId attempt, FenceResult result) implements Event {}
@@ -183,7 +183,7 @@ public sealed interface Event {
     record NodeListChanging() implements Event {}
 
     /** A shutdown of the daemon was requested. */
-    record ShutdownRequested(String why) implements Event {}
+    record ShutdownRequested(String reason) implements Event {}
 
     /**
      * An operator requests a planned restart: this daemon exits with all resources running, and the

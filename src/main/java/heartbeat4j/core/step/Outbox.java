@@ -49,17 +49,17 @@ public final class Outbox {
     }
 
     /** Logs a message that is not a decision. */
-    public void announce(Notice.Level level, String line) {
+    public void log(Notice.Level level, String line) {
         add(new Action.Announce(new Notice(level, line, "")));
     }
 
     /** Logs a decision and keeps it, with its reason, for {@code ha status}. */
-    public void decide(Notice.Level level, String line, String because) {
-        add(new Action.Announce(new Notice(level, line, because)));
+    public void logDecision(Notice.Level level, String line, String reason) {
+        add(new Action.Announce(new Notice(level, line, reason)));
         if (decisions.size() == DECISIONS_MAX) {
             decisions.removeFirst();
         }
-        decisions.addLast(new Status.Decision(now, line, because));
+        decisions.addLast(new Status.Decision(now, line, reason));
     }
 
     /** Notes a change for the history. */
@@ -73,7 +73,7 @@ public final class Outbox {
     }
 
     /** Whether the last action ends the process, so that no other may follow. */
-    public boolean ending() {
+    public boolean isProcessEnding() {
         return !actions.isEmpty()
                 && (actions.getLast() instanceof Action.Exit
                         || actions.getLast() instanceof Action.LeaveRunning);

@@ -7,23 +7,23 @@ import heartbeat4j.core.Moment;
  * A pending decision and what it is waiting for.
  *
  * @param what the deferred action, a sentence that "yet" can follow; constant during the wait
- * @param because what has to happen first, a clause that "in 5 s" can follow
+ * @param reason what has to happen first, a clause that "in 5 s" can follow
  * @param until the latest end; {@link Moment#NEVER} if only an event can end the wait
  * @param certain the wait lasts until then; otherwise an event may end it earlier
  */
-public record Wait(String what, String because, Moment until, boolean certain) {
-    public static Wait until(Moment end, String what, String because) {
-        return new Wait(what, because, end, /* certain= */ true);
+public record Wait(String what, String reason, Moment until, boolean certain) {
+    public static Wait until(Moment end, String what, String reason) {
+        return new Wait(what, reason, end, /* certain= */ true);
     }
 
-    public static Wait atMostUntil(Moment end, String what, String because) {
-        return new Wait(what, because, end, /* certain= */ false);
+    public static Wait atMostUntil(Moment end, String what, String reason) {
+        return new Wait(what, reason, end, /* certain= */ false);
     }
 
     /** The reason, with the remaining time. */
     public String describe(Moment now) {
-        return until.equals(Moment.NEVER) || now.reached(until)
-                ? because
-                : because + " in " + Formats.tenths(until.since(now));
+        return until.equals(Moment.NEVER) || now.hasReached(until)
+                ? reason
+                : reason + " in " + Formats.tenths(until.since(now));
     }
 }

@@ -17,47 +17,52 @@ import java.util.Optional;
  */
 public final class AdminRules {
     private final Electorate electorate;
-    private final Administration admin;
+    private final Administration administration;
     private Restrictions restrictions = Restrictions.NONE;
 
-    AdminRules(Electorate electorate, Administration admin) {
+    AdminRules(Electorate electorate, Administration administration) {
         this.electorate = electorate;
-        this.admin = admin;
+        this.administration = administration;
     }
 
     /** Updates the restrictions; returns true if they have changed. */
-    public boolean settle(Moment now, boolean leaving) {
+    public boolean update(Moment now, boolean leaving) {
         Restrictions before = restrictions;
-        Restrictions current = admin.settle(now, peer -> gone(now, peer.name()), leaving);
+        Restrictions current =
+                administration.evaluate(now, peer -> isGone(now, peer.name()), leaving);
         // Heartbeat 3 takes over any group that this node does not run, and waits for groups that
         // this node has agreed to run, so restrictions cannot apply.
-        restrictions = electorate.translated() ? Restrictions.NONE : current;
-        admin.limitLines(restrictions);
+        restrictions = electorate.hasLegacyPeer() ? Restrictions.NONE : current;
+        administration.limitLines(restrictions);
         return !restrictions.equals(before);
     }
 
-    private boolean gone(Moment now, NodeName node) {
-        return electorate.member(node).orElseThrow().gone(now);
+    private boolean isGone(Moment now, NodeName node) {
+        return electorate.findPeer(node).orElseThrow().isGone(now);
     }
 
-    public Optional<Wait> waits() {
-        return admin.waits();
+    public Optional<Wait> currentWait() {
+        return administration.currentWait();
     }
 
     /** One group in maintenance pins its whole bundle to the current node. */
-    public boolean pinned(ClaimState claim) {
+    public boolean isPinned(ClaimState claim) {
         return !restrictions.unmanaged().isEmpty()
-                && claim.bundle().any(restrictions.unmanaged()::contains);
+                && claim.bundle().anyGroupMatches(restrictions.unmanaged()::contains);
     }
 
     /** Whether maintenance is ending and this node has probed the bundle's resources. */
-    boolean probed(ClaimState claim) {
-        return pinned(claim) && !claim.bundle().any(restrictions.unprobed()::contains);
+    boolean isProbedAfterMaintenance(ClaimState claim) {
+        return isPinned(claim)
+                && !claim.bundle().anyGroupMatches(restrictions.unprobed()::contains);
     }
 
-    /** Why the node may not take the bundle: a predicate, as in "bob is in standby". */
-    Optional<String> excludes(NodeName node, ClaimState claim) {
-        if (pinned(claim)) {
+    /**
+     * Why the node may not take the bundle, as a phrase that follows its name, such as "is in
+     * standby".
+     */
+    Optional<String> exclusionReason(NodeName node, ClaimState claim) {
+        if (isPinned(claim)) {
             return Optional.of("cannot take over during maintenance");
         }
         return restrictions.standby().contains(node)
@@ -66,21 +71,21 @@ public final class AdminRules {
     }
 
     /** Whether this node must release the bundle because of standby. Maintenance postpones that. */
-    boolean evicts(ClaimState claim) {
-        return restrictions.standby().contains(electorate.self()) && !pinned(claim);
+    boolean mustEvict(ClaimState claim) {
+        return restrictions.standby().contains(electorate.self()) && !isPinned(claim);
     }
 
     /** A disabled group stays stopped, although this node may own it. */
-    public boolean disabled(GroupName group) {
+    public boolean isDisabled(GroupName group) {
         return restrictions.disabled().contains(group);
     }
 
     /** Applies the restrictions to the target state that the ownership rules set for a group. */
-    TargetState restrict(GroupName group, TargetState wish) {
+    TargetState restrict(GroupName group, TargetState target) {
         if (restrictions.unmanaged().contains(group)) {
-            return wish == TargetState.WANTED ? TargetState.UNMANAGED : wish;
+            return target == TargetState.WANTED ? TargetState.UNMANAGED : target;
         }
-        return disabled(group) ? TargetState.UNWANTED : wish;
+        return isDisabled(group) ? TargetState.UNWANTED : target;
     }
 
     /** No group would be started after fencing, so it waits until maintenance is switched off. */
@@ -89,9 +94,9 @@ public final class AdminRules {
     }
 
     /** Why an operator cannot move these bundles (to the given node, if any). */
-    public Optional<String> refusal(List<ClaimState> moved, Optional<NodeName> to) {
+    public Optional<String> moveRefusal(List<ClaimState> moved, Optional<NodeName> to) {
         return moved.stream()
-                .filter(this::pinned)
+                .filter(this::isPinned)
                 .findFirst()
                 .map(it -> it.bundle() + " cannot move during maintenance; see ha status")
                 .or(
@@ -105,12 +110,12 @@ public final class AdminRules {
         if (restrictions.unmanaged().contains(group)) {
             return "in maintenance";
         }
-        if (disabled(group)) {
+        if (isDisabled(group)) {
             return "disabled";
         }
-        if (pinned(claim)) {
+        if (isPinned(claim)) {
             return "it moves with a group that is in maintenance";
         }
-        return evicts(claim) ? "this node is in standby" : "";
+        return mustEvict(claim) ? "this node is in standby" : "";
     }
 }

@@ -55,14 +55,15 @@ public record Bundle(
                         bundles.add(
                                 new Bundle(
                                         List.of(name),
-                                        order(policy, groups),
+                                        ownerOrder(policy, groups),
                                         spreadIndexes.getOrDefault(name, OptionalInt.empty()),
                                         groups)));
         for (NodeName node : policy.nodes()) {
             if (policy.nodes().size() == 2
                     && lines.stream().noneMatch(it -> it.preferred().equals(node))) {
                 GroupName name =
-                        new GroupName((policy.pair() ? NODE_SET_PREFIX : EMPTY_SET_PREFIX) + node);
+                        new GroupName(
+                                (policy.isPair() ? NODE_SET_PREFIX : EMPTY_SET_PREFIX) + node);
                 bundles.add(
                         new Bundle(
                                 List.of(name),
@@ -75,9 +76,11 @@ public record Bundle(
     }
 
     /** Lines of different nodes share a bundle name if they begin with the same address. */
-    private static List<NodeName> order(Policy policy, List<Group> lines) {
-        Group leader = Collections.min(lines, Comparator.comparing(Group::preferred));
-        return policy.pair() ? pairOrder(policy, leader.preferred()) : policy.candidates(leader);
+    private static List<NodeName> ownerOrder(Policy policy, List<Group> lines) {
+        Group firstLine = Collections.min(lines, Comparator.comparing(Group::preferred));
+        return policy.isPair()
+                ? pairOrder(policy, firstLine.preferred())
+                : policy.candidates(firstLine);
     }
 
     /** Merges bundles regardless of line order. Nodes that may run every line are preferred. */
@@ -117,15 +120,15 @@ public record Bundle(
         if (policy.nodes().size() > 2) {
             return group.name();
         }
-        if (policy.pair()) {
+        if (policy.isPair()) {
             return new GroupName(NODE_SET_PREFIX + group.preferred());
         }
-        Resource reports =
+        Resource namingResource =
                 group.resources().stream()
                         .filter(it -> AddressArgument.of(it).isPresent())
                         .findFirst()
                         .orElse(group.resources().getFirst());
-        return new GroupName(reports.key().what());
+        return new GroupName(namingResource.key().what());
     }
 
     private static List<NodeName> pairOrder(Policy policy, NodeName preferred) {
@@ -152,15 +155,18 @@ public record Bundle(
 
     /** Whether a peer that reports this bundle name moves groups the way this policy does. */
     public static boolean matchesPolicy(Policy policy, GroupName name) {
-        return name.text().startsWith(NODE_SET_PREFIX) == policy.pair();
+        return name.text().startsWith(NODE_SET_PREFIX) == policy.isPair();
     }
 
     /** Whether this bundle holds all groups of a node, even those that share no resource. */
-    public boolean wholeResourceSet() {
+    public boolean isWholeResourceSet() {
         return name().text().startsWith(NODE_SET_PREFIX);
     }
 
-    /** The node may own the bundle for another line, but this group's line does not list it. */
+    /**
+     * Whether the group's own line forbids the node, although another line of this bundle may let
+     * the node own the bundle.
+     */
     public boolean excludes(NodeName node, GroupName group) {
         return parts.size() > 1
                 && groups.stream()
@@ -173,7 +179,7 @@ public record Bundle(
     }
 
     /** The owner priority when the groups of a failed node are spread over the other nodes. */
-    public List<NodeName> spread() {
+    public List<NodeName> spreadOrder() {
         if (spreadIndex.isEmpty()) {
             return order;
         }
@@ -182,29 +188,29 @@ public record Bundle(
         return spread;
     }
 
-    Bundle without(Predicate<GroupName> gone) {
+    Bundle without(Predicate<GroupName> removed) {
         return new Bundle(
                 parts,
                 order,
                 spreadIndex,
-                groups.stream().filter(it -> !gone.test(it.name())).toList());
+                groups.stream().filter(it -> !removed.test(it.name())).toList());
     }
 
-    public boolean empty() {
+    public boolean isEmpty() {
         return groups.isEmpty();
     }
 
-    public List<GroupName> names() {
+    public List<GroupName> groupNames() {
         return groups.stream().map(Group::name).toList();
     }
 
-    boolean all(Predicate<GroupName> rule) {
-        return !any(rule.negate());
+    boolean allGroupsMatch(Predicate<GroupName> filter) {
+        return !anyGroupMatches(filter.negate());
     }
 
-    public boolean any(Predicate<GroupName> rule) {
+    public boolean anyGroupMatches(Predicate<GroupName> filter) {
         for (Group group : groups) {
-            if (rule.test(group.name())) {
+            if (filter.test(group.name())) {
                 return true;
             }
         }
@@ -216,19 +222,19 @@ public record Bundle(
     public String toString() {
         return groups.size() == 1
                 ? "resource group " + groups.getFirst().name()
-                : "the resource groups " + members();
+                : "the resource groups " + describeGroups();
     }
 
     /** Names the groups in a message, as the subject and verb of a sentence. */
     public String asSubject() {
         return groups.size() == 1
                 ? "Group %s is".formatted(groups.getFirst().name())
-                : "The groups %s are".formatted(members());
+                : "The groups %s are".formatted(describeGroups());
     }
 
-    private String members() {
+    private String describeGroups() {
         return parts.size() == 1
                 ? "of " + preferred()
-                : String.join(", ", names().stream().map(GroupName::text).toList());
+                : String.join(", ", groupNames().stream().map(GroupName::text).toList());
     }
 }

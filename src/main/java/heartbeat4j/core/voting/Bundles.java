@@ -47,10 +47,10 @@ public final class Bundles {
     Bundles(Policy policy, List<Group> lines) {
         List<Bundle> parts = Bundle.of(policy, lines);
         // Heartbeat 3 takes its local resources whatever this node holds.
-        boolean separate = policy.moves() == GroupMoves.AS_HEARTBEAT && policy.pair();
+        boolean separate = policy.moves() == GroupMoves.AS_HEARTBEAT && policy.isPair();
         for (Bundle bundle : separate ? parts : merge(parts)) {
             byName.put(bundle.name(), bundle);
-            bundle.names().forEach(group -> byGroup.put(group, bundle.name()));
+            bundle.groupNames().forEach(group -> byGroup.put(group, bundle.name()));
             bundle.parts().forEach(part -> byPart.put(part, bundle.name()));
         }
         merged = all().stream().filter(bundle -> bundle.parts().size() > 1).toList();
@@ -58,9 +58,14 @@ public final class Bundles {
 
     /** The connected components of the graph whose edges are shared resources. */
     private static List<Bundle> merge(List<Bundle> parts) {
-        Map<String, List<Bundle>> users = new TreeMap<>();
+        Map<String, List<Bundle>> partsByKey = new TreeMap<>();
         for (Bundle part : parts) {
-            keys(part).forEach(key -> users.computeIfAbsent(key, _ -> new ArrayList<>()).add(part));
+            exclusiveKeys(part)
+                    .forEach(
+                            key ->
+                                    partsByKey
+                                            .computeIfAbsent(key, _ -> new ArrayList<>())
+                                            .add(part));
         }
         Set<GroupName> seen = new LinkedHashSet<>();
         List<Bundle> bundles = new ArrayList<>();
@@ -70,8 +75,8 @@ public final class Bundles {
             }
             List<Bundle> component = new ArrayList<>(List.of(first));
             for (int i = 0; i < component.size(); i++) {
-                keys(component.get(i)).stream()
-                        .map(users::remove)
+                exclusiveKeys(component.get(i)).stream()
+                        .map(partsByKey::remove)
                         .filter(Objects::nonNull)
                         .flatMap(List::stream)
                         .filter(other -> seen.add(other.name()))
@@ -82,7 +87,7 @@ public final class Bundles {
         return bundles;
     }
 
-    private static List<String> keys(Bundle part) {
+    private static List<String> exclusiveKeys(Bundle part) {
         return part.groups().stream()
                 .flatMap(line -> ResourceIdentity.exclusiveKeys(line).stream())
                 .toList();
@@ -100,7 +105,7 @@ public final class Bundles {
         return byGroup.containsKey(group);
     }
 
-    boolean isMerged(GroupName part) {
+    boolean isMergedIntoAnother(GroupName part) {
         return byPart.containsKey(part) && !contains(part);
     }
 
@@ -114,7 +119,7 @@ public final class Bundles {
         List<GroupName> groups = new ArrayList<>();
         for (GroupName name : names) {
             if (byName.containsKey(name)) {
-                groups.addAll(byName.get(name).names());
+                groups.addAll(byName.get(name).groupNames());
             }
         }
         return groups;
@@ -144,18 +149,18 @@ public final class Bundles {
         if (merged.isEmpty()) {
             return report;
         }
-        Map<GroupName, OwnershipReport.Entry> entries = index(report);
+        Map<GroupName, OwnershipReport.Entry> entries = indexByGroup(report);
         for (Bundle bundle : merged) {
-            List<OwnershipReport.Entry> parts = reports(bundle, entries);
+            List<OwnershipReport.Entry> parts = entriesOfParts(bundle, entries);
             if (!parts.isEmpty()) {
-                entries.put(bundle.name(), summary(bundle.name(), parts));
+                entries.put(bundle.name(), summarizeParts(bundle.name(), parts));
             }
         }
         return report.withEntries(
                 entries.values().stream().limit(OwnershipReport.ENTRIES_MAX).toList());
     }
 
-    private static OwnershipReport.Entry summary(
+    private static OwnershipReport.Entry summarizeParts(
             GroupName name, List<OwnershipReport.Entry> parts) {
         List<NodeName> votes = parts.stream().flatMap(it -> it.vote().stream()).distinct().toList();
         // A part without a vote is no objection: a reload may just have added it.
@@ -180,14 +185,15 @@ public final class Bundles {
     }
 
     /** The parts that a peer omits from a handover to this node, each mapped to that handover. */
-    public Map<GroupName, Handover> leftBehind(OwnershipReport report, NodeName self) {
+    public Map<GroupName, Handover> partsOmittedFromHandover(
+            OwnershipReport report, NodeName self) {
         Map<GroupName, Handover> missing = new TreeMap<>();
         if (merged.isEmpty()) {
             return missing;
         }
-        Map<GroupName, OwnershipReport.Entry> entries = index(report);
+        Map<GroupName, OwnershipReport.Entry> entries = indexByGroup(report);
         for (Bundle bundle : merged) {
-            List<OwnershipReport.Entry> parts = reports(bundle, entries);
+            List<OwnershipReport.Entry> parts = entriesOfParts(bundle, entries);
             Optional<Handover> handover = handover(parts).filter(it -> it.to().equals(self));
             for (OwnershipReport.Entry part : parts) {
                 if (handover.isPresent() && part.handover().isEmpty()) {
@@ -198,13 +204,13 @@ public final class Bundles {
         return missing;
     }
 
-    private static Map<GroupName, OwnershipReport.Entry> index(OwnershipReport report) {
+    private static Map<GroupName, OwnershipReport.Entry> indexByGroup(OwnershipReport report) {
         Map<GroupName, OwnershipReport.Entry> entries = new LinkedHashMap<>();
         report.entries().forEach(entry -> entries.putIfAbsent(entry.group(), entry));
         return entries;
     }
 
-    private static List<OwnershipReport.Entry> reports(
+    private static List<OwnershipReport.Entry> entriesOfParts(
             Bundle bundle, Map<GroupName, OwnershipReport.Entry> entries) {
         return bundle.parts().stream().map(entries::get).filter(Objects::nonNull).toList();
     }

@@ -48,13 +48,13 @@ public final class Candidacies {
                     byName.computeIfAbsent(bundle.name(), _ -> newCandidacy(now, bundle));
             candidacy.redefine(bundle);
             // A part that is split off must not be reported as idle, even for one heartbeat.
-            if (before.isMerged(bundle.name()) && phase.stable()) {
-                candidacy.renamed(now);
+            if (before.isMergedIntoAnother(bundle.name()) && phase.isStable()) {
+                candidacy.claimRegrouped(now);
             }
         }
         // A group that moved to another bundle is no longer tracked under the old name.
         all().stream()
-                .filter(each -> !configured(each))
+                .filter(each -> !isConfigured(each))
                 .forEach(each -> each.redefine(each.bundle().without(bundles::hasGroup)));
         return true;
     }
@@ -67,7 +67,7 @@ public final class Candidacies {
 
     /** Drops the removed bundles that have stopped; returns true if there was one. */
     public boolean forgetRemoved() {
-        boolean dropped = all().removeIf(each -> !configured(each) && each.claim().released());
+        boolean dropped = all().removeIf(each -> !isConfigured(each) && each.claim().isReleased());
         if (dropped) {
             claims.removeIf(claim -> !byName.containsKey(claim.name()));
         }
@@ -99,11 +99,11 @@ public final class Candidacies {
     }
 
     /** Looks up a candidacy by group name or bundle name. */
-    public Optional<Candidacy> of(GroupName group) {
+    public Optional<Candidacy> find(GroupName group) {
         return Optional.ofNullable(byName.get(bundles.nameOf(group)));
     }
 
-    boolean configured(Candidacy candidacy) {
+    boolean isConfigured(Candidacy candidacy) {
         return bundles.contains(candidacy.name());
     }
 
@@ -111,23 +111,23 @@ public final class Candidacies {
     List<GroupName> ownedGroups() {
         return all().stream()
                 .filter(it -> it.stance() == Stance.OWNING)
-                .flatMap(it -> it.bundle().names().stream())
+                .flatMap(it -> it.bundle().groupNames().stream())
                 .toList();
     }
 
     /** This node's stance and vote for each name, as its heartbeats report them. */
-    List<OwnershipReport.Entry> entries(Moment now, Voter voter, Phase phase, boolean together) {
+    List<OwnershipReport.Entry> reportEntries(Moment now, Voter voter, Phase phase, boolean pair) {
         List<OwnershipReport.Entry> entries = new ArrayList<>();
         Map<GroupName, Candidacy> byPart = byPart();
-        for (GroupName group : voter.named(byPart)) {
-            Optional<Candidacy> own = Optional.ofNullable(byPart.get(group));
+        for (GroupName group : voter.votedNames(byPart)) {
+            Optional<Candidacy> candidacy = Optional.ofNullable(byPart.get(group));
             OwnershipReport.Entry entry =
                     new OwnershipReport.Entry(
                             group,
-                            own.map(it -> it.reportedStance(phase, together)).orElse(Stance.IDLE),
+                            candidacy.map(it -> it.reportedStance(phase, pair)).orElse(Stance.IDLE),
                             voter.reportedVote(now, group),
-                            own.flatMap(it -> it.claim().handover()));
-            if (!entry.empty() && entries.size() < OwnershipReport.ENTRIES_MAX) {
+                            candidacy.flatMap(it -> it.claim().handover()));
+            if (!entry.isEmpty() && entries.size() < OwnershipReport.ENTRIES_MAX) {
                 entries.add(entry);
             }
         }

@@ -35,11 +35,14 @@ public final class Candidacy {
     private final PlacementAdvisor placement;
     private final ClaimListener listener;
 
-    /** For each listed peer, the oldest generation whose votes still count. */
-    private final Map<NodeName, Long> countsFrom = new TreeMap<>();
+    /**
+     * For each peer that has restarted, the oldest {@link PeerOwnershipState#incarnation} whose
+     * votes still count.
+     */
+    private final Map<NodeName, Long> minIncarnations = new TreeMap<>();
 
     /** The first heartbeat that carried the present request; earlier votes do not count. */
-    private long askedFrom;
+    private long requestSequence;
 
     /** Derived in each evaluation: a peer reports the bundle too, so nothing more may start. */
     private boolean contested;
@@ -98,14 +101,16 @@ public final class Candidacy {
     /**
      * Records that a previous daemon, ownership protocol or operator left the bundle running here.
      */
-    public void found(Moment now) {
+    public void onFoundRunning(Moment now) {
         enter(now, Transition.FIND);
     }
 
-    /** Adopts running groups that a changed haresources has moved into this bundle. */
-    void renamed(Moment now) {
+    /**
+     * Enters the stance FOUND if a changed haresources has moved running groups into this bundle.
+     */
+    void claimRegrouped(Moment now) {
         if ((stance() == Stance.IDLE || stance() == Stance.ASKING)
-                && bundle().any(resources::holds)) {
+                && bundle().anyGroupMatches(resources::holds)) {
             enter(now, Transition.FIND, Cause.REGROUPED);
         }
     }
@@ -130,7 +135,7 @@ public final class Candidacy {
     private void setStance(Moment now, Stance next, Cause cause) {
         Stance previous = stance();
         if (next.holdsVotes() && !previous.holdsVotes()) {
-            askedFrom = electorate.nextBeat();
+            requestSequence = electorate.nextSequence();
         }
         claim.setStance(now, next, cause);
         placement.onStanceChanged(now, previous);
@@ -138,13 +143,14 @@ public final class Candidacy {
 
     /** Stops what a peer owns, even while this daemon still waits for absent nodes. */
     void yieldWhileStarting(Moment now) {
-        if (!claim.released()
-                && electorate.any(it -> it.believed() && it.stance(now, name()) == Stance.OWNING)) {
-            if (bundle().all(resources::wanted)) {
+        if (!claim.isReleased()
+                && electorate.anyPeerMatches(
+                        it -> it.isReportCurrent() && it.stance(now, name()) == Stance.OWNING)) {
+            if (bundle().allGroupsMatch(resources::isWanted)) {
                 listener.onReleasing(
                         Optional.empty(), OwnershipReason.CONFLICT, "another node has taken over");
             }
-            bundle().names().forEach(resources::release);
+            bundle().groupNames().forEach(resources::release);
         }
     }
 
@@ -152,73 +158,76 @@ public final class Candidacy {
 
     /** Whether the peer voted for this node after it had received this node's request. */
     private boolean hasVoted(PeerOwnershipState voter) {
-        long life = countsFrom.getOrDefault(voter.name(), 0L);
-        return stance().holdsVotes() && voter.hasVoted(name(), electorate.self(), askedFrom, life);
+        long minIncarnation = minIncarnations.getOrDefault(voter.name(), 0L);
+        return stance().holdsVotes()
+                && voter.hasVoted(name(), electorate.self(), requestSequence, minIncarnation);
     }
 
     /**
      * A restarted voter may vote for another node once it learns that this one is only a candidate.
      * Its vote for an owner stays valid, because it learns of the owner first.
      */
-    public void voterRestarted(PeerOwnershipState voter) {
+    public void onVoterRestarted(PeerOwnershipState voter) {
         if (stance() != Stance.OWNING) {
-            countsFrom.put(voter.name(), voter.incarnation());
+            minIncarnations.put(voter.name(), voter.incarnation());
         }
     }
 
     public long voteCount() {
-        return electorate.members().stream().filter(this::hasVoted).count();
+        return electorate.peers().stream().filter(this::hasVoted).count();
     }
 
-    private Moment supportedUntil(boolean ownVote) {
-        boolean has = stance() == Stance.OWNING || stance() == Stance.RELEASING;
+    private Moment supportedUntil(boolean hasOwnVote) {
+        boolean acquired = stance() == Stance.OWNING || stance() == Stance.RELEASING;
         Majority majority = electorate.majority();
-        Moment elected =
-                has && !majority.decides()
+        Moment electedUntil =
+                acquired && !majority.isRequired()
                         ? Moment.NEVER
-                        : majority.supportedUntil(this::hasVoted, ownVote);
-        return stance().occupies() ? majority.retainedUntil(elected, this::hasVoted) : elected;
+                        : majority.supportedUntil(this::hasVoted, hasOwnVote);
+        return stance().mayRun()
+                ? majority.retainedUntil(electedUntil, this::hasVoted)
+                : electedUntil;
     }
 
     // ---- evaluation ----
 
     /** Advances the state machine; returns true if the stance has changed. */
-    boolean settle(Moment now, boolean ownVote, boolean ends) {
+    boolean evaluate(Moment now, boolean hasOwnVote, boolean mustRelease) {
         Stance before = stance();
         // The report of a silent peer may precede the reload that has merged or renamed the parts.
-        boolean occupied =
-                bundle().parts().stream().anyMatch(it -> electorate.occupiedByOther(now, it));
-        if (occupied) {
-            listener.onOccupied(now);
+        boolean mayRunOnPeer =
+                bundle().parts().stream().anyMatch(it -> electorate.mayRunOnPeer(now, it));
+        if (mayRunOnPeer) {
+            listener.onPeerMayRun(now);
         }
-        placement.observe(now, occupied);
-        contested = contested(now);
-        settleHandover(now, occupied);
-        boolean majority = stance().holdsVotes() && !now.reached(supportedUntil(ownVote));
+        placement.beginEvaluation(now, mayRunOnPeer);
+        contested = isContested(now);
+        endHandoverIfObsolete(now, mayRunOnPeer);
+        boolean hasVotes = stance().holdsVotes() && !now.hasReached(supportedUntil(hasOwnVote));
         switch (stance()) {
-            case IDLE -> settleIdle(now, occupied, ends);
-            case ASKING -> settleAsking(now, occupied, majority, ends);
-            case OWNING -> settleOwning(now, majority, ends);
-            case FOUND -> settleFound(now, occupied, majority, ownVote, ends);
-            case RELEASING -> settleReleasing(now, majority && !ends);
+            case IDLE -> evaluateIdle(now, mayRunOnPeer, mustRelease);
+            case ASKING -> evaluateAsking(now, mayRunOnPeer, hasVotes, mustRelease);
+            case OWNING -> evaluateOwning(now, hasVotes, mustRelease);
+            case FOUND -> evaluateFound(now, mayRunOnPeer, hasVotes, hasOwnVote, mustRelease);
+            case RELEASING -> evaluateReleasing(now, hasVotes && !mustRelease);
             case UNFIT -> {
-                if (placement.shouldRetry(now) || bundle().any(resources::cleared)) {
+                if (placement.shouldRetry(now) || bundle().anyGroupMatches(resources::wasCleared)) {
                     enter(now, Transition.RETRY);
                 }
             }
         }
         if (stance() == Stance.RELEASING) {
-            abortUnlessAwaited(now, ownVote);
+            abortStartsIfUnprotected(now, hasOwnVote);
         }
         return stance() != before;
     }
 
     /** A running start may finish only while the other nodes wait for this node's stop. */
-    private void abortUnlessAwaited(Moment now, boolean ownVote) {
-        if (now.reached(supportedUntil(ownVote))) {
-            bundle().names().forEach(it -> resources.abort(it, "no majority for this node"));
-        } else if (electorate.takenByOther(now, name())) {
-            bundle().names().forEach(it -> resources.abort(it, "another node runs the group"));
+    private void abortStartsIfUnprotected(Moment now, boolean hasOwnVote) {
+        if (now.hasReached(supportedUntil(hasOwnVote))) {
+            bundle().groupNames().forEach(it -> resources.abort(it, "no majority for this node"));
+        } else if (electorate.isHeldByPeer(now, name())) {
+            bundle().groupNames().forEach(it -> resources.abort(it, "another node runs the group"));
         }
     }
 
@@ -226,69 +235,85 @@ public final class Candidacy {
      * After a partition two nodes may own the bundle: nothing more is started until the other one
      * has stopped it. The peer's report suffices for this even before it is known to be current.
      */
-    private boolean contested(Moment now) {
-        return electorate.any(each -> each.stance(now, name()).occupies());
+    private boolean isContested(Moment now) {
+        return electorate.anyPeerMatches(each -> each.stance(now, name()).mayRun());
     }
 
     /**
-     * Whether the start failed here while an unreachable node may still be running the bundle. Such
-     * a bundle is not claimed against that node, even when its heartbeats resume.
+     * Whether no majority is required, and this node owns the bundle but runs nothing of it because
+     * the start has failed. An unreachable node may still be running the bundle, so it is not
+     * claimed against that node, even when its heartbeats resume.
      */
-    public boolean unstarted() {
-        return notBegun() && claim.failedHere();
+    public boolean hasWithdrawableClaim() {
+        return isDroppable() && claim.hasFailedGroup();
     }
 
-    private boolean notBegun() {
-        return stance() == Stance.OWNING && !electorate.majority().decides() && claim.released();
+    private boolean isDroppable() {
+        return stance() == Stance.OWNING
+                && !electorate.majority().isRequired()
+                && claim.isReleased();
     }
 
     /** Drops an unstarted bundle when a peer returns, since the peer may run it. */
-    public void reconsider(Moment now) {
-        if (notBegun() && !bundle().empty()) {
+    public void dropIfUnstarted(Moment now) {
+        if (isDroppable() && !bundle().isEmpty()) {
             enter(now, Transition.DROP_UNSTARTED);
         }
     }
 
     /** Releases the bundle, so that nothing starts, if its votes have expired; true if so. */
-    boolean expireVotes(Moment now, boolean ownVote) {
-        boolean lost = stance() == Stance.OWNING && now.reached(supportedUntil(ownVote));
+    boolean expireVotes(Moment now, boolean hasOwnVote) {
+        boolean lost = stance() == Stance.OWNING && now.hasReached(supportedUntil(hasOwnVote));
         if (lost) {
-            lose(now);
+            releaseForLostMajority(now);
         }
         return lost;
     }
 
-    /** A line that was removed here is handed over to no node, though peers may still have it. */
-    private void end(Moment now) {
-        if (voting.admin().evicts(claim)) {
-            release(now, nextOwner(now), OwnershipReason.STANDBY, "this node is in standby");
+    /**
+     * Releases a bundle that this node may not keep, whatever the votes. A successor is named for
+     * standby, shutdown and a failed watchdog, but not for a configuration change.
+     */
+    private void releaseUnconditionally(Moment now) {
+        if (voting.admin().mustEvict(claim)) {
+            release(
+                    now,
+                    handoverToSuccessor(now),
+                    OwnershipReason.STANDBY,
+                    "this node is in standby");
         } else if (electorate.memberChange().evictsGroups()) {
-            giveUp(now, OwnershipReason.CONFIGURATION, "this node is becoming a witness");
-        } else if (electorate.willing()) {
-            giveUp(now, OwnershipReason.CONFIGURATION, "haresources has changed");
+            releaseWithoutHandover(
+                    now, OwnershipReason.CONFIGURATION, "this node is becoming a witness");
+        } else if (electorate.isWilling()) {
+            releaseWithoutHandover(now, OwnershipReason.CONFIGURATION, "haresources has changed");
         } else {
-            Optional<String> unarmed = voting.watchdog().unarmed();
-            var reason = unarmed.isPresent() ? OwnershipReason.WATCHDOG : OwnershipReason.SHUTDOWN;
-            release(now, nextOwner(now), reason, unarmed.orElse("this node is stopping"));
+            Optional<String> unarmedReason = voting.watchdog().unarmedReason();
+            var reason =
+                    unarmedReason.isPresent() ? OwnershipReason.WATCHDOG : OwnershipReason.SHUTDOWN;
+            release(
+                    now,
+                    handoverToSuccessor(now),
+                    reason,
+                    unarmedReason.orElse("this node is stopping"));
         }
     }
 
-    private void lose(Moment now) {
-        giveUp(
+    private void releaseForLostMajority(Moment now) {
+        releaseWithoutHandover(
                 now,
                 OwnershipReason.QUORUM,
-                electorate.quorate(now)
+                electorate.hasQuorum(now)
                         ? "no majority for this node"
                         : electorate.majority().describe(now));
     }
 
-    private void settleHandover(Moment now, boolean occupied) {
-        boolean done = !stance().occupies() && (occupied || now.reached(handoverUntil));
-        boolean futile =
+    private void endHandoverIfObsolete(Moment now, boolean mayRunOnPeer) {
+        boolean done = !stance().mayRun() && (mayRunOnPeer || now.hasReached(handoverUntil));
+        boolean targetUnable =
                 claim.handover()
-                        .filter(it -> !voting.eligibility().takes(now, it, claim))
+                        .filter(it -> !voting.eligibility().canTargetAccept(now, it, claim))
                         .isPresent();
-        if (done || futile) {
+        if (done || targetUnable) {
             endHandover();
         }
     }
@@ -298,66 +323,69 @@ public final class Candidacy {
         handoverUntil = Moment.NEVER;
     }
 
-    private void settleIdle(Moment now, boolean occupied, boolean ends) {
-        boolean free = !ends && !occupied;
-        if (free
+    private void evaluateIdle(Moment now, boolean mayRunOnPeer, boolean mustRelease) {
+        boolean available = !mustRelease && !mayRunOnPeer;
+        if (available
                 && isEligible(now)
                 && placement.shouldRequest(now)
-                && winnable()
+                && canWinElection()
                 && !placement.shouldYield(now)) {
             enter(now, Transition.REQUEST);
         }
     }
 
     private boolean isEligible(Moment now) {
-        return voting.eligibility().eligible(now, electorate.self(), claim);
+        return voting.eligibility().isEligible(now, electorate.self(), claim);
     }
 
-    private boolean winnable() {
-        return electorate.votersElsewhere(name()).count() <= electorate.majority().votesToSpare();
+    private boolean canWinElection() {
+        return electorate.peersVotingForOthers(name()).count()
+                <= electorate.majority().votesToSpare();
     }
 
-    private void settleAsking(Moment now, boolean occupied, boolean majority, boolean ends) {
-        if (ends || !isEligible(now)) {
+    private void evaluateAsking(
+            Moment now, boolean mayRunOnPeer, boolean hasVotes, boolean mustRelease) {
+        if (mustRelease || !isEligible(now)) {
             enter(now, Transition.WITHDRAW);
-        } else if (majority && !occupied && objection(now).isEmpty()) {
-            own(now, Transition.WIN);
-        } else if (occupied || placement.shouldYield(now)) {
+        } else if (hasVotes && !mayRunOnPeer && watchdogObstacle(now).isEmpty()) {
+            becomeOwner(now, Transition.WIN);
+        } else if (mayRunOnPeer || placement.shouldYield(now)) {
             enter(now, Transition.WITHDRAW);
-        } else if (now.reached(claim.since().plus(electorate.voteTimeout()))) {
+        } else if (now.hasReached(claim.since().plus(electorate.voteTimeout()))) {
             placement.onRequestTimedOut(now);
             enter(now, Transition.WITHDRAW);
         }
     }
 
-    public Optional<String> objection(Moment now) {
-        return voting.watchdog().objection(now, electorate, claim);
+    public Optional<String> watchdogObstacle(Moment now) {
+        return voting.watchdog().acquisitionObstacle(now, electorate, claim);
     }
 
-    private void settleOwning(Moment now, boolean majority, boolean ends) {
-        Optional<DualOwnership.Loss> loss = voting.dualOwnership().loss(now, claim);
-        if (ends) {
-            end(now);
-        } else if (!majority) {
-            lose(now);
+    private void evaluateOwning(Moment now, boolean hasVotes, boolean mustRelease) {
+        Optional<DualOwnership.Loss> loss = voting.dualOwnership().findLoss(now, claim);
+        if (mustRelease) {
+            releaseUnconditionally(now);
+        } else if (!hasVotes) {
+            releaseForLostMajority(now);
         } else if (loss.isPresent()) {
-            listener.onDualOwnership(loss.get().to());
-            giveUp(now, OwnershipReason.CONFLICT, loss.get().because());
-        } else if (voting.admin().probed(claim) && claim.released()) {
-            giveUp(now, OwnershipReason.MAINTENANCE, "not running here after maintenance");
+            listener.onDualOwnership(loss.get().winner());
+            releaseWithoutHandover(now, OwnershipReason.CONFLICT, loss.get().reason());
+        } else if (voting.admin().isProbedAfterMaintenance(claim) && claim.isReleased()) {
+            releaseWithoutHandover(
+                    now, OwnershipReason.MAINTENANCE, "not running here after maintenance");
         } else {
-            follow(now, placement.evaluateOwned(now));
+            applyAdvice(now, placement.evaluateOwned(now));
         }
     }
 
-    private void follow(Moment now, Advice advice) {
+    private void applyAdvice(Moment now, Advice advice) {
         switch (advice) {
             case Advice.Keep _ -> {}
             case Advice.HandOver(NodeName to, OwnershipReason reason, String detail) ->
                     release(now, Optional.of(automaticHandover(to)), reason, detail);
             case Advice.LeaveToOthers _ -> {
                 listener.onLeftToOthers();
-                if (claim.released()) {
+                if (claim.isReleased()) {
                     enter(now, Transition.FAIL);
                 } else {
                     enter(now, Transition.RELEASE, Cause.FAILED_START);
@@ -370,104 +398,123 @@ public final class Candidacy {
         return new Handover(to, /* manual= */ false, Duration.ZERO);
     }
 
-    private Optional<Handover> nextOwner(Moment now) {
+    private Optional<Handover> handoverToSuccessor(Moment now) {
         return placement.successor(now).map(Candidacy::automaticHandover);
     }
 
-    private void own(Moment now, Transition transition) {
+    private void becomeOwner(Moment now, Transition transition) {
         listener.onAcquiring(now, transition);
         // The target of any earlier handover from this node did not take the bundle.
         endHandover();
         enter(now, transition);
     }
 
-    private void settleFound(
-            Moment now, boolean occupied, boolean majority, boolean ownVote, boolean ends) {
-        Optional<DualOwnership.Loss> loss = voting.dualOwnership().resourceLoss(claim);
-        boolean backed = majority && electorate.memberChange().reliesOnBacking();
-        boolean mayAdopt = objection(now).isEmpty() && !mayBelongToSilentPeer(now);
-        if (ends) {
-            end(now);
+    private void evaluateFound(
+            Moment now,
+            boolean mayRunOnPeer,
+            boolean hasVotes,
+            boolean hasOwnVote,
+            boolean mustRelease) {
+        Optional<DualOwnership.Loss> loss = voting.dualOwnership().findResourceLoss(claim);
+        boolean backed = hasVotes && electorate.memberChange().reliesOnBacking();
+        boolean mayAdopt = watchdogObstacle(now).isEmpty() && !mayBelongToSilentPeer(now);
+        if (mustRelease) {
+            releaseUnconditionally(now);
         } else if (!ranUnderAnotherName() && !claim.mayBeOwnedBy(electorate.self())) {
-            giveUp(now, OwnershipReason.CONFIGURATION, "this node is not an allowed owner");
+            releaseWithoutHandover(
+                    now, OwnershipReason.CONFIGURATION, "this node is not an allowed owner");
         } else if (isRegrouped()
-                ? !electorate.quorate(now) && !backed
-                : electorate.majority().expired(now)) {
+                ? !electorate.hasQuorum(now) && !backed
+                : electorate.majority().hasQuorumExpired(now)) {
             // Neither a new name nor a new daemon extends the votes that the group had.
-            lose(now);
+            releaseForLostMajority(now);
         } else if (loss.isPresent()) {
-            giveUp(now, OwnershipReason.CONFLICT, loss.get().because());
-        } else if (majority && !occupied && mayAdopt) {
-            own(now, Transition.ADOPT);
+            releaseWithoutHandover(now, OwnershipReason.CONFLICT, loss.get().reason());
+        } else if (hasVotes && !mayRunOnPeer && mayAdopt) {
+            becomeOwner(now, Transition.ADOPT);
         } else if (backed && !contested && mayAdopt) {
-            own(now, Transition.ADOPT_BACKED);
-        } else if (!majority && electorate.takenByOther(now, name())) {
-            settleFoundTwice(now, ownVote);
-        } else if (now.reached(claim.since().plus(electorate.voteTimeout()))
+            becomeOwner(now, Transition.ADOPT_BACKED);
+        } else if (!hasVotes && electorate.isHeldByPeer(now, name())) {
+            resolveFoundConflict(now, hasOwnVote);
+        } else if (now.hasReached(claim.since().plus(electorate.voteTimeout()))
                 && !voting.watchdog().awaitsOwnVote(now, claim.since(), electorate, claim)) {
-            if (electorate.majority().decides()
-                    || (!majority && electorate.memberChange().isChanging())) {
-                lose(now);
-            } else if (!occupied && electorate.votesForUnreachable(name())) {
-                giveUp(now, OwnershipReason.QUORUM, "a peer votes for an unreachable node");
-            } else if (!occupied && !electorate.any(electorate::reachableOnlyElsewhere)) {
-                own(now, Transition.ADOPT_UNOPPOSED);
+            if (electorate.majority().isRequired()
+                    || (!hasVotes && electorate.memberChange().isChanging())) {
+                releaseForLostMajority(now);
+            } else if (!mayRunOnPeer && electorate.hasVoteForUnreachableNode(name())) {
+                releaseWithoutHandover(
+                        now, OwnershipReason.QUORUM, "a peer votes for an unreachable node");
+            } else if (!mayRunOnPeer
+                    && !electorate.anyPeerMatches(electorate::isReachableOnlyElsewhere)) {
+                becomeOwner(now, Transition.ADOPT_UNOPPOSED);
             }
         }
     }
 
-    /** Without quorum, no vote shows that a peer which changed first has not adopted the bundle. */
+    /**
+     * Whether a silent peer with other cluster settings may have adopted the bundle. Where no
+     * majority is required, the votes cannot rule that out.
+     */
     private boolean mayBelongToSilentPeer(Moment now) {
         MemberChange change = electorate.memberChange();
-        return !electorate.majority().decides()
-                && electorate.any(it -> !it.gone(now) && change.isSilentForeignOwner(it.name()));
+        return !electorate.majority().isRequired()
+                && electorate.anyPeerMatches(
+                        it -> !it.isGone(now) && change.isSilentForeignOwner(it.name()));
     }
 
-    /** As opposed to a new line whose first status call found something, or failed. */
+    /**
+     * Whether the resources ran in another group before a reload. This is false for a new line
+     * whose first status call found something running, or failed.
+     */
     private boolean ranUnderAnotherName() {
-        return isRegrouped() && bundle().any(resources::inherited);
+        return isRegrouped() && bundle().anyGroupMatches(resources::isInherited);
     }
 
-    /** If both nodes of a pair found it, or parts of it, the preferred node keeps it. */
-    private void settleFoundTwice(Moment now, boolean ownVote) {
-        if (isRegrouped() && electorate.peerMayLackLines()) {
+    /**
+     * Handles a found bundle that a peer holds too. This node normally releases it; but if both
+     * nodes of a pair found it, or parts of it, the preferred node keeps it.
+     */
+    private void resolveFoundConflict(Moment now, boolean hasOwnVote) {
+        if (isRegrouped() && electorate.mayPeerLackLines()) {
             return;
         }
-        boolean atHome =
+        boolean preferredHere =
                 electorate.onlyPeer().isPresent() && bundle().preferred().equals(electorate.self());
-        boolean peerYields = atHome && ownVote && electorate.owners(now, claim).isEmpty();
-        if (atHome && isRegrouped()) {
-            own(now, Transition.ADOPT_MERGED);
+        boolean peerYields = preferredHere && hasOwnVote && electorate.owners(now, claim).isEmpty();
+        if (preferredHere && isRegrouped()) {
+            becomeOwner(now, Transition.ADOPT_MERGED);
         } else if (!peerYields) {
-            giveUp(now, OwnershipReason.CONFLICT, "another node has taken over");
+            releaseWithoutHandover(now, OwnershipReason.CONFLICT, "another node has taken over");
         }
     }
 
-    private void settleReleasing(Moment now, boolean mayKeep) {
-        if (claim.released()) {
+    private void evaluateReleasing(Moment now, boolean mayKeep) {
+        if (claim.isReleased()) {
             handoverUntil = now.plus(HANDOVER_TIMEOUT);
             enter(
                     now,
                     claim.cause() == Cause.FAILED_START
                             ? Transition.FINISH_FAILED_RELEASE
                             : Transition.FINISH_RELEASE);
-        } else if (mayKeep && claim.handover().isPresent() && bundle().any(resources::isBlocked)) {
+        } else if (mayKeep
+                && claim.handover().isPresent()
+                && bundle().anyGroupMatches(resources::isBlocked)) {
             listener.onKeptAfterFailedStop();
             claim.setHandover(Optional.empty());
             enter(now, Transition.KEEP_BLOCKED);
         }
     }
 
-    private void giveUp(Moment now, OwnershipReason reason, String because) {
-        release(now, Optional.empty(), reason, because);
+    private void releaseWithoutHandover(Moment now, OwnershipReason reason, String detail) {
+        release(now, Optional.empty(), reason, detail);
     }
 
     /** Releases the bundle, optionally naming the node that should take it. */
-    public void release(Moment now, Optional<Handover> to, OwnershipReason reason, String because) {
+    public void release(Moment now, Optional<Handover> to, OwnershipReason reason, String detail) {
         if (stance() == Stance.RELEASING) {
             return;
         }
-        listener.onReleasing(to, reason, because);
+        listener.onReleasing(to, reason, detail);
         claim.setHandover(to);
         handoverUntil = Moment.NEVER;
         enter(
@@ -477,7 +524,7 @@ public final class Candidacy {
     }
 
     /** Ignores a recent start failure because the bundle is requested here. */
-    public void tryAgain(Moment now) {
+    public void retryFailedStart(Moment now) {
         if (stance() == Stance.UNFIT) {
             enter(now, Transition.RETRY);
         }
@@ -486,34 +533,35 @@ public final class Candidacy {
     /**
      * The stance that this node reports to its peers.
      *
-     * @param together a changed haresources may have moved a running group into this resource set
+     * @param pair whether groups move as whole resource sets, into which a changed haresources may
+     *     have moved a running group
      */
-    Stance reportedStance(Phase phase, boolean together) {
-        if (!phase.joined() && !claim.released()) {
+    Stance reportedStance(Phase phase, boolean pair) {
+        if (!phase.joined() && !claim.isReleased()) {
             return Stance.FOUND;
         }
-        if (stance() == Stance.IDLE && together && !claim.released()) {
+        if (stance() == Stance.IDLE && pair && !claim.isReleased()) {
             return Stance.RELEASING;
         }
-        if (!stance().occupies() && bundle().any(resources::holds)) {
+        if (!stance().mayRun() && bundle().anyGroupMatches(resources::holds)) {
             // A reload has moved running resources into it; peers must never see them as stopped.
-            return together || stance() == Stance.UNFIT ? Stance.RELEASING : Stance.FOUND;
+            return pair || stance() == Stance.UNFIT ? Stance.RELEASING : Stance.FOUND;
         }
         // An owner retries a failed start without a new vote, so with fencing it keeps its claim.
         boolean withdrawn =
-                unstarted()
-                        && !electorate.any(PeerOwnershipState::present)
-                        && !electorate.reliesOnFences();
+                hasWithdrawableClaim()
+                        && !electorate.anyPeerMatches(PeerOwnershipState::isPresent)
+                        && !electorate.reliesOnFencing();
         return withdrawn ? Stance.UNFIT : stance();
     }
 
-    TargetState wish(GroupName group, boolean mayStart) {
+    TargetState targetState(GroupName group, boolean mayStart) {
         return bundle().excludes(electorate.self(), group)
                 ? TargetState.UNWANTED
-                : voting.admin().restrict(group, wish(mayStart));
+                : voting.admin().restrict(group, targetState(mayStart));
     }
 
-    TargetState wish(boolean mayStart) {
+    TargetState targetState(boolean mayStart) {
         return switch (stance()) {
             case OWNING -> contested || !mayStart ? TargetState.UNDECIDED : TargetState.WANTED;
             case FOUND -> TargetState.UNDECIDED;
@@ -521,7 +569,7 @@ public final class Candidacy {
         };
     }
 
-    public boolean settled() {
+    public boolean isSettled() {
         return switch (stance()) {
             case IDLE, OWNING, UNFIT -> claim.handover().isEmpty();
             case ASKING, FOUND, RELEASING -> false;
@@ -529,37 +577,37 @@ public final class Candidacy {
     }
 
     /** Whether any peer heartbeat can change the state, even one with unchanged content. */
-    public boolean inProgress() {
-        return !settled() || placement.isUndecided();
+    public boolean isInProgress() {
+        return !isSettled() || placement.isUndecided();
     }
 
     /** Schedules the next evaluation, in case no event triggers one earlier. */
-    void scheduleEvaluation(Moment now, boolean ownVote) {
-        evaluateAt = wakeAt(now, ownVote);
+    void scheduleEvaluation(Moment now, boolean hasOwnVote) {
+        evaluateAt = wakeAt(now, hasOwnVote);
     }
 
     public Moment evaluateAt() {
         return evaluateAt;
     }
 
-    private Moment wakeAt(Moment now, boolean ownVote) {
-        Moment wake = stance().occupies() ? Moment.NEVER : handoverUntil;
+    private Moment wakeAt(Moment now, boolean hasOwnVote) {
+        Moment wake = stance().mayRun() ? Moment.NEVER : handoverUntil;
         wake = Moment.earlier(wake, placement.wakeAt(now));
         Moment limit =
                 switch (stance()) {
                     case IDLE, UNFIT -> Moment.NEVER;
                     case ASKING, FOUND -> voteTimeoutEnd(now);
-                    case OWNING -> supportedUntil(ownVote);
+                    case OWNING -> supportedUntil(hasOwnVote);
                     case RELEASING ->
-                            now.reached(supportedUntil(ownVote))
+                            now.hasReached(supportedUntil(hasOwnVote))
                                     ? Moment.NEVER
-                                    : supportedUntil(ownVote);
+                                    : supportedUntil(hasOwnVote);
                 };
         return Moment.earlier(wake, limit);
     }
 
     private Moment voteTimeoutEnd(Moment now) {
         Moment end = claim.since().plus(electorate.voteTimeout());
-        return now.reached(end) ? Moment.NEVER : end;
+        return now.hasReached(end) ? Moment.NEVER : end;
     }
 }

@@ -7,10 +7,13 @@ import heartbeat4j.core.step.OwnershipReason;
 
 import java.util.Optional;
 
-/** Learns the decisions of a {@link Candidacy}, each before the stance changes, to log them. */
+/**
+ * Is notified of each decision of a {@link Candidacy} before the stance changes, in order to log
+ * it.
+ */
 public interface ClaimListener {
     /** Called in each evaluation in which a peer may run the bundle. */
-    void onOccupied(Moment now);
+    void onPeerMayRun(Moment now);
 
     void onAcquiring(Moment now, Transition transition);
 

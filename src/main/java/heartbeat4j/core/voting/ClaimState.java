@@ -86,43 +86,45 @@ public final class ClaimState {
     }
 
     /** Whether none of the bundle's resources runs here. */
-    public boolean released() {
-        return bundle.all(resources::released);
+    public boolean isReleased() {
+        return bundle.allGroupsMatch(resources::isReleased);
     }
 
     /** Whether this node owns the bundle, but some resource has never started here. */
-    public boolean incomplete() {
-        return stance == Stance.OWNING && !bundle.all(resources::proven);
+    public boolean hasUnstartedResources() {
+        return stance == Stance.OWNING && !bundle.allGroupsMatch(resources::hasRunCompletely);
     }
 
     /** The bundle's resources that may be active here. */
     List<Resource> activeResources() {
-        return bundle.names().stream().flatMap(it -> resources.active(it).stream()).toList();
+        return bundle.groupNames().stream()
+                .flatMap(it -> resources.activeResources(it).stream())
+                .toList();
     }
 
     /** Whether every group of the bundle runs here, apart from the exempted ones. */
     public boolean isRunningExcept(Predicate<GroupName> exempted) {
-        return bundle.all(it -> resources.running(it) || exempted.test(it));
+        return bundle.allGroupsMatch(it -> resources.isRunning(it) || exempted.test(it));
     }
 
     /** Whether a previous daemon left the bundle running and this one does not own it yet. */
-    boolean leftOver() {
+    boolean isLeftByPreviousDaemon() {
         return stance == Stance.FOUND && cause != Cause.REGROUPED;
     }
 
     /** Whether the bundle has failed to start here, now or recently. */
-    public boolean startFailed() {
-        return stance == Stance.UNFIT || cause == Cause.FAILED_START || failedHere();
+    public boolean hasRecentStartFailure() {
+        return stance == Stance.UNFIT || cause == Cause.FAILED_START || hasFailedGroup();
     }
 
-    public boolean failedHere() {
-        return bundle.any(resources::failedHere);
+    public boolean hasFailedGroup() {
+        return bundle.anyGroupMatches(resources::hasStartFailed);
     }
 
     /** The names of the groups that have failed here, for messages. */
     public String failedGroupNames() {
-        return bundle.names().stream()
-                .filter(resources::failedHere)
+        return bundle.groupNames().stream()
+                .filter(resources::hasStartFailed)
                 .map(GroupName::text)
                 .collect(Collectors.joining(", "));
     }

@@ -24,7 +24,7 @@ import java.util.function.ToIntFunction;
 public final class DualOwnership {
 
     /** The node to which this node yields the group, and the reason for the log. */
-    record Loss(NodeName to, String because) {}
+    record Loss(NodeName winner, String reason) {}
 
     private final Electorate electorate;
     private final ConfigConsistency consistency;
@@ -36,28 +36,28 @@ public final class DualOwnership {
     }
 
     /** Remembers a peer's death until it is back and shares nothing with this node. */
-    void settle(Moment now, Collection<ClaimState> claims) {
-        for (PeerOwnershipState member : electorate.members()) {
-            if (member.peer().dead()) {
+    void updateDeclaredDead(Moment now, Collection<ClaimState> claims) {
+        for (PeerOwnershipState member : electorate.peers()) {
+            if (member.peer().isDead()) {
                 declaredDead.add(member.name());
             } else if (declaredDead.contains(member.name())
-                    && member.informed()
-                    && !consistency.owesResources(member.peer())
-                    && claims.stream().noneMatch(it -> shares(now, member, it))) {
+                    && member.isInContact()
+                    && !consistency.isResourceListPending(member.peer())
+                    && claims.stream().noneMatch(it -> overlapsWith(now, member, it))) {
                 declaredDead.remove(member.name());
             }
         }
     }
 
-    private boolean shares(Moment now, PeerOwnershipState member, ClaimState claim) {
+    private boolean overlapsWith(Moment now, PeerOwnershipState member, ClaimState claim) {
         return (claim.stance() == Stance.OWNING && owns(now, member, claim))
                 || !sharedResources(member, claim).isEmpty();
     }
 
     private List<Resource> sharedResources(PeerOwnershipState member, ClaimState claim) {
-        return consistency.differs(member.peer())
-                        && (member.informed() || ownerDuringChange(member).isPresent())
-                ? consistency.alsoActiveOn(member.peer(), claim.activeResources())
+        return consistency.hasDifferentHaresources(member.peer())
+                        && (member.isInContact() || ownerHeartbeatDuringChange(member).isPresent())
+                ? consistency.resourcesAlsoActiveOn(member.peer(), claim.activeResources())
                 : List.of();
     }
 
@@ -66,33 +66,36 @@ public final class DualOwnership {
     }
 
     /** Present when this node, an owner of the group, has to give it up. */
-    Optional<Loss> loss(Moment now, ClaimState claim) {
-        for (PeerOwnershipState member : electorate.members()) {
-            Optional<String> because =
-                    owns(now, member, claim) ? wins(now, member, claim) : Optional.empty();
-            if (because.isPresent()) {
-                return Optional.of(new Loss(member.name(), member.name() + " " + because.get()));
+    Optional<Loss> findLoss(Moment now, ClaimState claim) {
+        for (PeerOwnershipState member : electorate.peers()) {
+            Optional<String> reason =
+                    owns(now, member, claim) ? reasonToYield(now, member, claim) : Optional.empty();
+            if (reason.isPresent()) {
+                return Optional.of(new Loss(member.name(), member.name() + " " + reason.get()));
             }
         }
-        return resourceLoss(claim);
+        return findResourceLoss(claim);
     }
 
     /**
-     * Group names cannot show the conflict while the files differ. A service may run on both nodes
-     * by the peer's file, so it counts only after a takeover, or if it begins a line while the
-     * members change.
+     * Finds a resource that is also active on a peer to which this node must yield. Resources are
+     * compared because group names mean nothing while the haresources files differ. The peer's file
+     * may run a service on both nodes on purpose, so a service counts only after a takeover, or if
+     * it begins a line while the members change.
      */
-    Optional<Loss> resourceLoss(ClaimState claim) {
-        for (PeerOwnershipState member : electorate.members()) {
+    Optional<Loss> findResourceLoss(ClaimState claim) {
+        for (PeerOwnershipState member : electorate.peers()) {
             for (Resource resource : sharedResources(member, claim)) {
                 boolean service =
                         ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.SERVICE;
                 boolean conflicts =
                         !service
-                                || (electorate.memberChange().holdsStarts()
+                                || (electorate.memberChange().blocksStarts()
                                         && beginsLine(resource, claim));
-                if (tookOver(member)
-                        || (conflicts && (claim.leftOver() || prevailsDuringChange(member)))) {
+                if (hasTakenOver(member)
+                        || (conflicts
+                                && (claim.isLeftByPreviousDaemon()
+                                        || prevailsDuringChange(member)))) {
                     return Optional.of(
                             new Loss(
                                     member.name(),
@@ -106,15 +109,18 @@ public final class DualOwnership {
 
     private static boolean beginsLine(Resource resource, ClaimState claim) {
         return claim.bundle().groups().stream()
-                .anyMatch(line -> line.resources().getFirst().same(resource));
+                .anyMatch(line -> line.resources().getFirst().isSameAs(resource));
     }
 
-    /** Unlike the peer's ordinary report, this is also readable if it has other members. */
-    private Optional<MemberHeartbeat> ownerDuringChange(PeerOwnershipState member) {
+    /**
+     * The heartbeat of a peer that owns groups during a member change. Unlike the ownership report,
+     * it can be read even if the peer has another member list.
+     */
+    private Optional<MemberHeartbeat> ownerHeartbeatDuringChange(PeerOwnershipState member) {
         return electorate
                 .memberChange()
                 .currentHeartbeat(member.name())
-                .filter(beat -> member.present() && beat.ownsWhatItRuns());
+                .filter(heartbeat -> member.isPresent() && heartbeat.ownsWhatItRuns());
     }
 
     /**
@@ -122,25 +128,25 @@ public final class DualOwnership {
      * yields; otherwise the one that took over prevails, and else the lower name.
      */
     private boolean prevailsDuringChange(PeerOwnershipState other) {
-        Optional<MemberHeartbeat> beat = ownerDuringChange(other);
-        if (beat.isEmpty()) {
+        Optional<MemberHeartbeat> heartbeat = ownerHeartbeatDuringChange(other);
+        if (heartbeat.isEmpty()) {
             return false;
         }
-        boolean missedThere = beat.get().hasDeclaredDead(electorate.self());
-        boolean tied = missedThere == declaredDead.contains(other.name());
-        return beat.get().omits(electorate.self())
-                || (tied ? other.name().compareTo(electorate.self()) < 0 : missedThere);
+        boolean declaredUsDead = heartbeat.get().hasDeclaredDead(electorate.self());
+        boolean tied = declaredUsDead == declaredDead.contains(other.name());
+        return heartbeat.get().omits(electorate.self())
+                || (tied ? other.name().compareTo(electorate.self()) < 0 : declaredUsDead);
     }
 
     /** If each node declared the other dead, the one with the lower name keeps the resource. */
-    private boolean tookOver(PeerOwnershipState other) {
-        return missedBy(other).orElse(false)
+    private boolean hasTakenOver(PeerOwnershipState other) {
+        return hasDeclaredUsDead(other).orElse(false)
                 && (!declaredDead.contains(other.name())
                         || other.name().compareTo(electorate.self()) < 0);
     }
 
     /** Whether that peer has declared this node dead; an earlier release does not report it. */
-    private Optional<Boolean> missedBy(PeerOwnershipState other) {
+    private Optional<Boolean> hasDeclaredUsDead(PeerOwnershipState other) {
         return other.connectivity().map(it -> it.declaredDead().contains(electorate.self()));
     }
 
@@ -148,11 +154,11 @@ public final class DualOwnership {
         return member.stance(now, claim.name()) == Stance.OWNING;
     }
 
-    private Optional<String> wins(Moment now, PeerOwnershipState other, ClaimState claim) {
-        boolean missedHere = declaredDead.contains(other.name());
-        boolean missedThere = missedBy(other).orElse(missedHere);
+    private Optional<String> reasonToYield(Moment now, PeerOwnershipState other, ClaimState claim) {
+        boolean declaredPeerDead = declaredDead.contains(other.name());
+        boolean declaredUsDead = hasDeclaredUsDead(other).orElse(declaredPeerDead);
         // A paused VM sees no gap, as its clock stopped too. The other node has the newer data.
-        if (missedThere && !missedHere && other.informed()) {
+        if (declaredUsDead && !declaredPeerDead && other.isInContact()) {
             return Optional.of(
                     "declared this node dead and took over; this node was paused, or its"
                             + " heartbeats were lost");
@@ -160,15 +166,15 @@ public final class DualOwnership {
         if (electorate.memberChange().isIgnoredBy(other.name())) {
             return Optional.of("is also an owner, and its ha.cf no longer lists this node");
         }
-        if (electorate.majority().decides()) {
+        if (electorate.majority().isRequired()) {
             // Unless the members change, only one of them has its votes renewed.
             return Optional.of("is also an owner while the cluster settings change")
                     .filter(_ -> prevailsDuringChange(other));
         }
-        if ((missedThere || !missedHere) && hasPriority(other.name(), claim)) {
+        if ((declaredUsDead || !declaredPeerDead) && hasPriority(other.name(), claim)) {
             return Optional.of("is also an owner and has priority");
         }
-        return other.deaf(now)
+        return other.hasOneWayLink(now)
                 ? Optional.of("receives no heartbeats from this node and has taken over")
                 : Optional.empty();
     }
@@ -178,14 +184,15 @@ public final class DualOwnership {
                 claim.bundle().order().stream()
                         .filter(node -> node.equals(other) || node.equals(electorate.self()))
                         .toList();
-        return keeper(both, node -> electorate.penalty(node, claim)).equals(Optional.of(other));
+        return prevailingOwner(both, node -> electorate.penalty(node, claim))
+                .equals(Optional.of(other));
     }
 
     /**
      * The owner that keeps a group: the first in haresources, except that unhealthy nodes come
      * last. This is not left to placement, because an overlap ends only if all owners agree.
      */
-    public static <T> Optional<T> keeper(List<T> owners, ToIntFunction<T> penalty) {
+    public static <T> Optional<T> prevailingOwner(List<T> owners, ToIntFunction<T> penalty) {
         return owners.stream()
                 .min(Comparator.comparing(it -> penalty.applyAsInt(it) == HealthPenalty.UNHEALTHY));
     }

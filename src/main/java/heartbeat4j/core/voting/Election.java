@@ -40,14 +40,16 @@ public final class Election {
     public boolean expireVotes(Moment now) {
         boolean expired = false;
         for (Candidacy each : candidacies.all()) {
-            expired |= now.reached(each.evaluateAt()) && each.expireVotes(now, hasOwnVote(each));
+            expired |= now.hasReached(each.evaluateAt()) && each.expireVotes(now, hasOwnVote(each));
         }
         return expired;
     }
 
     /** Releases every bundle, without moving any vote. */
     public void releaseAll(Moment now) {
-        candidacies.all().forEach(each -> each.settle(now, hasOwnVote(each), /* ends= */ true));
+        candidacies
+                .all()
+                .forEach(each -> each.evaluate(now, hasOwnVote(each), /* mustRelease= */ true));
     }
 
     /** Whether this node may vote for a candidate that is not yet an owner. */
@@ -56,8 +58,8 @@ public final class Election {
     }
 
     /** Every name that is voted on, here or by a peer. */
-    public Set<GroupName> names() {
-        return voter.named(candidacies.byName());
+    public Set<GroupName> votedNames() {
+        return voter.votedNames(candidacies.byName());
     }
 
     /** Updates the votes and claims for these names; returns the entries of the next heartbeat. */
@@ -71,22 +73,22 @@ public final class Election {
         // A stance and this node's vote depend on each other.
         for (int round = 0; changed; round++) {
             check(round < ROUNDS_MAX, "the votes and claims for %s do not converge", names);
-            changed = voter.settle(now, parts, mayElect, candidacies.byPart());
+            changed = voter.updateVotes(now, parts, mayElect, candidacies.byPart());
             for (Candidacy each : evaluated) {
-                changed |= each.settle(now, hasOwnVote(each), mustRelease(phase, each));
+                changed |= each.evaluate(now, hasOwnVote(each), mustRelease(phase, each));
             }
         }
         evaluated.forEach(each -> each.scheduleEvaluation(now, hasOwnVote(each)));
-        return candidacies.entries(now, voter, phase, electorate.policy().pair());
+        return candidacies.reportEntries(now, voter, phase, electorate.policy().isPair());
     }
 
     /** Whether this node must release the bundle regardless of votes. */
     private boolean mustRelease(Phase phase, Candidacy candidacy) {
         return phase.isLeaving()
-                || !candidacies.configured(candidacy)
-                || voting.watchdog().unarmed().isPresent()
+                || !candidacies.isConfigured(candidacy)
+                || voting.watchdog().unarmedReason().isPresent()
                 || electorate.memberChange().evictsGroups()
-                || voting.admin().evicts(candidacy.claim());
+                || voting.admin().mustEvict(candidacy.claim());
     }
 
     private boolean hasOwnVote(Candidacy candidacy) {
@@ -100,30 +102,36 @@ public final class Election {
      */
     public void applyTargets(Moment now, Phase phase, Predicate<GroupName> ready) {
         if (!phase.joined() && !phase.isLeaving()) {
-            if (resources.probed() && electorate.onlyPeer().isEmpty()) {
+            if (resources.isInitialProbeDone() && electorate.onlyPeer().isEmpty()) {
                 candidacies.all().forEach(each -> each.yieldWhileStarting(now));
             }
             return;
         }
         // A node that shuts down stops everything that runs here, whichever node owned it.
-        if (!phase.isLeaving() && !electorate.policy().pair()) {
+        if (!phase.isLeaving() && !electorate.policy().isPair()) {
             candidacies.all().stream()
-                    .filter(candidacies::configured)
-                    .forEach(each -> each.renamed(now));
+                    .filter(candidacies::isConfigured)
+                    .forEach(each -> each.claimRegrouped(now));
         }
         resources.confirmOwnership(this::ownsGroup);
-        boolean held = electorate.memberChange().holdsStarts();
-        if (held) {
+        boolean startsBlocked = electorate.memberChange().blocksStarts();
+        if (startsBlocked) {
             candidacies.ownedGroups().forEach(resources::confirmLeftRunning);
         }
-        boolean free = !held && voting.relay().unreachableHolder(now).isEmpty();
-        Predicate<GroupName> allowed = free ? ready : ready.and(resources::proven);
-        resources.wantEach(
-                group -> candidacies.of(group).orElseThrow().wish(group, allowed.test(group)));
+        boolean unrestricted =
+                !startsBlocked && voting.relay().findUnreachableHolder(now).isEmpty();
+        Predicate<GroupName> allowed =
+                unrestricted ? ready : ready.and(resources::hasRunCompletely);
+        resources.setTargets(
+                group ->
+                        candidacies
+                                .find(group)
+                                .orElseThrow()
+                                .targetState(group, allowed.test(group)));
     }
 
     private boolean ownsGroup(GroupName group) {
-        return candidacies.of(group).filter(it -> it.stance() == Stance.OWNING).isPresent();
+        return candidacies.find(group).filter(it -> it.stance() == Stance.OWNING).isPresent();
     }
 
     /** When a vote or a claim may change by time alone. */

@@ -26,11 +26,11 @@ import java.util.stream.Stream;
 
 /** The members of the cluster as this node knows them: their reports, votes and reachability. */
 public final class Electorate {
-    private final Map<NodeName, PeerOwnershipState> members = new LinkedHashMap<>();
+    private final Map<NodeName, PeerOwnershipState> peersByName = new LinkedHashMap<>();
     private final Transmitter transmitter;
     private final ConfigConsistency consistency;
     private final MemberChange memberChange;
-    private final VoteLease term;
+    private final VoteLease voteLease;
     private final Majority majority;
     private Policy policy;
     private LocalView local =
@@ -38,11 +38,14 @@ public final class Electorate {
                     /* willing= */ false,
                     HealthPenalty.NONE,
                     /* identicalFiles= */ false,
-                    /* sameFiles= */ false);
+                    /* sameHaresources= */ false);
 
     /** What {@link #updateSelf} computes once in each step, because every group needs it. */
     private record LocalView(
-            boolean willing, HealthPenalty penalty, boolean identicalFiles, boolean sameFiles) {}
+            boolean willing,
+            HealthPenalty penalty,
+            boolean identicalFiles,
+            boolean sameHaresources) {}
 
     Electorate(
             Policy policy,
@@ -54,21 +57,26 @@ public final class Electorate {
         this.consistency = consistency;
         this.transmitter = transmitter;
         this.memberChange = memberChange;
-        this.term = new VoteLease(policy);
-        this.majority = new Majority(policy, members.values(), term, memberChange);
-        peers.forEach(peer -> members.put(peer.name(), peer));
+        this.voteLease = new VoteLease(policy);
+        this.majority = new Majority(policy, peersByName.values(), voteLease, memberChange);
+        peers.forEach(peer -> peersByName.put(peer.name(), peer));
     }
 
     public void setPolicy(Policy changed) {
         policy = changed;
         majority.setPolicy(changed);
-        members.values().forEach(member -> member.setPolicy(changed));
-        term.change(changed, nextBeat());
+        peersByName.values().forEach(member -> member.setPolicy(changed));
+        voteLease.reconfigure(changed, nextSequence());
     }
 
     /** Records whether this node takes groups (quorum aside), and its health penalties. */
     public void updateSelf(boolean willing, HealthPenalty penalty) {
-        local = new LocalView(willing, penalty, consistency.identical(), consistency.agreed());
+        local =
+                new LocalView(
+                        willing,
+                        penalty,
+                        consistency.isIdenticalOnAllPeers(),
+                        consistency.isAgreed());
     }
 
     public Policy policy() {
@@ -79,34 +87,34 @@ public final class Electorate {
         return local.penalty();
     }
 
-    /** See {@link ConfigConsistency#identical}. */
+    /** See {@link ConfigConsistency#isIdenticalOnAllPeers}. */
     public boolean hasIdenticalFiles() {
         return local.identicalFiles();
     }
 
     /** Whether the only peer uses Heartbeat 3's protocol. */
-    public boolean translated() {
-        return members.size() == 1 && any(PeerOwnershipState::translated);
+    public boolean hasLegacyPeer() {
+        return peersByName.size() == 1 && anyPeerMatches(PeerOwnershipState::usesLegacyProtocol);
     }
 
     /** The state of a node that is known to be a peer. */
     public PeerOwnershipState peer(NodeName name) {
-        return members.get(name);
+        return peersByName.get(name);
     }
 
     /** The peer, if there is exactly one. */
     public Optional<PeerOwnershipState> onlyPeer() {
-        return members.size() == 1
-                ? Optional.of(members.values().iterator().next())
+        return peersByName.size() == 1
+                ? Optional.of(peersByName.values().iterator().next())
                 : Optional.empty();
     }
 
     /** Whether all live nodes have the same haresources. */
-    public boolean sameFiles() {
-        return local.sameFiles();
+    public boolean hasSameHaresources() {
+        return local.sameHaresources();
     }
 
-    public boolean willing() {
+    public boolean isWilling() {
         return local.willing();
     }
 
@@ -114,27 +122,27 @@ public final class Electorate {
         return policy.self();
     }
 
-    public Optional<PeerOwnershipState> member(NodeName name) {
-        return Optional.ofNullable(members.get(name));
+    public Optional<PeerOwnershipState> findPeer(NodeName name) {
+        return Optional.ofNullable(peersByName.get(name));
     }
 
-    public Collection<PeerOwnershipState> members() {
-        return members.values();
+    public Collection<PeerOwnershipState> peers() {
+        return peersByName.values();
     }
 
     /** The sequence number of the first heartbeat that can carry a decision made now. */
-    public long nextBeat() {
+    public long nextSequence() {
         return transmitter.lastSent() + 1;
     }
 
     public Duration voteTimeout() {
-        return term.length();
+        return voteLease.timeout();
     }
 
     /** The longest vote timeout of any member. */
     public Duration longestVoteTimeout() {
         Duration longest = voteTimeout();
-        for (PeerOwnershipState member : members.values()) {
+        for (PeerOwnershipState member : peersByName.values()) {
             longest = Durations.longer(longest, member.voteTimeout());
         }
         return longest;
@@ -147,14 +155,14 @@ public final class Electorate {
         return majority;
     }
 
-    public boolean quorate(Moment now) {
-        return majority.quorate(now);
+    public boolean hasQuorum(Moment now) {
+        return majority.hasQuorum(now);
     }
 
     Moment wakeAt(Moment now) {
-        Moment wake = quorate(now) ? majority.quorateUntil() : Moment.NEVER;
-        for (PeerOwnershipState member : members.values()) {
-            if (member.peer().dead() && !member.gone(now)) {
+        Moment wake = hasQuorum(now) ? majority.quorumExpiresAt() : Moment.NEVER;
+        for (PeerOwnershipState member : peersByName.values()) {
+            if (member.peer().isDead() && !member.isGone(now)) {
                 wake = Moment.earlier(wake, member.goneAt());
             }
         }
@@ -162,82 +170,86 @@ public final class Electorate {
     }
 
     /** Whether a peer votes for a node that is unreachable from here and may own the group. */
-    boolean votesForUnreachable(GroupName group) {
-        return any(
+    boolean hasVoteForUnreachableNode(GroupName group) {
+        return anyPeerMatches(
                 voter ->
                         voter.vote(group)
-                                .flatMap(this::member)
-                                .filter(it -> !it.peer().alive())
+                                .flatMap(this::findPeer)
+                                .filter(it -> !it.peer().isAlive())
                                 .isPresent());
     }
 
     /** The peers that vote for a node other than this one. */
-    public Stream<PeerOwnershipState> votersElsewhere(GroupName group) {
-        return members.values().stream()
+    public Stream<PeerOwnershipState> peersVotingForOthers(GroupName group) {
+        return peersByName.values().stream()
                 .filter(each -> each.vote(group).filter(to -> !to.equals(self())).isPresent());
     }
 
     // ---- fencing ----
 
     /** Whether a peer has received newer heartbeats from the node: it is only unreachable here. */
-    public boolean reachableElsewhere(PeerOwnershipState silent) {
-        return echoes(silent)
+    public boolean isReachableElsewhere(PeerOwnershipState silent) {
+        return echoesOf(silent)
                 .anyMatch(echo -> silent.peer().isNewer(echo.generation(), echo.beat()));
     }
 
     /**
-     * Such a node is not fenced, so only the votes of the peers that reach it protect its groups.
+     * Whether the node is dead from here, but a peer still receives it. Such a node is not fenced,
+     * so only the votes of the peers that reach it protect its groups.
      */
-    boolean reachableOnlyElsewhere(PeerOwnershipState member) {
-        return member.peer().dead() && reachableElsewhere(member);
+    boolean isReachableOnlyElsewhere(PeerOwnershipState member) {
+        return member.peer().isDead() && isReachableElsewhere(member);
     }
 
     /** Whether only fencing prevents dual ownership, so that all nodes must know who is off. */
-    public boolean reliesOnFences() {
-        return !majority.decides() && policy.fence().isPresent();
+    public boolean reliesOnFencing() {
+        return !majority.isRequired() && policy.fenceDevice().isPresent();
     }
 
     /** Whether a peer receives a newer generation of the node than any known here to have ended. */
-    public boolean backElsewhere(PeerOwnershipState silent) {
-        Generation over = silent.off() ? silent.offUpTo() : silent.peer().generation();
-        return reliesOnFences()
-                && silent.peer().dead()
-                && echoes(silent).anyMatch(echo -> echo.generation().compareTo(over) > 0);
+    public boolean hasRestartedElsewhere(PeerOwnershipState silent) {
+        Generation endedGeneration =
+                silent.isConfirmedOff() ? silent.offUpTo() : silent.peer().generation();
+        return reliesOnFencing()
+                && silent.peer().isDead()
+                && echoesOf(silent)
+                        .anyMatch(echo -> echo.generation().compareTo(endedGeneration) > 0);
     }
 
-    private Stream<OwnershipReport.Echo> echoes(PeerOwnershipState silent) {
-        return members.values().stream()
+    private Stream<OwnershipReport.Echo> echoesOf(PeerOwnershipState silent) {
+        return peersByName.values().stream()
                 .filter(each -> each != silent)
                 .flatMap(each -> each.ownershipReport().stream())
-                .flatMap(entries -> entries.echo(silent.name()).stream());
+                .flatMap(report -> report.echo(silent.name()).stream());
     }
 
     /** Whether a peer still considers the node off, and would take over without fencing it. */
-    boolean believedOff(Moment now, NodeName node) {
-        return reliesOnFences() && any(each -> !each.gone(now) && each.reportsOff(node));
+    boolean isReportedOff(Moment now, NodeName node) {
+        return reliesOnFencing()
+                && anyPeerMatches(each -> !each.isGone(now) && each.reportsOff(node));
     }
 
     // ---- claims ----
 
     /** Whether another node owns the group or may still be running it. */
-    boolean occupiedByOther(Moment now, GroupName group) {
-        return any(member -> member.mayRun(now, group));
+    boolean mayRunOnPeer(Moment now, GroupName group) {
+        return anyPeerMatches(member -> member.mayRun(now, group));
     }
 
     /** Whether a current report says that a peer runs or is stopping the group. */
-    public boolean takenByOther(Moment now, GroupName group) {
-        return any(member -> member.hasTaken(now, group));
+    public boolean isHeldByPeer(Moment now, GroupName group) {
+        return anyPeerMatches(member -> member.isKnownToHold(now, group));
     }
 
     /** Whether another node requests or holds the group. */
-    boolean wantedByOther(Moment now, GroupName group) {
-        return any(member -> member.stance(now, group).holdsVotes());
+    boolean isClaimedByPeer(Moment now, GroupName group) {
+        return anyPeerMatches(member -> member.stance(now, group).holdsVotes());
     }
 
     /** A loop, because this runs for each group in each step, which is too often for a stream. */
-    public boolean any(Predicate<PeerOwnershipState> rule) {
-        for (PeerOwnershipState member : members.values()) {
-            if (rule.test(member)) {
+    public boolean anyPeerMatches(Predicate<PeerOwnershipState> filter) {
+        for (PeerOwnershipState member : peersByName.values()) {
+            if (filter.test(member)) {
                 return true;
             }
         }
@@ -252,21 +264,25 @@ public final class Electorate {
     }
 
     public Stance stance(Moment now, NodeName node, ClaimState claim) {
-        return node.equals(self()) ? claim.stance() : members.get(node).stance(now, claim.name());
+        return node.equals(self())
+                ? claim.stance()
+                : peersByName.get(node).stance(now, claim.name());
     }
 
     /** Whether the only peer has a different haresources, and so may not know a group. */
-    public boolean peerMayLackLines() {
-        return members.size() == 1 && !policy.pair() && !sameFiles();
+    public boolean mayPeerLackLines() {
+        return peersByName.size() == 1 && !policy.isPair() && !hasSameHaresources();
     }
 
     /** The node's health penalty for the bundle: the highest of its groups. */
     public int penalty(NodeName node, ClaimState claim) {
         HealthPenalty penalty =
-                node.equals(self()) ? local.penalty() : members.get(node).peer().health().penalty();
-        return penalty.none()
+                node.equals(self())
+                        ? local.penalty()
+                        : peersByName.get(node).peer().health().penalty();
+        return penalty.isNone()
                 ? 0
-                : claim.bundle().names().stream().mapToInt(penalty::of).max().orElse(0);
+                : claim.bundle().groupNames().stream().mapToInt(penalty::of).max().orElse(0);
     }
 
     public MemberChange memberChange() {
@@ -274,15 +290,15 @@ public final class Electorate {
     }
 
     /** The groups that peers report handing over to this node. */
-    public List<GroupName> handedToUs() {
-        return members.values().stream()
-                .flatMap(member -> member.handedTo(self()).stream())
+    public List<GroupName> incomingBundles() {
+        return peersByName.values().stream()
+                .flatMap(member -> member.bundlesHandedTo(self()).stream())
                 .toList();
     }
 
     /** A peer's handover of the group to this node. */
-    public Optional<Handover> handedToUs(GroupName group) {
-        return members.values().stream()
+    public Optional<Handover> incomingHandover(GroupName group) {
+        return peersByName.values().stream()
                 .flatMap(member -> member.handover(group).stream())
                 .filter(handover -> handover.to().equals(self()))
                 .findFirst();

@@ -10,64 +10,71 @@ import java.util.Optional;
 /** Decides which nodes are allowed and able to take a bundle now, without ranking them. */
 public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard watchdog) {
     /** Whether the node is allowed and able to take the group now. */
-    public boolean eligible(Moment now, NodeName node, ClaimState claim) {
-        return claim.mayBeOwnedBy(node) && unable(now, node, claim).isEmpty();
+    public boolean isEligible(Moment now, NodeName node, ClaimState claim) {
+        return claim.mayBeOwnedBy(node) && ineligibilityReason(now, node, claim).isEmpty();
     }
 
-    /** Why an allowed owner cannot take the bundle: a predicate, as in "bob is dead". */
-    public Optional<String> unable(Moment now, NodeName node, ClaimState claim) {
-        if (watchdog.lacksWatchdog(electorate.member(node))) {
+    /**
+     * Why an allowed owner cannot take the bundle, as a phrase that follows its name, such as "is
+     * dead".
+     */
+    public Optional<String> ineligibilityReason(Moment now, NodeName node, ClaimState claim) {
+        if (watchdog.lacksWatchdog(electorate.findPeer(node))) {
             return Optional.of("has no armed watchdog");
         }
-        Optional<String> unready =
+        Optional<String> notReadyReason =
                 node.equals(electorate.self())
-                        ? PeerOwnershipState.unready(electorate.willing(), electorate.quorate(now))
-                        : electorate.peer(node).unready();
-        if (unready.isPresent()) {
-            return unready;
+                        ? PeerOwnershipState.notReadyReason(
+                                electorate.isWilling(), electorate.hasQuorum(now))
+                        : electorate.peer(node).notReadyReason();
+        if (notReadyReason.isPresent()) {
+            return notReadyReason;
         }
         return electorate.stance(now, node, claim) == Stance.UNFIT
                 ? Optional.of("recently failed to start it")
-                : excludes(node, claim);
+                : exclusionReason(node, claim);
     }
 
-    /** Why the node may not take the bundle: a predicate, as in "bob is in standby". */
-    public Optional<String> excludes(NodeName node, ClaimState claim) {
-        return electorate.memberChange().holdsStarts()
+    /**
+     * Why a member change or an operator's setting forbids the node to take the bundle, as a phrase
+     * such as "is in standby".
+     */
+    public Optional<String> exclusionReason(NodeName node, ClaimState claim) {
+        return electorate.memberChange().blocksStarts()
                 ? Optional.of("waits for a change of the cluster settings")
-                : admin.excludes(node, claim);
+                : admin.exclusionReason(node, claim);
     }
 
     /**
      * The only peer if it is ready, ignoring recent start failures, which a manual move overrides.
      */
-    public Optional<NodeName> readyOther(ClaimState claim) {
+    public Optional<NodeName> readyOnlyPeer(ClaimState claim) {
         return electorate
                 .onlyPeer()
-                .filter(PeerOwnershipState::ready)
+                .filter(PeerOwnershipState::isReady)
                 .map(PeerOwnershipState::name)
-                .filter(node -> claim.mayBeOwnedBy(node) && excludes(node, claim).isEmpty());
+                .filter(node -> claim.mayBeOwnedBy(node) && exclusionReason(node, claim).isEmpty());
     }
 
     /** Whether the target of the handover will take the group. */
-    boolean takes(Moment now, Handover handover, ClaimState claim) {
-        return eligible(now, handover.to(), claim)
-                || (handover.manual() && readyOther(claim).equals(Optional.of(handover.to())));
+    boolean canTargetAccept(Moment now, Handover handover, ClaimState claim) {
+        return isEligible(now, handover.to(), claim)
+                || (handover.manual() && readyOnlyPeer(claim).equals(Optional.of(handover.to())));
     }
 
     /** Whether a live peer is an allowed owner, even if it is not eligible yet. */
-    public boolean otherPresent(ClaimState claim) {
+    public boolean isAnyAllowedPeerPresent(ClaimState claim) {
         return claim.bundle().order().stream()
                 .filter(node -> !node.equals(electorate.self()))
-                .anyMatch(node -> electorate.peer(node).present());
+                .anyMatch(node -> electorate.peer(node).isPresent());
     }
 
     /** Whether any peer could take the bundle now. */
-    public boolean otherEligible(Moment now, ClaimState claim) {
+    public boolean isAnyPeerEligible(Moment now, ClaimState claim) {
         return claim.bundle().order().stream()
                 .anyMatch(
                         node ->
                                 !node.equals(electorate.self())
-                                        && unable(now, node, claim).isEmpty());
+                                        && ineligibilityReason(now, node, claim).isEmpty());
     }
 }

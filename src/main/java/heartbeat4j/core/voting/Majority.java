@@ -21,20 +21,20 @@ import java.util.function.Predicate;
  * it requires no votes.
  */
 public final class Majority {
-    private final Collection<PeerOwnershipState> members;
+    private final Collection<PeerOwnershipState> peers;
     private final VoteLease lease;
-    private final MemberChange change;
+    private final MemberChange memberChange;
     private Policy policy;
     private Moment lastQuorumUntil = Moment.NEVER;
 
     Majority(
             Policy policy,
-            Collection<PeerOwnershipState> members,
+            Collection<PeerOwnershipState> peers,
             VoteLease lease,
-            MemberChange change) {
-        this.change = change;
+            MemberChange memberChange) {
+        this.memberChange = memberChange;
         this.policy = policy;
-        this.members = members;
+        this.peers = peers;
         this.lease = lease;
     }
 
@@ -42,39 +42,42 @@ public final class Majority {
         policy = changed;
     }
 
-    /** False with {@code quorum off}, and between two nodes. */
-    public boolean decides() {
-        return policy.majorityDecides();
+    /**
+     * Whether ownership requires a majority. It does not with {@code quorum off}, or between two
+     * nodes.
+     */
+    public boolean isRequired() {
+        return policy.requiresMajority();
     }
 
     public int votesNeeded() {
-        return decides()
+        return isRequired()
                 ? Quorum.majority(policy.nodes().size())
-                : 1 + (int) members.stream().filter(PeerOwnershipState::mustAgree).count();
+                : 1 + (int) peers.stream().filter(PeerOwnershipState::isVoteRequired).count();
     }
 
     /** How many members may vote for another node without preventing a majority. */
     int votesToSpare() {
-        return decides() ? policy.nodes().size() - votesNeeded() : 0;
+        return isRequired() ? policy.nodes().size() - votesNeeded() : 0;
     }
 
     /** When the peer's vote and acknowledgement expire. */
-    Moment reliedOnUntil(PeerOwnershipState voter) {
-        return lease.reliedOnUntil(voter.acknowledged(), voter.acknowledgedAt());
+    Moment voteExpiresAt(PeerOwnershipState voter) {
+        return lease.reliedOnUntil(voter.acknowledgedSequence(), voter.acknowledgedAt());
     }
 
     /** Until when the peers' votes, plus this node's if given, suffice. */
-    Moment supportedUntil(Predicate<PeerOwnershipState> promised, boolean ownVote) {
+    Moment supportedUntil(Predicate<PeerOwnershipState> hasVoted, boolean hasOwnVote) {
         List<Moment> votes = new ArrayList<>();
-        for (PeerOwnershipState member : members) {
-            if ((decides() || member.mustAgree()) && promised.test(member)) {
-                votes.add(reliedOnUntil(member));
+        for (PeerOwnershipState member : peers) {
+            if ((isRequired() || member.isVoteRequired()) && hasVoted.test(member)) {
+                votes.add(voteExpiresAt(member));
             }
         }
-        if (ownVote) {
+        if (hasOwnVote) {
             votes.add(Moment.NEVER);
         }
-        return last(votes);
+        return enoughVotesUntil(votes);
     }
 
     /**
@@ -84,65 +87,65 @@ public final class Majority {
      *
      * @param elected until when the ordinary votes suffice
      */
-    Moment retainedUntil(Moment elected, Predicate<PeerOwnershipState> promised) {
-        if (!change.reliesOnBacking()) {
+    Moment retainedUntil(Moment elected, Predicate<PeerOwnershipState> hasVoted) {
+        if (!memberChange.reliesOnBacking()) {
             return elected;
         }
-        Moment supported = supportedAt(promised).plus(policy.tiebreakHold());
-        return change.isChanging() ? supported : Moment.later(elected, supported);
+        Moment supported = supportedAt(hasVoted).plus(policy.tiebreakHold());
+        return memberChange.isChanging() ? supported : Moment.later(elected, supported);
     }
 
     /** See {@link MemberChange#supportedAt}. */
-    public Moment supportedAt(Predicate<PeerOwnershipState> promised) {
+    public Moment supportedAt(Predicate<PeerOwnershipState> hasVoted) {
         Map<NodeName, Moment> votes = new TreeMap<>();
-        members.stream().filter(promised).forEach(it -> votes.put(it.name(), it.acknowledgedAt()));
-        return change.supportedAt(node -> votes.getOrDefault(node, Moment.LONG_AGO));
+        peers.stream().filter(hasVoted).forEach(it -> votes.put(it.name(), it.acknowledgedAt()));
+        return memberChange.supportedAt(node -> votes.getOrDefault(node, Moment.LONG_AGO));
     }
 
     /** Until when a majority has acknowledged this node's heartbeats recently enough. */
-    Moment quorateUntil() {
-        if (!decides()) {
+    Moment quorumExpiresAt() {
+        if (!isRequired()) {
             return Moment.NEVER;
         }
         List<Moment> inContact = new ArrayList<>(List.of(Moment.NEVER));
-        for (PeerOwnershipState member : members) {
-            if (member.informed()) {
-                inContact.add(reliedOnUntil(member));
+        for (PeerOwnershipState member : peers) {
+            if (member.isInContact()) {
+                inContact.add(voteExpiresAt(member));
             }
         }
-        return last(inContact);
+        return enoughVotesUntil(inContact);
     }
 
-    /** As {@link #quorateUntil}, and remembers it for {@link #expired}. */
+    /** As {@link #quorumExpiresAt}, and remembers it for {@link #hasQuorumExpired}. */
     Moment recordQuorum(Moment now) {
-        Moment until = quorateUntil();
-        if (!now.reached(until)) {
+        Moment until = quorumExpiresAt();
+        if (!now.hasReached(until)) {
             lastQuorumUntil = until;
         }
         return until;
     }
 
     /** Whether this daemon had quorum and lost it long enough ago that an owner would stop. */
-    public boolean expired(Moment now) {
-        return decides()
-                && now.reached(retainedUntil(lastQuorumUntil, _ -> false))
-                && now.reached(lastQuorumUntil);
+    public boolean hasQuorumExpired(Moment now) {
+        return isRequired()
+                && now.hasReached(retainedUntil(lastQuorumUntil, _ -> false))
+                && now.hasReached(lastQuorumUntil);
     }
 
-    private Moment last(List<Moment> moments) {
+    private Moment enoughVotesUntil(List<Moment> expiries) {
         int needed = votesNeeded();
-        moments.sort(Collections.reverseOrder());
-        return moments.size() < needed ? Moment.LONG_AGO : moments.get(needed - 1);
+        expiries.sort(Collections.reverseOrder());
+        return expiries.size() < needed ? Moment.LONG_AGO : expiries.get(needed - 1);
     }
 
-    boolean quorate(Moment now) {
-        return !decides() || 1 + inContact(now) >= votesNeeded();
+    boolean hasQuorum(Moment now) {
+        return !isRequired() || 1 + countPeersInContact(now) >= votesNeeded();
     }
 
-    private int inContact(Moment now) {
+    private int countPeersInContact(Moment now) {
         int inContact = 0;
-        for (PeerOwnershipState member : members) {
-            if (member.informed() && !now.reached(reliedOnUntil(member))) {
+        for (PeerOwnershipState member : peers) {
+            if (member.isInContact() && !now.hasReached(voteExpiresAt(member))) {
                 inContact++;
             }
         }
@@ -154,8 +157,8 @@ public final class Majority {
 
         return "%d of %d nodes in contact, %s"
                 .formatted(
-                        1 + inContact(now),
+                        1 + countPeersInContact(now),
                         policy.nodes().size(),
-                        decides() ? votesNeeded() + " required" : "none required (quorum off)");
+                        isRequired() ? votesNeeded() + " required" : "none required (quorum off)");
     }
 }

@@ -13,16 +13,16 @@ public interface OnlyPeer {
     }
 
     /** Whether the peer has shut down cleanly; it takes nothing more in this generation. */
-    boolean left();
+    boolean hasShutDown();
 
     /** Whether the peer's last report acknowledged this generation of this node. */
     boolean hasReported();
 
     /** Whether the peer may be running or acquiring a resource, or has not reported otherwise. */
-    boolean mayHold();
+    boolean mayHoldResources();
 
     /** Whether the peer has acknowledged a heartbeat sent at or after this time. */
-    boolean acknowledgedSince(Moment moment);
+    boolean hasAcknowledgedSince(Moment moment);
 
     /** The time of the last two-way contact, according to the peer's acknowledgements. */
     Moment lastContactAt();

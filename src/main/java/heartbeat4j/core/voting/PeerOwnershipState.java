@@ -28,7 +28,7 @@ import java.util.Optional;
 
 /** What a peer has reported about each group, and whether it receives this node's heartbeats. */
 public final class PeerOwnershipState implements OnlyPeer {
-    private static final Map<GroupName, OwnershipReport.Entry> NOTHING = new LinkedHashMap<>();
+    private static final Map<GroupName, OwnershipReport.Entry> NO_ENTRIES = new LinkedHashMap<>();
 
     /** In place of the haresources checksum of a peer that has not sent one. */
     private static final String NO_CHECKSUM = "-";
@@ -36,16 +36,16 @@ public final class PeerOwnershipState implements OnlyPeer {
     /** The part of the peer's state that affects all groups, for change detection. */
     public record Summary(
             boolean alive,
-            boolean informed,
-            boolean believed,
+            boolean acknowledgesUs,
+            boolean reportCurrent,
             boolean ready,
             boolean gone,
-            boolean left,
-            boolean off,
+            boolean shutDown,
+            boolean confirmedOff,
             boolean awaitsFence,
             boolean awaitsTiebreak,
             boolean abstains,
-            boolean plain,
+            boolean heartbeat3,
             Duration voteTimeout,
             HealthReport healthReport) {}
 
@@ -59,28 +59,28 @@ public final class PeerOwnershipState implements OnlyPeer {
             long incarnation, long acknowledged, Map<GroupName, OwnershipReport.Entry> entries) {}
 
     private final Peer peer;
-    private Optional<OnlyPeer> translated = Optional.empty();
+    private Optional<OnlyPeer> legacyPeer = Optional.empty();
     private Optional<OwnershipReport> ownershipReport = Optional.empty();
-    private Map<GroupName, OwnershipReport.Entry> entries = NOTHING;
+    private Map<GroupName, OwnershipReport.Entry> entries = NO_ENTRIES;
     private List<OwnershipReport.Entry> handovers = List.of();
-    private Votes votes = new Votes(0, 0, NOTHING);
+    private Votes votes = new Votes(0, 0, NO_ENTRIES);
     private long incarnation;
 
     /** Set by each report that acknowledges this generation of this node; cleared by any other. */
-    private boolean informed;
+    private boolean acknowledgesUs;
 
     /**
      * Set once its reports cannot be late or replayed; cleared whenever its report is discarded.
      */
-    private boolean believed;
+    private boolean reportCurrent;
 
     private Moment reportingSince = Moment.NEVER;
 
     /** Set by its shutdown notice; cleared when a newer generation becomes known. */
-    private boolean left;
+    private boolean shutDown;
 
     /** Set by confirmed fencing; cleared when its heartbeats resume, here or on another node. */
-    private boolean off;
+    private boolean confirmedOff;
 
     private Generation offUpTo = Generation.UNKNOWN;
 
@@ -92,21 +92,21 @@ public final class PeerOwnershipState implements OnlyPeer {
     /** Derived in each step: it is dead, but the tie-breaker does not allow a takeover yet. */
     private boolean awaitsTiebreak;
 
-    /** Derived by the fencing rules in each step; see {@link #fenceable()}. */
+    /** Derived by the fencing rules in each step; see {@link #isFenceable()}. */
     private boolean fenceable;
 
-    /** Derived by {@link #settleAbstention}: a group can be taken without its vote. */
+    /** Derived by {@link #updateAbstention}: a group can be taken without its vote. */
     private boolean abstains;
 
-    private String haresources = NO_CHECKSUM;
-    private Optional<Report> relayed = Optional.empty();
-    private Generation knownOtherwise = Generation.UNKNOWN;
+    private String haresourcesChecksum = NO_CHECKSUM;
+    private Optional<Report> relayedReport = Optional.empty();
+    private Generation storedOrRelayedGeneration = Generation.UNKNOWN;
 
     /** Set by an active heartbeat without a report; cleared by a report or a new generation. */
-    private boolean plain;
+    private boolean heartbeat3;
 
     private long reportSequence;
-    private long acknowledged;
+    private long acknowledgedSequence;
     private Moment acknowledgedAt = Moment.LONG_AGO;
     private Policy policy;
     private Duration voteTimeout;
@@ -129,111 +129,117 @@ public final class PeerOwnershipState implements OnlyPeer {
         return peer;
     }
 
-    /** Marks a legacy peer: its groups come as a {@link LegacyPeerReport}, the rest from here. */
-    public void translate(OnlyPeer heard) {
-        translated = Optional.of(heard);
+    /**
+     * Marks the peer as using Heartbeat 3's protocol. Its claims then arrive as a {@link
+     * LegacyPeerReport}, and {@link #asOnlyPeer} returns the given state.
+     */
+    public void setLegacyPeer(OnlyPeer legacyState) {
+        legacyPeer = Optional.of(legacyState);
     }
 
-    public boolean translated() {
-        return translated.isPresent();
+    public boolean usesLegacyProtocol() {
+        return legacyPeer.isPresent();
     }
 
     public OnlyPeer asOnlyPeer() {
-        return translated.orElse(this);
+        return legacyPeer.orElse(this);
     }
 
     public Summary summary(Moment now) {
         return new Summary(
-                peer.alive(),
-                informed,
-                believed,
-                ready(),
-                gone(now),
-                left,
-                off,
+                peer.isAlive(),
+                acknowledgesUs,
+                reportCurrent,
+                isReady(),
+                isGone(now),
+                shutDown,
+                confirmedOff,
                 awaitsFence,
                 awaitsTiebreak,
                 abstains,
-                plain,
+                heartbeat3,
                 voteTimeout,
                 peer.health());
     }
 
     /** Whether the peer is alive and its report acknowledges this generation of this node. */
-    public boolean informed() {
-        return informed && peer.alive();
+    public boolean isInContact() {
+        return acknowledgesUs && peer.isAlive();
     }
 
     /** Whether the peer is alive, and has neither shut down nor been fenced. */
-    public boolean present() {
-        return peer.alive() && !left && !off;
+    public boolean isPresent() {
+        return peer.isAlive() && !shutDown && !confirmedOff;
     }
 
     /**
-     * Its daemon has not reported what runs there, and it has not been fenced or waited out. So any
-     * resource may be active there, under any haresources. A Heartbeat 3 never reports its file.
+     * Whether any resource may be active on the peer, under any haresources: it has sent no current
+     * report and is not {@linkplain #isGone gone}. Heartbeat 3 never reports its file, so a legacy
+     * peer counts only while it is dead.
      */
-    boolean unreported(Moment now) {
-        return (translated() ? peer.dead() : !believed && !plain) && !gone(now);
+    boolean hasUnknownResources(Moment now) {
+        return (usesLegacyProtocol() ? peer.isDead() : !reportCurrent && !heartbeat3)
+                && !isGone(now);
     }
 
-    /** Its present generation has been reporting for at least that long. */
-    boolean reportsFor(Moment now, Duration time) {
-        return !reportingSince.equals(Moment.NEVER) && now.reached(reportingSince.plus(time));
+    /** Whether the peer's present generation has been reporting for at least that long. */
+    boolean hasReportedFor(Moment now, Duration time) {
+        return !reportingSince.equals(Moment.NEVER) && now.hasReached(reportingSince.plus(time));
     }
 
     /** Whether taking a group requires this peer's vote when no majority decides. */
-    boolean mustAgree() {
-        return present() && !abstains;
+    boolean isVoteRequired() {
+        return isPresent() && !abstains;
     }
 
     /**
      * A peer that receives nothing from this node cannot vote. Its vote is not needed while it
      * reports that it cannot take anything itself.
      *
-     * @param tiebreakerReached by this node, or there is none
+     * @param tiebreakerReached whether this node reaches the tie-breaker, or none is configured
      */
-    void settleAbstention(Moment now, Generation ours, boolean tiebreakerReached) {
+    void updateAbstention(Moment now, Generation ownGeneration, boolean tiebreakerReached) {
         abstains =
                 tiebreakerReached
-                        && !translated()
-                        && present()
-                        && deaf(now)
+                        && !usesLegacyProtocol()
+                        && isPresent()
+                        && hasOneWayLink(now)
                         && (ownershipReport.filter(it -> !it.quorate()).isPresent()
-                                || mustFenceUs(now, ours));
+                                || mustFenceUs(now, ownGeneration));
     }
 
-    private boolean mustFenceUs(Moment now, Generation ours) {
+    private boolean mustFenceUs(Moment now, Generation ownGeneration) {
         // An attempt that has already reset this machine may still be confirmed, until its timeout.
-        boolean timedOut = policy.fence().filter(it -> peer.oneWayFor(now, it.limit())).isPresent();
-        return peer.fence().silent().stream()
+        boolean timedOut =
+                policy.fenceDevice().filter(it -> peer.isOneWayFor(now, it.limit())).isPresent();
+        return peer.fencingState().silent().stream()
                 .filter(it -> it.node().equals(policy.self()) && !it.off())
-                .anyMatch(it -> timedOut || it.generation().equals(ours));
+                .anyMatch(it -> timedOut || it.generation().equals(ownGeneration));
     }
 
     /** Whether the peer's report is current, and not a late or replayed heartbeat. */
-    public boolean believed() {
-        return believed;
+    public boolean isReportCurrent() {
+        return reportCurrent;
     }
 
     /** Whether the peer is alive but not yet ready to take groups. */
-    public boolean joins() {
-        return present() && !ready();
+    public boolean isJoining() {
+        return isPresent() && !isReady();
     }
 
     @Override
-    public boolean left() {
-        return left;
+    public boolean hasShutDown() {
+        return shutDown;
     }
 
     @Override
     public boolean hasReported() {
-        return informed;
+        return acknowledgesUs;
     }
 
     @Override
-    public boolean acknowledgedSince(Moment moment) {
-        return acknowledgedAt.reached(moment);
+    public boolean hasAcknowledgedSince(Moment moment) {
+        return acknowledgedAt.hasReached(moment);
     }
 
     @Override
@@ -243,17 +249,17 @@ public final class PeerOwnershipState implements OnlyPeer {
 
     @Override
     public boolean isHeartbeat4j() {
-        return !plain;
+        return !heartbeat3;
     }
 
     /** Whether the peer is active but sends no ownership report, as Heartbeat 3 does. */
     @Override
     public boolean isHeartbeat3() {
-        return plain;
+        return heartbeat3;
     }
 
     /** Sets whether the peer blocks takeover until it is fenced; silence alone proves nothing. */
-    public void awaitFence(boolean needed) {
+    public void setAwaitsFence(boolean needed) {
         awaitsFence = needed;
     }
 
@@ -261,25 +267,29 @@ public final class PeerOwnershipState implements OnlyPeer {
         return awaitsFence;
     }
 
-    /** A majority decides, and some node can fence this peer: its silence frees nothing. */
-    boolean fenceable() {
+    /**
+     * Whether a majority is required and some node can fence this peer. If so, silence alone does
+     * not release the peer's groups.
+     */
+    boolean isFenceable() {
         return fenceable;
     }
 
     public void setFenceable(boolean deviceExists) {
-        fenceable = deviceExists && policy.majorityDecides();
+        fenceable = deviceExists && policy.requiresMajority();
     }
 
     /**
      * Whether the peer is silent here, and has neither reported everything stopped nor been fenced.
      */
-    private boolean unclean() {
-        return awaitsFence || (fenceable && peer.dead() && !off && !left && mayHold());
+    private boolean isUnclean() {
+        return awaitsFence
+                || (fenceable && peer.isDead() && !confirmedOff && !shutDown && mayHoldResources());
     }
 
     /** Restores the peer's generation as a previous daemon on this host stored it. */
-    public void restore(Generation stored) {
-        knownOtherwise = stored;
+    public void restoreGeneration(Generation stored) {
+        storedOrRelayedGeneration = stored;
     }
 
     boolean hasAdvertisedVoteTimeout() {
@@ -287,28 +297,30 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** For a peer without a report: sets its vote timeout. */
-    public void assume(Duration timeout) {
+    public void assumeWithoutReport(Duration timeout) {
         voteTimeout = timeout;
     }
 
     /** For a peer without a report: records that it holds nothing. */
     public void assumeIdle() {
-        believed = true;
+        reportCurrent = true;
     }
 
     /** The peer's newest known generation. */
     public Generation generation() {
-        return knownOtherwise.compareTo(peer.generation()) > 0 ? knownOtherwise : peer.generation();
+        return storedOrRelayedGeneration.compareTo(peer.generation()) > 0
+                ? storedOrRelayedGeneration
+                : peer.generation();
     }
 
     /** Sets whether the peer blocks takeover because this node may be the isolated one. */
-    public void awaitTiebreak(boolean undecided) {
+    public void setAwaitsTiebreak(boolean undecided) {
         awaitsTiebreak = undecided;
     }
 
     /** Whether the peer was fenced and has sent no heartbeat since. */
-    public boolean off() {
-        return off;
+    public boolean isConfirmedOff() {
+        return confirmedOff;
     }
 
     /** The newest generation that is known to be off. */
@@ -317,56 +329,65 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** Records that fencing or an operator has confirmed the end of all generations up to this. */
-    public void confirmOff(Generation incarnation) {
-        off = true;
-        offUpTo = incarnation;
+    public void confirmOff(Generation generation) {
+        confirmedOff = true;
+        offUpTo = generation;
         awaitsFence = false;
         forgetReport();
     }
 
-    /** The peer's heartbeats have resumed. */
-    public void returned() {
-        off = false;
+    /**
+     * Discards the confirmation that the peer is off, because its heartbeats have resumed or a
+     * newer generation is known.
+     */
+    public void clearConfirmedOff() {
+        confirmedOff = false;
     }
 
     /** Other nodes receive a newer generation, so the peer's fencing or shutdown is obsolete. */
-    public void returnedElsewhere() {
-        off = false;
-        left = false;
+    public void onRestartedElsewhere() {
+        confirmedOff = false;
+        shutDown = false;
     }
 
     /** Whether this peer last reported the node as fenced or shut down. */
     boolean reportsOff(NodeName node) {
-        return peer.fence().silent().stream().anyMatch(it -> it.off() && it.node().equals(node));
+        return peer.fencingState().silent().stream()
+                .anyMatch(it -> it.off() && it.node().equals(node));
     }
 
     /** Whether the peer requests fencing because one of its resources failed to stop. */
     public boolean requestsFencing() {
-        return peer.alive() && peer.fence().requestsFencing();
+        return peer.isAlive() && peer.fencingState().requestsFencing();
     }
 
     @Override
-    public boolean mayHold() {
-        return !believed || holdsAny() || peer.admin().filter(AdminReport::unprobed).isPresent();
+    public boolean mayHoldResources() {
+        return !reportCurrent
+                || claimsAnyGroup()
+                || peer.admin().filter(AdminReport::hasUnprobedTargets).isPresent();
     }
 
-    private boolean holdsAny() {
-        return haresources.equals(Holder.UNDEFINED)
+    private boolean claimsAnyGroup() {
+        return haresourcesChecksum.equals(Holder.UNDEFINED)
                 || entries.values().stream().anyMatch(entry -> entry.stance().holdsVotes());
     }
 
     /** See {@link Holder#haresources}. */
-    String haresources() {
-        return haresources;
+    String haresourcesChecksum() {
+        return haresourcesChecksum;
     }
 
-    /** It may run resources that the file with this checksum assigns to other groups. */
-    boolean holdsByOtherFile(String checksum) {
-        boolean same = haresources.equals(checksum) && !checksum.equals(Holder.UNDEFINED);
+    /**
+     * Whether the peer may run resources that the haresources with this checksum assigns to other
+     * groups.
+     */
+    boolean mayHoldUnderOtherFile(String checksum) {
+        boolean same = haresourcesChecksum.equals(checksum) && !checksum.equals(Holder.UNDEFINED);
         return !same
-                && !haresources.equals(NO_CHECKSUM)
+                && !haresourcesChecksum.equals(NO_CHECKSUM)
                 && !checksum.equals(NO_CHECKSUM)
-                && holdsAny();
+                && claimsAnyGroup();
     }
 
     /**
@@ -374,30 +395,30 @@ public final class PeerOwnershipState implements OnlyPeer {
      *
      * @param readable this node could tell which groups the heartbeat reports on
      */
-    public void applyDigest(ConfigDigest files, boolean readable) {
-        boolean reloading = files.held().filter(held -> !held.runs().isEmpty()).isPresent();
-        haresources =
+    public void applyDigest(ConfigDigest digest, boolean readable) {
+        boolean reloading = digest.held().filter(held -> !held.runs().isEmpty()).isPresent();
+        haresourcesChecksum =
                 reloading || !readable
                         ? Holder.UNDEFINED
-                        : files.sums().getOrDefault(ConfigDigest.GROUPS, NO_CHECKSUM);
+                        : digest.sums().getOrDefault(ConfigDigest.GROUPS, NO_CHECKSUM);
     }
 
-    /** From its last heartbeat; absent from an earlier release. */
+    /** The connectivity in the peer's last heartbeat; earlier releases do not send it. */
     Optional<Connectivity> connectivity() {
         return ownershipReport.flatMap(OwnershipReport::connectivity);
     }
 
-    /** It receives heartbeats from this node, but none from that one. */
-    public boolean misses(NodeName node) {
-        return informed()
+    /** Whether the peer receives heartbeats from this node, but none from the given node. */
+    public boolean missesHeartbeatsOf(NodeName node) {
+        return isInContact()
                 && ownershipReport.orElseThrow().echoes().size() < policy.nodes().size() - 1
                 && ownershipReport.orElseThrow().echo(node).isEmpty();
     }
 
     /** Its newest report, for nodes that do not receive its heartbeats. */
-    Optional<Report> report() {
-        if (!believed || relayed.isPresent()) {
-            return relayed.filter(_ -> believed);
+    Optional<Report> reportToRelay() {
+        if (!reportCurrent || relayedReport.isPresent()) {
+            return relayedReport.filter(_ -> reportCurrent);
         }
         List<OwnershipReport.Entry> claims =
                 entries.values().stream()
@@ -411,134 +432,146 @@ public final class PeerOwnershipState implements OnlyPeer {
                                                 Optional.empty()))
                         .toList();
         return Optional.of(
-                new Report(name(), peer.generation(), reportSequence, haresources, claims));
+                new Report(name(), peer.generation(), reportSequence, haresourcesChecksum, claims));
     }
 
     /** Accepts a newer report of this peer from another node; returns the groups it changes. */
-    Collection<GroupName> relayed(Moment now, Report report) {
+    Collection<GroupName> applyRelayedReport(Moment now, Report report) {
         boolean ended =
-                (off || left) && report.generation().compareTo(off ? offUpTo : generation()) <= 0;
+                (confirmedOff || shutDown)
+                        && report.generation().compareTo(confirmedOff ? offUpTo : generation())
+                                <= 0;
         boolean newer =
                 peer.isNewer(report.generation(), report.beat())
-                        && relayed.map(it -> report.follows(it.generation(), it.beat()))
+                        && relayedReport
+                                .map(it -> report.isNewerThan(it.generation(), it.beat()))
                                 .orElse(true);
-        if (!fenceable || !peer.dead() || ended || !newer) {
+        if (!fenceable || !peer.isDead() || ended || !newer) {
             return List.of();
         }
-        returnedElsewhere();
-        relayed = Optional.of(report);
-        haresources = report.haresources();
-        believed |= keepsReporting(now);
-        if (believed || report.generation().compareTo(knownOtherwise) > 0) {
-            knownOtherwise = report.generation();
+        onRestartedElsewhere();
+        relayedReport = Optional.of(report);
+        haresourcesChecksum = report.haresources();
+        reportCurrent |= extendReportingPeriod(now);
+        if (reportCurrent || report.generation().compareTo(storedOrRelayedGeneration) > 0) {
+            storedOrRelayedGeneration = report.generation();
         }
         Map<GroupName, OwnershipReport.Entry> before = entries;
-        keep(report.claims());
+        setEntries(report.claims());
         return OwnershipReport.differences(before, entries);
     }
 
     /** This peer's fencing entry for a node that it does not reach. */
-    public Optional<FencingState.Silent> silent(NodeName node) {
-        return informed()
-                ? peer.fence().silent().stream().filter(it -> it.node().equals(node)).findFirst()
+    public Optional<FencingState.Silent> fencingEntryFor(NodeName node) {
+        return isInContact()
+                ? peer.fencingState().silent().stream()
+                        .filter(it -> it.node().equals(node))
+                        .findFirst()
                 : Optional.empty();
     }
 
     /** Whether the peer can be assumed to run nothing, regardless of any votes. */
-    public boolean gone(Moment now) {
-        boolean silent = peer.dead() && now.reached(peer.lastStatus().plus(voteTimeout()));
-        return left || off || (silent && !unclean() && !awaitsTiebreak);
+    public boolean isGone(Moment now) {
+        boolean silent =
+                peer.isDead() && now.hasReached(peer.lastHeartbeatAt().plus(voteTimeout()));
+        return shutDown || confirmedOff || (silent && !isUnclean() && !awaitsTiebreak);
     }
 
-    /** Whether the peer is dead and will be {@link #gone} once its vote timeout has passed. */
-    public boolean missed(Moment now) {
-        return peer.dead() && !unclean() && !awaitsTiebreak && !gone(now);
+    /** Whether the peer is dead and will be {@link #isGone} once its vote timeout has passed. */
+    public boolean isAwaitingVoteTimeout(Moment now) {
+        return peer.isDead() && !isUnclean() && !awaitsTiebreak && !isGone(now);
     }
 
-    /** When {@link #gone} becomes true by silence alone. */
+    /** When {@link #isGone} becomes true by silence alone. */
     public Moment goneAt() {
-        return left || off || unclean() || awaitsTiebreak
+        return shutDown || confirmedOff || isUnclean() || awaitsTiebreak
                 ? Moment.NEVER
-                : peer.lastStatus().plus(voteTimeout());
+                : peer.lastHeartbeatAt().plus(voteTimeout());
     }
 
     /** Starts a new peer generation: its earlier reports are void, but votes for it remain. */
     public void beginGeneration() {
         forgetReport();
         incarnation++;
-        left = false;
-        off = false;
-        plain = false;
+        shutDown = false;
+        confirmedOff = false;
+        heartbeat3 = false;
         reportSequence = 0;
-        acknowledged = 0;
+        acknowledgedSequence = 0;
     }
 
-    public void leave() {
-        left = true;
+    public void recordShutdown() {
+        shutDown = true;
         forgetReport();
     }
 
     private void forgetReport() {
-        relayed = Optional.empty();
+        relayedReport = Optional.empty();
         abstains = false;
         ownershipReport = Optional.empty();
-        entries = NOTHING;
+        entries = NO_ENTRIES;
         handovers = List.of();
-        informed = false;
-        believed = false;
+        acknowledgesUs = false;
+        reportCurrent = false;
         reportingSince = Moment.NEVER;
     }
 
     public void markHeartbeat3() {
-        plain = true;
+        heartbeat3 = true;
     }
 
     /** Applies a report unless a newer one is known; returns the groups that it changes. */
     public Collection<GroupName> applyReport(
-            long sequence, OwnershipReport incoming, NodeName self, Transmitter we) {
-        if (sequence <= reportSequence || left || off) {
+            long sequence, OwnershipReport incoming, NodeName self, Transmitter transmitter) {
+        if (sequence <= reportSequence || shutDown || confirmedOff) {
             return List.of();
         }
         reportSequence = sequence;
-        plain = false;
-        Collection<GroupName> news = List.of();
+        heartbeat3 = false;
+        Collection<GroupName> changedGroups = List.of();
         if (ownershipReport.isEmpty()
-                || relayed.isPresent()
+                || relayedReport.isPresent()
                 || !incoming.entries().equals(ownershipReport.get().entries())) {
             Map<GroupName, OwnershipReport.Entry> before = entries;
-            keep(incoming.entries());
-            news = OwnershipReport.differences(before, entries);
+            setEntries(incoming.entries());
+            changedGroups = OwnershipReport.differences(before, entries);
         }
         ownershipReport = Optional.of(incoming);
-        relayed = Optional.empty();
+        relayedReport = Optional.empty();
         voteTimeout = incoming.voteTimeout();
         voteTimeoutAdvertised = true;
         Optional<OwnershipReport.Echo> echo =
-                incoming.echo(self).filter(it -> it.generation().equals(we.generation()));
-        informed = echo.isPresent();
-        believed |= keepsReporting(peer.lastStatus()) || informed;
-        peer.setReceivesUs(peer.lastStatus(), informed);
-        if (informed) {
-            acknowledged = echo.get().beat();
-            Moment at = we.beatAt(acknowledged);
+                incoming.echo(self).filter(it -> it.generation().equals(transmitter.generation()));
+        acknowledgesUs = echo.isPresent();
+        reportCurrent |= extendReportingPeriod(peer.lastHeartbeatAt()) || acknowledgesUs;
+        peer.setReceivesUs(peer.lastHeartbeatAt(), acknowledgesUs);
+        if (acknowledgesUs) {
+            acknowledgedSequence = echo.get().beat();
+            Moment sentAt = transmitter.heartbeatSentAt(acknowledgedSequence);
             acknowledgedAt =
-                    at.equals(Moment.NEVER) ? acknowledgedAt : Moment.later(acknowledgedAt, at);
+                    sentAt.equals(Moment.NEVER)
+                            ? acknowledgedAt
+                            : Moment.later(acknowledgedAt, sentAt);
         }
         // Until a restarted peer has received a heartbeat, its earlier votes stand or expire.
-        if (acknowledged > 0 || informed) {
-            votes = new Votes(incarnation, acknowledged, informed ? entries : NOTHING);
+        if (acknowledgedSequence > 0 || acknowledgesUs) {
+            votes =
+                    new Votes(
+                            incarnation,
+                            acknowledgedSequence,
+                            acknowledgesUs ? entries : NO_ENTRIES);
         }
-        return news;
+        return changedGroups;
     }
 
     /** Applies a translated report. Its votes hold for this step; a dead peer's entries remain. */
     public void applyReport(Moment now, LegacyPeerReport incoming) {
-        if (off || !peer.alive()) {
+        if (confirmedOff || !peer.isAlive()) {
             return;
         }
-        left = incoming.left();
-        voteTimeout = peer.health().tiebreakWait().orElse(VoteLease.waitOf(policy));
-        keep(incoming.entries());
+        shutDown = incoming.shutDown();
+        voteTimeout = peer.health().tiebreakWait().orElse(VoteLease.timeoutOf(policy));
+        setEntries(incoming.entries());
         ownershipReport =
                 Optional.of(
                         new OwnershipReport(
@@ -547,13 +580,13 @@ public final class PeerOwnershipState implements OnlyPeer {
                                 voteTimeout,
                                 List.of(),
                                 incoming.entries()));
-        informed = incoming.informed();
-        believed = !entries.isEmpty();
+        acknowledgesUs = incoming.acknowledgesUs();
+        reportCurrent = !entries.isEmpty();
         acknowledgedAt = now;
-        votes = new Votes(incarnation, Long.MAX_VALUE, informed ? entries : NOTHING);
+        votes = new Votes(incarnation, Long.MAX_VALUE, acknowledgesUs ? entries : NO_ENTRIES);
     }
 
-    private void keep(List<OwnershipReport.Entry> incoming) {
+    private void setEntries(List<OwnershipReport.Entry> incoming) {
         entries = new LinkedHashMap<>();
         incoming.forEach(entry -> entries.putIfAbsent(entry.group(), entry));
         handovers = entries.values().stream().filter(it -> it.handover().isPresent()).toList();
@@ -580,12 +613,13 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /**
-     * A delayed heartbeat may be the first that this generation receives. So a peer's report counts
-     * once it acknowledges this node, or once the peer has kept reporting for a vote timeout.
+     * Records the arrival of a report; returns true once the peer has been reporting for a vote
+     * timeout. The first heartbeat that this generation receives may be a delayed one, so a report
+     * that does not acknowledge this node counts only after that period.
      */
-    private boolean keepsReporting(Moment heardAt) {
-        reportingSince = Moment.earlier(reportingSince, heardAt);
-        return heardAt.reached(reportingSince.plus(voteTimeout()));
+    private boolean extendReportingPeriod(Moment receivedAt) {
+        reportingSince = Moment.earlier(reportingSince, receivedAt);
+        return receivedAt.hasReached(reportingSince.plus(voteTimeout()));
     }
 
     /** Discounts the reports so far, because a recording can play for any length of time. */
@@ -598,15 +632,15 @@ public final class PeerOwnershipState implements OnlyPeer {
      */
     public Duration voteTimeout() {
         // If ownership does not depend on vote leases, it is enough that the peer is dead.
-        boolean applyReport = VoteLease.counts(policy) || !peer.known();
+        boolean usesVoteTimeout = VoteLease.isEnforced(policy) || !peer.isKnown();
         return Durations.longer(
-                peer.addressesGone(policy).orElse(Duration.ZERO),
-                applyReport ? voteTimeout : peer.deadtime());
+                peer.addressExpiryDelay(policy).orElse(Duration.ZERO),
+                usesVoteTimeout ? voteTimeout : peer.deadtime());
     }
 
     /** The sequence number of the newest local heartbeat that the peer has acknowledged. */
-    public long acknowledged() {
-        return acknowledged;
+    public long acknowledgedSequence() {
+        return acknowledgedSequence;
     }
 
     /** When the newest acknowledged local heartbeat was sent. */
@@ -619,20 +653,20 @@ public final class PeerOwnershipState implements OnlyPeer {
      */
     public Stance stance(Moment now, GroupName group) {
         OwnershipReport.Entry entry = entries.get(group);
-        return entry == null || gone(now) ? Stance.IDLE : entry.stance();
+        return entry == null || isGone(now) ? Stance.IDLE : entry.stance();
     }
 
     /** Whether the peer may be running the group; one that has not reported may run anything. */
     public boolean mayRun(Moment now, GroupName group) {
         // Without majority voting, it may have taken anything since its last report.
-        boolean open = !policy.majorityDecides() && peer.dead() && !gone(now);
+        boolean mayHaveAcquired = !policy.requiresMajority() && peer.isDead() && !isGone(now);
         // A restart voids its report, but stops none of its resources.
-        boolean restarted = voteTimeoutAdvertised && ownershipReport.isEmpty() && !gone(now);
-        if (open || (!believed && (restarted || unclean() || present()))) {
+        boolean restarted = voteTimeoutAdvertised && ownershipReport.isEmpty() && !isGone(now);
+        if (mayHaveAcquired || (!reportCurrent && (restarted || isUnclean() || isPresent()))) {
             return true;
         }
         Stance stance = stance(now, group);
-        return awaitsFence ? stance.holdsVotes() : stance.occupies();
+        return awaitsFence ? stance.holdsVotes() : stance.mayRun();
     }
 
     public Optional<NodeName> vote(GroupName group) {
@@ -640,7 +674,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** Clears the peer's recent start failure, because the peer requests the group itself. */
-    public void wants(GroupName group) {
+    public void clearStartFailure(GroupName group) {
         OwnershipReport.Entry last = entries.get(group);
         if (last != null && last.stance() == Stance.UNFIT) {
             entries.put(
@@ -650,24 +684,28 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** The groups that the peer last reported running or stopping. */
-    public List<GroupName> occupied() {
+    public List<GroupName> heldBundles() {
         return entries.values().stream()
-                .filter(entry -> entry.stance().occupies())
+                .filter(entry -> entry.stance().mayRun())
                 .map(OwnershipReport.Entry::group)
                 .toList();
     }
 
     /** Whether a current report says that the peer runs or is stopping the group. */
-    boolean hasTaken(Moment now, GroupName group) {
-        return believed && stance(now, group).occupies();
+    boolean isKnownToHold(Moment now, GroupName group) {
+        return reportCurrent && stance(now, group).mayRun();
     }
 
-    /** It reports no heartbeats from this node, for too long to be a network delay. */
-    boolean deaf(Moment now) {
-        return believed && peer.oneWayFor(now, policy.timing().keepalives(Peer.RECONNECT_BEATS));
+    /**
+     * Whether the peer has reported receiving no heartbeats from this node for too long to be a
+     * network delay.
+     */
+    boolean hasOneWayLink(Moment now) {
+        return reportCurrent
+                && peer.isOneWayFor(now, policy.timing().keepalives(Peer.RECONNECT_BEATS));
     }
 
-    public boolean handsOver() {
+    public boolean hasHandovers() {
         return !handovers.isEmpty();
     }
 
@@ -676,8 +714,8 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** The groups that the peer is handing over to the node. */
-    List<GroupName> handedTo(NodeName node) {
-        return informed()
+    List<GroupName> bundlesHandedTo(NodeName node) {
+        return isInContact()
                 ? handovers.stream()
                         .filter(entry -> entry.handover().orElseThrow().to().equals(node))
                         .map(OwnershipReport.Entry::group)
@@ -686,39 +724,43 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     private Optional<OwnershipReport.Entry> entry(GroupName group) {
-        return informed() ? Optional.ofNullable(entries.get(group)) : Optional.empty();
+        return isInContact() ? Optional.ofNullable(entries.get(group)) : Optional.empty();
     }
 
     public Optional<OwnershipReport> ownershipReport() {
-        return informed() ? ownershipReport : Optional.empty();
+        return isInContact() ? ownershipReport : Optional.empty();
     }
 
     /** Whether the peer reports that it takes groups and has quorum. */
-    public boolean ready() {
-        return unready().isEmpty();
+    public boolean isReady() {
+        return notReadyReason().isEmpty();
     }
 
-    /** Why the peer would not take a group: a predicate, as in "bob is dead". */
-    public Optional<String> unready() {
-        if (!informed()) {
+    /**
+     * Why the peer would not take a group, as a phrase that follows its name, such as "is dead".
+     */
+    public Optional<String> notReadyReason() {
+        if (!isInContact()) {
             return Optional.of(
-                    peer.dead() || off ? "is dead" : left ? "has shut down" : noReportReason());
+                    peer.isDead() || confirmedOff
+                            ? "is dead"
+                            : shutDown ? "has shut down" : noReportReason());
         }
-        return unready(
+        return notReadyReason(
                 ownershipReport.orElseThrow().ready(), ownershipReport.orElseThrow().quorate());
     }
 
     private String noReportReason() {
-        if (!peer.alive()) {
+        if (!peer.isAlive()) {
             return "has sent no heartbeat yet";
         }
-        return translated()
+        return usesLegacyProtocol()
                 ? "has not reported its resources"
                 : "receives no heartbeats from this node";
     }
 
-    /** The same predicate for any node with these flags. */
-    public static Optional<String> unready(boolean ready, boolean quorate) {
+    /** The same phrase for any node with these flags. */
+    public static Optional<String> notReadyReason(boolean ready, boolean quorate) {
         return ready && quorate
                 ? Optional.empty()
                 : Optional.of(ready ? "has no quorum" : "is starting or stopping");

@@ -27,10 +27,10 @@ public sealed interface Phase {
      * @param rejoin peers may have declared this node dead; a new generation follows
      * @param joined it had joined the cluster before
      */
-    record Leaving(boolean rejoin, boolean joined, String why) implements Phase {}
+    record Leaving(boolean rejoin, boolean joined, String reason) implements Phase {}
 
     /** Everything is released; the node stays until the given time for retransmissions. */
-    record Left(Moment until, boolean rejoin, String why) implements Phase {}
+    record Left(Moment until, boolean rejoin, String reason) implements Phase {}
 
     /** Whether this generation has joined: it reports the state "active" and what it holds. */
     default boolean joined() {
@@ -42,7 +42,7 @@ public sealed interface Phase {
     }
 
     /** Whether it is known which groups this node should run. */
-    default boolean decided() {
+    default boolean isDecided() {
         return !(this instanceof Init || this instanceof Starting);
     }
 
@@ -51,12 +51,12 @@ public sealed interface Phase {
         return this instanceof Leaving || this instanceof Left;
     }
 
-    default boolean stable() {
+    default boolean isStable() {
         return this instanceof Stable;
     }
 
     /** Whether the node stops everything because peers may have taken over, and then rejoins. */
-    default boolean rejoins() {
+    default boolean isRejoining() {
         return switch (this) {
             case Leaving(boolean rejoin, _, _) -> rejoin;
             case Left(_, boolean rejoin, _) -> rejoin;
@@ -65,7 +65,7 @@ public sealed interface Phase {
     }
 
     /** The line that is logged when the phase begins. */
-    default Optional<String> headline() {
+    default Optional<String> logMessage() {
         return switch (this) {
             case Init _, Starting _ -> Optional.empty();
             case Stable _ -> Optional.of("local resource transition completed.");

@@ -57,14 +57,14 @@ public interface PlacementAdvisor {
     /**
      * Called at the start of each evaluation.
      *
-     * @param occupied a peer may run the bundle
+     * @param mayRunOnPeer whether a peer may run the bundle
      */
-    void observe(Moment now, boolean occupied);
+    void beginEvaluation(Moment now, boolean mayRunOnPeer);
 
-    /** The {@link ClaimState} already has the new stance. */
+    /** Called after the {@link ClaimState} has entered a new stance. */
     void onStanceChanged(Moment now, Stance previous);
 
-    /** The {@link ClaimState} already has the new definition. */
+    /** Called after a reload has given the {@link ClaimState} a new definition of its bundle. */
     void onRedefined(Bundle previous);
 
     void onRequestTimedOut(Moment now);

@@ -23,45 +23,50 @@ import java.util.Optional;
 public final class ReportRelay {
     private final Electorate electorate;
     private final ConfigConsistency consistency;
-    private String haresources;
+    private String haresourcesChecksum;
 
-    /** Since a reload, or since a holder was known, no majority has accounted for absent peers. */
-    private boolean unverified;
+    /**
+     * Set by a reload, and while an unreachable peer may run resources under another haresources.
+     * Cleared once the peers in contact have reported that there is no such peer.
+     */
+    private boolean absentPeersUnverified;
 
     /** The first heartbeat with the present haresources. */
-    private long reloadedFrom;
+    private long reloadSequence;
 
     ReportRelay(Electorate electorate, ConfigConsistency consistency) {
         this.electorate = electorate;
         this.consistency = consistency;
-        this.haresources = consistency.haresources();
+        this.haresourcesChecksum = consistency.haresourcesChecksum();
     }
 
     /** Applies the reports in a peer's newest heartbeat; returns the groups that they change. */
     public List<GroupName> receive(PeerOwnershipState sender) {
         List<GroupName> changed = new ArrayList<>();
-        if (sender.informed()) {
+        if (sender.isInContact()) {
             for (Report report :
                     sender.connectivity().map(Connectivity::relayed).orElse(List.of())) {
                 electorate
-                        .member(report.node())
+                        .findPeer(report.node())
                         .ifPresent(
                                 it ->
                                         changed.addAll(
-                                                it.relayed(sender.peer().lastStatus(), report)));
+                                                it.applyRelayedReport(
+                                                        sender.peer().lastHeartbeatAt(), report)));
             }
         }
         return changed;
     }
 
     /** The reports that some peer lacks. */
-    List<Report> reports() {
+    List<Report> reportsToRelay() {
         List<Report> reports = new ArrayList<>();
-        for (PeerOwnershipState member : electorate.members()) {
-            if (member.fenceable()
-                    && electorate.any(each -> each != member && each.misses(member.name()))
-                    && (member.present() || electorate.reachableElsewhere(member))) {
-                member.report().ifPresent(reports::add);
+        for (PeerOwnershipState member : electorate.peers()) {
+            if (member.isFenceable()
+                    && electorate.anyPeerMatches(
+                            each -> each != member && each.missesHeartbeatsOf(member.name()))
+                    && (member.isPresent() || electorate.isReachableElsewhere(member))) {
+                member.reportToRelay().ifPresent(reports::add);
             }
         }
         return reports;
@@ -70,45 +75,50 @@ public final class ReportRelay {
     /** The peers that may run resources by another haresources than some other peer has. */
     List<Holder> holders(Moment now) {
         List<Holder> holders = new ArrayList<>();
-        for (PeerOwnershipState member : electorate.members()) {
-            if (electorate.any(
+        for (PeerOwnershipState member : electorate.peers()) {
+            if (electorate.anyPeerMatches(
                             each ->
                                     each != member
-                                            && each.informed()
-                                            && member.holdsByOtherFile(each.haresources()))
-                    && !member.gone(now)) {
-                holders.add(new Holder(member.name(), member.haresources()));
+                                            && each.isInContact()
+                                            && member.mayHoldUnderOtherFile(
+                                                    each.haresourcesChecksum()))
+                    && !member.isGone(now)) {
+                holders.add(new Holder(member.name(), member.haresourcesChecksum()));
             }
         }
         return holders;
     }
 
-    /** Comes after the fencing rules: until then, a peer that has just died counts as gone. */
-    public void settle(Moment now) {
-        if (!haresources.equals(consistency.haresources())) {
-            haresources = consistency.haresources();
-            reloadedFrom = electorate.nextBeat();
-            unverified = true;
+    /**
+     * Call this after the fencing rules: until they have run, a peer that has just died counts as
+     * gone.
+     */
+    public void update(Moment now) {
+        if (!haresourcesChecksum.equals(consistency.haresourcesChecksum())) {
+            haresourcesChecksum = consistency.haresourcesChecksum();
+            reloadSequence = electorate.nextSequence();
+            absentPeersUnverified = true;
         }
-        unverified =
-                electorate.any(each -> holdsByOtherFile(now, each))
-                        || (unverified && !holderListsComplete(now));
+        absentPeersUnverified =
+                electorate.anyPeerMatches(each -> mayHoldUnderOtherFile(now, each))
+                        || (absentPeersUnverified && !areHolderListsComplete(now));
     }
 
-    private boolean holderListsComplete(Moment now) {
-        return !electorate.majority().decides()
-                || !electorate.any(each -> !each.informed())
-                || (electorate.quorate(now)
-                        && !electorate.any(each -> each.informed() && !listsAll(now, each)));
+    private boolean areHolderListsComplete(Moment now) {
+        return !electorate.majority().isRequired()
+                || !electorate.anyPeerMatches(each -> !each.isInContact())
+                || (electorate.hasQuorum(now)
+                        && !electorate.anyPeerMatches(
+                                each -> each.isInContact() && !hasCompleteHolderList(now, each)));
     }
 
     /**
      * A peer lists holders only once it knows this node's file. After a restart it cannot list an
      * owner that still relies on its previous generation's vote.
      */
-    private boolean listsAll(Moment now, PeerOwnershipState peer) {
-        return peer.acknowledged() >= reloadedFrom
-                && peer.reportsFor(now, electorate.longestVoteTimeout());
+    private boolean hasCompleteHolderList(Moment now, PeerOwnershipState peer) {
+        return peer.acknowledgedSequence() >= reloadSequence
+                && peer.hasReportedFor(now, electorate.longestVoteTimeout());
     }
 
     /**
@@ -116,32 +126,33 @@ public final class ReportRelay {
      * starts here meanwhile. With a peer that can be asked, {@link ConfigConsistency} compares each
      * resource.
      */
-    public Optional<NodeName> unreachableHolder(Moment now) {
-        for (PeerOwnershipState member : electorate.members()) {
-            if (member.unreported(now) || (unverified && holdsByOtherFile(now, member))) {
+    public Optional<NodeName> findUnreachableHolder(Moment now) {
+        for (PeerOwnershipState member : electorate.peers()) {
+            if (member.hasUnknownResources(now)
+                    || (absentPeersUnverified && mayHoldUnderOtherFile(now, member))) {
                 return Optional.of(member.name());
             }
         }
-        return unverified
-                ? electorate.members().stream()
-                        .filter(each -> !each.informed())
+        return absentPeersUnverified
+                ? electorate.peers().stream()
+                        .filter(each -> !each.isInContact())
                         .map(PeerOwnershipState::name)
                         .findFirst()
                 : Optional.empty();
     }
 
-    private boolean holdsByOtherFile(Moment now, PeerOwnershipState member) {
-        return !member.informed()
-                && ((member.holdsByOtherFile(haresources) && !member.gone(now))
-                        || electorate.any(each -> listsAsHolder(each, member.name())));
+    private boolean mayHoldUnderOtherFile(Moment now, PeerOwnershipState member) {
+        return !member.isInContact()
+                && ((member.mayHoldUnderOtherFile(haresourcesChecksum) && !member.isGone(now))
+                        || electorate.anyPeerMatches(each -> listsAsHolder(each, member.name())));
     }
 
     private boolean listsAsHolder(PeerOwnershipState sender, NodeName node) {
-        return sender.informed()
+        return sender.isInContact()
                 && sender.connectivity().map(Connectivity::holders).orElse(List.of()).stream()
                         .anyMatch(
                                 it ->
                                         it.node().equals(node)
-                                                && !it.haresources().equals(haresources));
+                                                && !it.haresources().equals(haresourcesChecksum));
     }
 }

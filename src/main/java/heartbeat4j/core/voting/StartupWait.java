@@ -22,22 +22,24 @@ final class StartupWait {
     private StartupWait() {}
 
     /** The vote timeout to assume until the peer advertises its own. */
-    static Duration initial(Peer peer, Policy policy, WatchdogGuard watchdog) {
+    static Duration initialVoteTimeout(Peer peer, Policy policy, WatchdogGuard watchdog) {
         // If a previous generation of this node knew the peer, its deadtime covers its restart.
-        Duration silence = peer.known() ? peer.deadtime() : policy.timing().initdead();
-        return Durations.longer(silence, minimum(peer, policy, watchdog));
+        Duration silence = peer.isKnown() ? peer.deadtime() : policy.timing().initdead();
+        return Durations.longer(silence, minimumWait(peer, policy, watchdog));
     }
 
     /** Shortens the wait for the peers that a running cluster misses too. */
-    static void settle(Policy policy, Electorate electorate, WatchdogGuard watchdog) {
-        for (PeerOwnershipState member : electorate.members()) {
+    static void shortenForMissingPeers(
+            Policy policy, Electorate electorate, WatchdogGuard watchdog) {
+        for (PeerOwnershipState member : electorate.peers()) {
             Peer peer = member.peer();
-            if ((policy.majorityDecides() || policy.fence().isEmpty())
+            if ((policy.requiresMajority() || policy.fenceDevice().isEmpty())
                     && isAwaited(member)
-                    && !peer.startupWaitLimited()
-                    && electorate.any(other -> joined(other) && other.misses(peer.name()))) {
-                Duration wait = minimum(peer, policy, watchdog);
-                member.assume(wait);
+                    && !peer.isStartupWaitLimited()
+                    && electorate.anyPeerMatches(
+                            other -> hasJoined(other) && other.missesHeartbeatsOf(peer.name()))) {
+                Duration wait = minimumWait(peer, policy, watchdog);
+                member.assumeWithoutReport(wait);
                 peer.limitStartupWait(wait);
             }
         }
@@ -46,17 +48,19 @@ final class StartupWait {
     /** A peer that died while it probed its resources has sent heartbeats, but no report. */
     private static boolean isAwaited(PeerOwnershipState member) {
         Peer peer = member.peer();
-        return peer.heard() ? peer.dead() && !member.hasAdvertisedVoteTimeout() : !peer.dead();
+        return peer.hasBeenSeen()
+                ? peer.isDead() && !member.hasAdvertisedVoteTimeout()
+                : !peer.isDead();
     }
 
-    private static boolean joined(PeerOwnershipState member) {
+    private static boolean hasJoined(PeerOwnershipState member) {
         return member.peer().state().equals(Peer.ACTIVE);
     }
 
-    private static Duration minimum(Peer peer, Policy policy, WatchdogGuard watchdog) {
-        Duration wait = Durations.longer(VoteLease.waitOf(policy), peer.deadtime());
+    private static Duration minimumWait(Peer peer, Policy policy, WatchdogGuard watchdog) {
+        Duration wait = Durations.longer(VoteLease.timeoutOf(policy), peer.deadtime());
         OptionalInt lease = policy.lease().seconds(policy.timing());
-        if (!peer.known() && !policy.probesAddresses() && lease.isPresent()) {
+        if (!peer.isKnown() && !policy.probesAddresses() && lease.isPresent()) {
             wait = Durations.longer(wait, AddressLease.expiredAfter(lease.getAsInt()));
         }
         return Durations.longer(wait, watchdog.initialWait());

@@ -18,25 +18,25 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The tie-breaker rule for two nodes. A node that reaches neither its peer nor any tie-breaker for
- * {@link #hold} stops its groups. The peer takes them over {@link #wait} after the last heartbeat
- * it received, and only while enough tie-breakers answer pings sent after that heartbeat. The hold
- * time is less than half of the wait; the rest is for stop scripts and clock drift. The wait also
- * covers an address lease.
+ * {@link #holdTime} stops its groups. The peer takes them over {@link #takeoverWait} after the last
+ * heartbeat it received, and only while enough tie-breakers answer pings sent after that heartbeat.
+ * The hold time is less than half of the wait; the rest is for stop scripts and clock drift. The
+ * wait also covers an address lease.
  */
 public final class Tiebreak {
-    private final Optional<OnlyPeer> other;
+    private final Optional<OnlyPeer> onlyPeer;
     private final BooleanSupplier runsNothing;
-    private final TiebreakerMonitor watch;
+    private final TiebreakerMonitor monitor;
     private final Outbox outbox;
-    private final Moment began;
+    private final Moment startedAt;
     private Policy policy;
-    private Moment listensUntil = Moment.LONG_AGO;
+    private Moment undecidedUntil = Moment.LONG_AGO;
 
     /** Set when a delayed takeover is logged; cleared when the delay ends. */
-    private boolean logged;
+    private boolean delayLogged;
 
     /** Set for good by the warning that a Heartbeat 3 peer ignores the tie-breaker. */
-    private boolean warned;
+    private boolean heartbeat3Warned;
 
     /**
      * Created once per generation.
@@ -45,170 +45,177 @@ public final class Tiebreak {
      */
     public Tiebreak(
             Policy policy,
-            Optional<OnlyPeer> other,
+            Optional<OnlyPeer> onlyPeer,
             BooleanSupplier runsNothing,
-            TiebreakerMonitor watch,
+            TiebreakerMonitor monitor,
             Outbox outbox,
-            Moment began) {
+            Moment startedAt) {
         this.policy = policy;
-        this.other = other;
+        this.onlyPeer = onlyPeer;
         this.runsNothing = runsNothing;
-        this.watch = watch;
+        this.monitor = monitor;
         this.outbox = outbox;
-        this.began = began;
+        this.startedAt = startedAt;
     }
 
     public void setPolicy(Policy changed) {
         policy = changed;
     }
 
-    boolean inForce() {
-        return watch.policy().configured() && other.isPresent();
+    boolean isEnabled() {
+        return monitor.policy().isConfigured() && onlyPeer.isPresent();
     }
 
     // ---- the owner ----
 
     /** How long an isolated node keeps its groups. */
-    private Duration hold() {
+    private Duration holdTime() {
         return policy.tiebreakHold();
     }
 
-    /** The wait that each heartbeat advertises; see {@link #wait}. */
+    /** The wait that each heartbeat advertises; see {@link #takeoverWait}. */
     public Optional<Duration> advertisedWait() {
-        return inForce() ? Optional.of(policy.tiebreakWait()) : Optional.empty();
+        return isEnabled() ? Optional.of(policy.tiebreakWait()) : Optional.empty();
     }
 
     /** Whether this node is isolated and must assume that the peer is about to take over. */
-    public boolean isolated(Moment now) {
-        return inForce() && now.reached(isolatedFrom());
+    public boolean isIsolated(Moment now) {
+        return isEnabled() && now.hasReached(isolatedFrom());
     }
 
     /**
      * When this node is isolated unless the peer or a tie-breaker answers; NEVER if none is set.
      */
     Moment isolatedFrom() {
-        if (!inForce()) {
+        if (!isEnabled()) {
             return Moment.NEVER;
         }
-        Moment touch = Moment.later(other.orElseThrow().lastContactAt(), watch.newest());
-        return Moment.later(touch, began).plus(hold());
+        Moment lastContactAt =
+                Moment.later(onlyPeer.orElseThrow().lastContactAt(), monitor.lastReachedAt());
+        return Moment.later(lastContactAt, startedAt).plus(holdTime());
     }
 
-    public String isolation() {
+    public String isolationReason() {
         return "neither %s nor a tie-breaker has been reachable for %s"
-                .formatted(other.orElseThrow().name(), Formats.seconds(hold()));
+                .formatted(onlyPeer.orElseThrow().name(), Formats.seconds(holdTime()));
     }
 
     // ---- the node that takes over ----
 
     /** The time after its last heartbeat by which an isolated peer has stopped its groups. */
-    private Duration wait(Peer peer) {
-        Duration told = peer.health().tiebreakWait().orElse(policy.tiebreakWait());
-        return Durations.longer(peer.addressesGone(policy).orElse(Duration.ZERO), told);
+    private Duration takeoverWait(Peer peer) {
+        Duration advertised = peer.health().tiebreakWait().orElse(policy.tiebreakWait());
+        return Durations.longer(peer.addressExpiryDelay(policy).orElse(Duration.ZERO), advertised);
     }
 
     /** Whether the peer is silent and may be running its groups. */
-    private boolean concerns(OnlyPeer node) {
-        return inForce() && node.peer().dead() && !node.left() && !runsNothing.getAsBoolean();
+    private boolean isSilentAndMayRun(OnlyPeer node) {
+        return isEnabled()
+                && node.peer().isDead()
+                && !node.hasShutDown()
+                && !runsNothing.getAsBoolean();
     }
 
     /** Whether the silent peer must be neither taken over from nor fenced yet. */
-    public boolean undecided(Moment now) {
-        return other.filter(this::concerns).isPresent()
-                && (!won(now) || !now.reached(listensUntil));
+    public boolean isUndecided(Moment now) {
+        return onlyPeer.filter(this::isSilentAndMayRun).isPresent()
+                && (!reachesEnough(now) || !now.hasReached(undecidedUntil));
     }
 
     /** Whether the silent peer's groups must not be taken over yet. */
-    public boolean awaited(Moment now) {
-        return other.filter(this::concerns)
-                .filter(it -> undecided(now) || !now.reached(takenFrom(it.peer())))
+    public boolean blocksTakeover(Moment now) {
+        return onlyPeer.filter(this::isSilentAndMayRun)
+                .filter(it -> isUndecided(now) || !now.hasReached(takeoverAt(it.peer())))
                 .isPresent();
     }
 
-    private Moment takenFrom(Peer peer) {
-        return peer.lastStatus().plus(wait(peer));
+    private Moment takeoverAt(Peer peer) {
+        return peer.lastHeartbeatAt().plus(takeoverWait(peer));
     }
 
     /** The wait that is shown while an isolated peer may not have stopped its groups. */
-    public Optional<Wait> waits(Moment now, String what) {
-        return other.filter(this::concerns)
-                .filter(it -> !undecided(now) && !now.reached(takenFrom(it.peer())))
+    public Optional<Wait> currentWait(Moment now, String subject) {
+        return onlyPeer.filter(this::isSilentAndMayRun)
+                .filter(it -> !isUndecided(now) && !now.hasReached(takeoverAt(it.peer())))
                 .map(
                         it ->
                                 Wait.until(
-                                        takenFrom(it.peer()),
-                                        what,
+                                        takeoverAt(it.peer()),
+                                        subject,
                                         "%s may only be isolated; its time to stop them ends"
                                                 .formatted(it.name())));
     }
 
     /** Whether enough tie-breakers answer, or none is configured. */
-    boolean won(Moment now) {
-        return !inForce() || reached(now) >= needed();
+    boolean reachesEnough(Moment now) {
+        return !isEnabled() || countReachable(now) >= repliesNeeded();
     }
 
-    private int needed() {
-        return watch.policy().needed();
+    private int repliesNeeded() {
+        return monitor.policy().repliesNeeded();
     }
 
     /**
      * The reachable tie-breakers; pings sent before a silent peer's last heartbeat do not count.
      */
-    private int reached(Moment now) {
-        Moment lately = new Moment(now.nanos() - hold().toNanos());
-        Moment silent =
-                other.filter(this::concerns)
-                        .map(it -> it.peer().lastStatus())
+    private int countReachable(Moment now) {
+        Moment holdStart = new Moment(now.nanos() - holdTime().toNanos());
+        Moment lastHeartbeatAt =
+                onlyPeer.filter(this::isSilentAndMayRun)
+                        .map(it -> it.peer().lastHeartbeatAt())
                         .orElse(Moment.LONG_AGO);
-        return watch.reached(Moment.later(lately, silent));
+        return monitor.countReachedSince(Moment.later(holdStart, lastHeartbeatAt));
     }
 
-    public Moment wakeAt(Moment now, boolean holds) {
-        if (!inForce()) {
+    public Moment wakeAt(Moment now, boolean holdsGroups) {
+        if (!isEnabled()) {
             return Moment.NEVER;
         }
-        Moment wake = holds && !isolated(now) ? isolatedFrom() : Moment.NEVER;
-        Moment taken =
-                other.filter(this::concerns)
-                        .map(it -> takenFrom(it.peer()))
-                        .filter(from -> !now.reached(from))
+        Moment wake = holdsGroups && !isIsolated(now) ? isolatedFrom() : Moment.NEVER;
+        Moment takeoverAt =
+                onlyPeer.filter(this::isSilentAndMayRun)
+                        .map(it -> takeoverAt(it.peer()))
+                        .filter(from -> !now.hasReached(from))
                         .orElse(Moment.NEVER);
-        return Moment.earlier(wake, taken);
+        return Moment.earlier(wake, takeoverAt);
     }
 
     // ---- what operators see ----
 
     /** Updates the state, and logs once why the takeover is delayed. */
-    public void settle(Moment now) {
-        boolean missed = other.filter(this::concerns).isPresent();
-        if (missed && !won(now)) {
+    public void update(Moment now) {
+        boolean peerSilent = onlyPeer.filter(this::isSilentAndMayRun).isPresent();
+        if (peerSilent && !reachesEnough(now)) {
             // When the network returns, a ping reply may overtake the heartbeat of the new owner.
-            listensUntil = now.plus(policy.timing().keepalives(Peer.RECONNECT_BEATS));
+            undecidedUntil = now.plus(policy.timing().keepalives(Peer.RECONNECT_BEATS));
         }
-        if (missed && undecided(now) != logged) {
-            outbox.decide(
-                    logged ? INFO : WARN,
-                    logged
+        if (peerSilent && isUndecided(now) != delayLogged) {
+            outbox.logDecision(
+                    delayLogged ? INFO : WARN,
+                    delayLogged
                             ? "The tie-breaker is reachable"
-                            : "Takeover from %s is delayed".formatted(other.get().name()),
+                            : "Takeover from %s is delayed".formatted(onlyPeer.get().name()),
                     describe(now));
         }
-        logged = missed && undecided(now);
-        if (inForce() && !warned && other.get().isHeartbeat3()) {
-            warned = true;
-            outbox.announce(
+        delayLogged = peerSilent && isUndecided(now);
+        if (isEnabled() && !heartbeat3Warned && onlyPeer.get().isHeartbeat3()) {
+            heartbeat3Warned = true;
+            outbox.log(
                     WARN,
                     "tiebreaker: %s runs Heartbeat 3, which ignores the tie-breaker and"
-                                    .formatted(other.get().name())
+                                    .formatted(onlyPeer.get().name())
                             + " keeps its groups when isolated; only this node applies the rule");
         }
     }
 
     /** The tie-breaker counts for messages; empty without a tie-breaker. */
     public String describe(Moment now) {
-        return inForce()
+        return isEnabled()
                 ? "%d of %d tie-breakers reachable, %d required"
-                        .formatted(reached(now), watch.policy().addresses().size(), needed())
+                        .formatted(
+                                countReachable(now),
+                                monitor.policy().addresses().size(),
+                                repliesNeeded())
                 : "";
     }
 }

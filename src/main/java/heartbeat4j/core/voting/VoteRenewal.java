@@ -12,48 +12,52 @@ import java.time.Duration;
  */
 public final class VoteRenewal {
 
-    /** Attempts in the last part of the term; when all go unanswered, quorum is lost. */
+    /**
+     * The number of attempts shortly before the votes expire; when all go unanswered, quorum is
+     * lost.
+     */
     private static final int ATTEMPTS = 16;
 
     private static final Duration INTERVAL_MIN = Duration.ofMillis(2);
 
     private Moment expiry = Moment.NEVER;
-    private Duration window = Duration.ZERO;
-    private long answeredBy;
+    private Duration retryWindow = Duration.ZERO;
+    private long answerSequence;
 
     /** Sets when this node loses its right to own groups unless a heartbeat is acknowledged. */
-    void expiresAt(Moment moment, Duration voteTimeout) {
+    void setExpiry(Moment moment, Duration voteTimeout) {
         expiry = moment;
         // Without loss an acknowledgement is at most two keepalives old: 52 % of the shortest term.
-        window = Durations.part(Durations.times(VoteLease.holdOf(voteTimeout), 2), 5);
+        retryWindow = Durations.divide(Durations.multiply(VoteLease.holdTimeOf(voteTimeout), 2), 5);
     }
 
     /** Records that a peer waits for the heartbeat with this sequence number. */
-    public void answerWith(long nextBeat) {
-        answeredBy = nextBeat;
+    public void scheduleAnswer(long sequence) {
+        answerSequence = sequence;
     }
 
     /** Whether heartbeats ask for an immediate answer. */
-    boolean retrying(Moment now) {
+    boolean isRetrying(Moment now) {
         return !expiry.equals(Moment.NEVER)
-                && !now.reached(expiry)
-                && now.plus(window).reached(expiry);
+                && !now.hasReached(expiry)
+                && now.plus(retryWindow).hasReached(expiry);
     }
 
     /**
      * When the next extra heartbeat is due, if any.
      *
-     * @param lastBeat when the last heartbeat was sent
-     * @param lastNumber its sequence number
+     * @param lastSentAt when the last heartbeat was sent
+     * @param lastSequence its sequence number
      */
-    public Moment dueAt(Moment now, Moment lastBeat, long lastNumber) {
+    public Moment dueAt(Moment now, Moment lastSentAt, long lastSequence) {
         Moment earliest =
-                lastBeat.plus(Durations.longer(INTERVAL_MIN, Durations.part(window, ATTEMPTS)));
-        if (lastNumber < answeredBy) {
+                lastSentAt.plus(
+                        Durations.longer(INTERVAL_MIN, Durations.divide(retryWindow, ATTEMPTS)));
+        if (lastSequence < answerSequence) {
             return earliest;
         }
-        return expiry.equals(Moment.NEVER) || now.reached(expiry)
+        return expiry.equals(Moment.NEVER) || now.hasReached(expiry)
                 ? Moment.NEVER
-                : Moment.later(earliest, new Moment(expiry.nanos() - window.toNanos()));
+                : Moment.later(earliest, new Moment(expiry.nanos() - retryWindow.toNanos()));
     }
 }

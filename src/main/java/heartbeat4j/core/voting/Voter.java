@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /**
  * Casts this node's single vote for each group. A vote stays with a node until that node reports
- * that it neither runs nor requests the group, or is {@link PeerOwnershipState#gone}. So no two
+ * that it neither runs nor requests the group, or is {@link PeerOwnershipState#isGone}. So no two
  * nodes have a majority at the same time.
  */
 final class Voter {
@@ -37,18 +37,21 @@ final class Voter {
     /**
      * Updates the votes for these groups; returns true if one has changed.
      *
-     * @param free this node may vote for a candidate that is not yet an owner
+     * @param mayElect whether this node may vote for a candidate that is not yet an owner
      */
-    boolean settle(
-            Moment now, Collection<GroupName> groups, boolean free, Map<GroupName, Candidacy> own) {
+    boolean updateVotes(
+            Moment now,
+            Collection<GroupName> groups,
+            boolean mayElect,
+            Map<GroupName, Candidacy> candidacies) {
         boolean changed = false;
         for (GroupName group : groups) {
             NodeName before = votes.get(group);
-            if (before != null && free(now, group, before, own)) {
+            if (before != null && mayWithdrawVote(now, group, before, candidacies)) {
                 votes.remove(group);
             }
             if (!votes.containsKey(group) && votes.size() < OwnershipReport.ENTRIES_MAX) {
-                choose(now, group, Optional.ofNullable(own.get(group)), free)
+                choose(now, group, Optional.ofNullable(candidacies.get(group)), mayElect)
                         .ifPresent(node -> votes.put(group, node));
             }
             changed |= !Objects.equals(before, votes.get(group));
@@ -62,45 +65,46 @@ final class Voter {
      */
     Optional<NodeName> reportedVote(Moment now, GroupName group) {
         return vote(group)
-                .filter(node -> !requests(now, node, group) || mayElect(now, node, group));
+                .filter(node -> !isRequesting(now, node, group) || mayElect(now, node, group));
     }
 
-    private boolean requests(Moment now, NodeName node, GroupName group) {
+    private boolean isRequesting(Moment now, NodeName node, GroupName group) {
         return electorate
-                .member(node)
+                .findPeer(node)
                 .filter(it -> it.stance(now, group) == Stance.ASKING)
                 .isPresent();
     }
 
     private boolean mayElect(Moment now, NodeName node, GroupName group) {
-        return !electorate.memberChange().holdsStarts()
+        return !electorate.memberChange().blocksStarts()
                 && mayChoose(now)
-                && !electorate.any(
-                        it -> !it.name().equals(node) && it.stance(now, group).occupies());
+                && !electorate.anyPeerMatches(
+                        it -> !it.name().equals(node) && it.stance(now, group).mayRun());
     }
 
     /** The groups in haresources, plus any that a peer reports: its file may be newer. */
-    Set<GroupName> named(Map<GroupName, Candidacy> own) {
-        Set<GroupName> names = new LinkedHashSet<>(own.keySet());
+    Set<GroupName> votedNames(Map<GroupName, Candidacy> candidacies) {
+        Set<GroupName> names = new LinkedHashSet<>(candidacies.keySet());
         names.addAll(votes.keySet());
-        for (PeerOwnershipState member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.peers()) {
             member.ownershipReport()
                     .ifPresent(
                             reported ->
-                                    reported.entries().forEach(word -> names.add(word.group())));
+                                    reported.entries().forEach(entry -> names.add(entry.group())));
         }
         return names;
     }
 
-    private boolean free(
-            Moment now, GroupName group, NodeName node, Map<GroupName, Candidacy> own) {
+    private boolean mayWithdrawVote(
+            Moment now, GroupName group, NodeName node, Map<GroupName, Candidacy> candidacies) {
         if (node.equals(electorate.self())) {
-            return !own.containsKey(group) || !own.get(group).stance().holdsVotes();
+            return !candidacies.containsKey(group) || !candidacies.get(group).stance().holdsVotes();
         }
-        Optional<PeerOwnershipState> member = electorate.member(node);
+        Optional<PeerOwnershipState> member = electorate.findPeer(node);
         return member.isEmpty()
-                || member.get().gone(now)
-                || (member.get().believed() && !member.get().stance(now, group).holdsVotes());
+                || member.get().isGone(now)
+                || (member.get().isReportCurrent()
+                        && !member.get().stance(now, group).holdsVotes());
     }
 
     /**
@@ -108,24 +112,28 @@ final class Voter {
      * to this generation or is gone.
      */
     boolean mayChoose(Moment now) {
-        boolean told = !electorate.any(each -> !each.informed() && !each.gone(now));
+        boolean allAccountedFor =
+                !electorate.anyPeerMatches(each -> !each.isInContact() && !each.isGone(now));
         // An earlier vote for a node that may still run the group binds until that node is off.
-        boolean over = now.reached(startedAt.plus(electorate.longestVoteTimeout()));
-        return told || (over && !electorate.any(each -> unaccounted(now, each)));
+        boolean earlierVotesExpired =
+                now.hasReached(startedAt.plus(electorate.longestVoteTimeout()));
+        return allAccountedFor
+                || (earlierVotesExpired
+                        && !electorate.anyPeerMatches(each -> mayRelyOnEarlierVote(now, each)));
     }
 
-    private boolean unaccounted(Moment now, PeerOwnershipState member) {
+    private boolean mayRelyOnEarlierVote(Moment now, PeerOwnershipState member) {
         // A node that changes its members joins before the startup wait for its peers has ended.
-        boolean awaited = !member.peer().heard() && !member.peer().dead();
+        boolean awaited = !member.peer().hasBeenSeen() && !member.peer().isDead();
         return member.awaitsFence()
-                || (awaited && electorate.reliesOnFences())
-                || (member.fenceable() && !member.believed() && !member.gone(now));
+                || (awaited && electorate.reliesOnFencing())
+                || (member.isFenceable() && !member.isReportCurrent() && !member.isGone(now));
     }
 
     /** When the votes of the previous generation expire. */
     Moment wakeAt(Moment now) {
         Moment at = startedAt.plus(electorate.longestVoteTimeout());
-        return now.reached(at) ? Moment.NEVER : at;
+        return now.hasReached(at) ? Moment.NEVER : at;
     }
 
     /**
@@ -133,41 +141,50 @@ final class Voter {
      * no other node can have one.
      */
     private Optional<NodeName> choose(
-            Moment now, GroupName group, Optional<Candidacy> own, boolean free) {
-        if (own.filter(it -> it.stance().holdsVotes()).isEmpty()
-                && !electorate.wantedByOther(now, group)) {
+            Moment now, GroupName group, Optional<Candidacy> candidacy, boolean mayElect) {
+        if (candidacy.filter(it -> it.stance().holdsVotes()).isEmpty()
+                && !electorate.isClaimedByPeer(now, group)) {
             return Optional.empty();
         }
         // The highest-priority node for each stance.
-        Map<Stance, NodeName> first = new TreeMap<>();
-        for (NodeName node : own.map(Candidacy::priority).orElseGet(electorate.policy()::nodes)) {
-            first.putIfAbsent(stance(now, node, group, own), node);
+        Map<Stance, NodeName> firstByStance = new TreeMap<>();
+        for (NodeName node :
+                candidacy.map(Candidacy::priority).orElseGet(electorate.policy()::nodes)) {
+            firstByStance.putIfAbsent(effectiveStance(now, node, group, candidacy), node);
         }
-        if (first.containsKey(Stance.OWNING) || !free) {
-            return Optional.ofNullable(first.get(Stance.OWNING));
+        if (firstByStance.containsKey(Stance.OWNING) || !mayElect) {
+            return Optional.ofNullable(firstByStance.get(Stance.OWNING));
         }
-        boolean runs = first.containsKey(Stance.FOUND) || first.containsKey(Stance.RELEASING);
-        return Optional.ofNullable(first.get(runs ? Stance.FOUND : Stance.ASKING))
+        boolean runsSomewhere =
+                firstByStance.containsKey(Stance.FOUND)
+                        || firstByStance.containsKey(Stance.RELEASING);
+        return Optional.ofNullable(firstByStance.get(runsSomewhere ? Stance.FOUND : Stance.ASKING))
                 .filter(
                         node ->
-                                !first.containsKey(Stance.RELEASING)
-                                        || receives(node, first.get(Stance.RELEASING)));
+                                !firstByStance.containsKey(Stance.RELEASING)
+                                        || receivesHeartbeatsOf(
+                                                node, firstByStance.get(Stance.RELEASING)));
     }
 
     /** A candidate waits for another node's stop only if it receives that node's heartbeats. */
-    private boolean receives(NodeName candidate, NodeName other) {
-        return electorate.member(candidate).filter(it -> it.misses(other)).isEmpty();
+    private boolean receivesHeartbeatsOf(NodeName candidate, NodeName other) {
+        return electorate.findPeer(candidate).filter(it -> it.missesHeartbeatsOf(other)).isEmpty();
     }
 
-    /** A vote is useless to a candidate that cannot receive it; an owner may receive it later. */
-    private Stance stance(Moment now, NodeName node, GroupName group, Optional<Candidacy> own) {
+    /**
+     * The node's stance for the purpose of voting. A candidate counts as idle if it cannot receive
+     * the vote, or if a peer still reports it as off. An owner always counts, because it may
+     * receive the vote later.
+     */
+    private Stance effectiveStance(
+            Moment now, NodeName node, GroupName group, Optional<Candidacy> candidacy) {
         if (node.equals(electorate.self())) {
-            return own.map(Candidacy::stance).orElse(Stance.IDLE);
+            return candidacy.map(Candidacy::stance).orElse(Stance.IDLE);
         }
-        PeerOwnershipState member = electorate.member(node).orElseThrow();
+        PeerOwnershipState member = electorate.findPeer(node).orElseThrow();
         Stance reported = member.stance(now, group);
-        boolean asks = reported == Stance.ASKING || reported == Stance.FOUND;
-        boolean early = reported == Stance.ASKING && electorate.believedOff(now, node);
-        return early || (asks && !member.informed()) ? Stance.IDLE : reported;
+        boolean requesting = reported == Stance.ASKING || reported == Stance.FOUND;
+        boolean stillReportedOff = reported == Stance.ASKING && electorate.isReportedOff(now, node);
+        return stillReportedOff || (requesting && !member.isInContact()) ? Stance.IDLE : reported;
     }
 }

@@ -29,7 +29,7 @@ public final class Voting {
     private final Transmitter transmitter;
     private final VoteRenewal renewal = new VoteRenewal();
 
-    /** Derived by {@link #settle}: the peer is silent, and this node may be the isolated one. */
+    /** Derived by {@link #update}: the peer is silent, and this node may be the isolated one. */
     private boolean tiebreakLost;
 
     public Voting(
@@ -44,7 +44,7 @@ public final class Voting {
         for (Peer peer : peers) {
             members.add(
                     new PeerOwnershipState(
-                            peer, policy, StartupWait.initial(peer, policy, watchdog)));
+                            peer, policy, StartupWait.initialVoteTimeout(peer, policy, watchdog)));
         }
         this.electorate = new Electorate(policy, members, consistency, transmitter, memberChange);
         this.admin = new AdminRules(electorate, administration);
@@ -56,44 +56,44 @@ public final class Voting {
     }
 
     /** Updates the state that depends on connectivity; called before the groups are evaluated. */
-    public void settle(Moment now, Tiebreak tiebreak, Collection<ClaimState> claims) {
-        tiebreakLost = tiebreak.undecided(now);
-        StartupWait.settle(electorate.policy(), electorate, watchdog);
-        dualOwnership.settle(now, claims);
-        if (electorate.majority().decides()) {
-            renewal.expiresAt(electorate.majority().recordQuorum(now), electorate.voteTimeout());
+    public void update(Moment now, Tiebreak tiebreak, Collection<ClaimState> claims) {
+        tiebreakLost = tiebreak.isUndecided(now);
+        StartupWait.shortenForMissingPeers(electorate.policy(), electorate, watchdog);
+        dualOwnership.updateDeclaredDead(now, claims);
+        if (electorate.majority().isRequired()) {
+            renewal.setExpiry(electorate.majority().recordQuorum(now), electorate.voteTimeout());
             return;
         }
-        renewal.expiresAt(tiebreak.isolatedFrom(), electorate.voteTimeout());
-        for (PeerOwnershipState member : electorate.members()) {
-            member.settleAbstention(now, transmitter.generation(), tiebreak.won(now));
+        renewal.setExpiry(tiebreak.isolatedFrom(), electorate.voteTimeout());
+        for (PeerOwnershipState member : electorate.peers()) {
+            member.updateAbstention(now, transmitter.generation(), tiebreak.reachesEnough(now));
         }
     }
 
     /** Builds this node's ownership report from these group entries. */
-    public OwnershipReport ownReport(Moment now, List<OwnershipReport.Entry> entries) {
-        List<OwnershipReport.Echo> heard = new ArrayList<>();
-        for (PeerOwnershipState member : electorate.members()) {
+    public OwnershipReport buildReport(Moment now, List<OwnershipReport.Entry> entries) {
+        List<OwnershipReport.Echo> echoes = new ArrayList<>();
+        for (PeerOwnershipState member : electorate.peers()) {
             Peer peer = member.peer();
-            if (peer.alive()) {
-                heard.add(
+            if (peer.isAlive()) {
+                echoes.add(
                         new OwnershipReport.Echo(
-                                peer.name(), peer.generation(), peer.lastStatusSequence()));
+                                peer.name(), peer.generation(), peer.lastHeartbeatSequence()));
             }
         }
         Duration wait = Durations.longer(electorate.voteTimeout(), watchdog.advertisedWait());
         return new OwnershipReport(
-                        electorate.willing(),
-                        electorate.quorate(now) && !tiebreakLost,
+                        electorate.isWilling(),
+                        electorate.hasQuorum(now) && !tiebreakLost,
                         wait,
-                        heard,
+                        echoes,
                         entries)
-                .with(
+                .withConnectivity(
                         new Connectivity(
-                                renewal.retrying(now),
+                                renewal.isRetrying(now),
                                 dualOwnership.declaredDead(),
                                 relay.holders(now),
-                                relay.reports()));
+                                relay.reportsToRelay()));
     }
 
     public Electorate electorate() {

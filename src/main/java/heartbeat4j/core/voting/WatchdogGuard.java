@@ -5,19 +5,22 @@ import heartbeat4j.core.Moment;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The conditions that self-fencing adds to the votes; without it, none of them objects. */
+/**
+ * The conditions that self-fencing adds to the votes. Without self-fencing, all of them are met.
+ */
 public interface WatchdogGuard {
     /** Why this node may own nothing. */
-    Optional<String> unarmed();
+    Optional<String> unarmedReason();
 
     /** Why the group may not be acquired yet, even with the votes of a majority. */
-    Optional<String> objection(Moment now, Electorate electorate, ClaimState claim);
+    Optional<String> acquisitionObstacle(Moment now, Electorate electorate, ClaimState claim);
 
     /**
-     * A restarted daemon may not vote until it has waited for every absent peer. Meanwhile it keeps
-     * a group that it found at that time, if the others still vote for it.
+     * Whether a group that was found running at {@code foundAt} may stay although this node's own
+     * vote is missing. A restarted daemon may not vote until it has waited for every absent peer,
+     * and meanwhile keeps the group if the others still vote for it.
      */
-    boolean awaitsOwnVote(Moment now, Moment found, Electorate electorate, ClaimState claim);
+    boolean awaitsOwnVote(Moment now, Moment foundAt, Electorate electorate, ClaimState claim);
 
     /** Whether the given peer, or this node if none is given, reports an unarmed watchdog. */
     boolean lacksWatchdog(Optional<PeerOwnershipState> member);

@@ -24,7 +24,7 @@ import javax.xml.stream.XMLStreamReader;
 /** Reads the metadata of an OCF resource agent or a fence agent, and has options validated. */
 public final class AgentMetadata {
     /** An agent that takes longer is killed, and its parameters are not checked. */
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Further output of a validation is ignored. */
     private static final int OUTPUT_BYTES_MAX = 65_536;
@@ -60,7 +60,7 @@ public final class AgentMetadata {
     }
 
     /** Runs a fence agent with this input, and returns its output if it fails. */
-    static Optional<String> failure(String agent, String input) {
+    static Optional<String> failureOutput(String agent, String input) {
         try {
             Path output = Files.createTempFile("heartbeat-validation", ".txt");
             try (InputStream text = Files.newInputStream(output)) {
@@ -91,7 +91,7 @@ public final class AgentMetadata {
             // The agent has exited without reading; its exit code still counts.
         }
         try {
-            return process.waitFor(LIMIT) && process.exitValue() != 0;
+            return process.waitFor(TIMEOUT) && process.exitValue() != 0;
         } finally {
             process.destroyForcibly();
         }
@@ -107,7 +107,7 @@ public final class AgentMetadata {
         builder.environment().put("OCF_ROOT", "/usr/lib/ocf");
         Process process = builder.start();
         try {
-            return process.waitFor(LIMIT) && process.exitValue() == 0;
+            return process.waitFor(TIMEOUT) && process.exitValue() == 0;
         } finally {
             process.destroyForcibly();
         }

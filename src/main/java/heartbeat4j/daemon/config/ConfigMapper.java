@@ -30,7 +30,7 @@ import java.util.Optional;
 public final class ConfigMapper {
     private ConfigMapper() {}
 
-    public static EngineConfig setup(
+    public static EngineConfig engineConfig(
             Configuration configuration, NodeUuid uuid, boolean manageResources) {
         Policy policy = configuration.policy();
         if (!manageResources) {
@@ -46,7 +46,7 @@ public final class ConfigMapper {
                 policy,
                 addresses,
                 keyring(configuration.keys()),
-                sending(configuration),
+                encodingOptions(configuration),
                 uuid,
                 PlacementFactory.STANDARD);
     }
@@ -58,7 +58,8 @@ public final class ConfigMapper {
     }
 
     public static SignedMessageCodec codec(Configuration configuration) {
-        return new SignedMessageCodec(keyring(configuration.keys()), sending(configuration));
+        return new SignedMessageCodec(
+                keyring(configuration.keys()), encodingOptions(configuration));
     }
 
     static Keyring keyring(AuthKeys keys) {
@@ -67,10 +68,10 @@ public final class ConfigMapper {
             Method method = Method.parse(key.method().word()).orElseThrow();
             all.add(Key.of(key.number(), method, key.bytes()));
         }
-        return Keyring.of(keys.signing(), all);
+        return Keyring.of(keys.signingKeyNumber(), all);
     }
 
-    private static EncodingOptions sending(Configuration configuration) {
+    private static EncodingOptions encodingOptions(Configuration configuration) {
         Configuration.Wire wire = configuration.wire();
         Compression compression =
                 switch (wire.compression()) {

@@ -25,17 +25,18 @@ public final class ConfigReader {
      *
      * @param node the node name to validate as; empty for this host's name
      */
-    public static ConfigResult read(Path folder, Optional<String> node) {
-        return check(folder, new LocalHostFacts(folder, node));
+    public static ConfigResult read(Path directory, Optional<String> node) {
+        return check(directory, new LocalHostFacts(directory, node));
     }
 
     /** As {@link #read}, and runs agents for their metadata, which is too slow for a daemon. */
-    public static ConfigResult readWithAgents(Path folder, Optional<String> node) {
-        return check(folder, new LocalHostFacts(folder, node, true));
+    public static ConfigResult readWithAgents(Path directory, Optional<String> node) {
+        return check(directory, new LocalHostFacts(directory, node, true));
     }
 
     /** The first error for which a daemon that runs with this policy refuses to load the files. */
-    public static Optional<Problem> reloadError(Path folder, ConfigResult files, Policy running) {
+    public static Optional<Problem> reloadError(
+            Path directory, ConfigResult files, Policy running) {
         return switch (files) {
             case ConfigResult.Rejected(List<Problem> problems) ->
                     problems.stream().filter(it -> it.severity() == Severity.ERROR).findFirst();
@@ -44,23 +45,23 @@ public final class ConfigReader {
                             running,
                             accepted.configuration().policy(),
                             accepted.addressFaults(),
-                            new LocalHostFacts(folder, Optional.empty()));
+                            new LocalHostFacts(directory, Optional.empty()));
         };
     }
 
-    private static ConfigResult check(Path folder, LocalHostFacts host) {
+    private static ConfigResult check(Path directory, LocalHostFacts host) {
         ConfigFiles files =
                 new ConfigFiles(
-                        text(folder.resolve(ConfigFiles.HA_CF)),
-                        text(folder.resolve(ConfigFiles.AUTHKEYS)),
-                        text(folder.resolve(ConfigFiles.HARESOURCES)));
+                        readText(directory.resolve(ConfigFiles.HA_CF)),
+                        readText(directory.resolve(ConfigFiles.AUTHKEYS)),
+                        readText(directory.resolve(ConfigFiles.HARESOURCES)));
         return files.check(host);
     }
 
     /** Reads at most one byte beyond the limit, so that an oversized file is detected. */
-    static Optional<String> text(Path path) {
+    static Optional<String> readText(Path path) {
         try (InputStream in = Files.newInputStream(path)) {
-            return Optional.of(ConfigFiles.text(in.readNBytes(ConfigFiles.BYTES_MAX + 1)));
+            return Optional.of(ConfigFiles.decode(in.readNBytes(ConfigFiles.BYTES_MAX + 1)));
         } catch (IOException _) {
             return Optional.empty();
         }

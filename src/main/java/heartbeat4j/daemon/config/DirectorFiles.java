@@ -72,54 +72,55 @@ public final class DirectorFiles {
      *
      * @param live whether these are this host's active files, so that its firewall is checked too
      */
-    public static List<Verdict> read(Path folder, ConfigResult checked, boolean live) {
+    public static List<Verdict> read(Path directory, ConfigResult checked, boolean live) {
         boolean installed =
-                new LocalHostFacts(folder, Optional.empty())
+                new LocalHostFacts(directory, Optional.empty())
                         .resourceScriptPath("ldirectord")
                         .isPresent();
         Map<Path, Boolean> used = new LinkedHashMap<>();
         if (checked instanceof ConfigResult.Accepted accepted) {
             accepted.configuration().groups().stream()
                     .flatMap(group -> group.resources().stream())
-                    .filter(DirectorFiles::balances)
+                    .filter(DirectorFiles::isLoadBalancer)
                     .forEach(
                             resource ->
                                     used.put(
-                                            file(folder, resource),
+                                            locate(directory, resource),
                                             !installed || resource.script().equals("director")));
         }
         List<Verdict> verdicts = new ArrayList<>();
         used.forEach((file, builtIn) -> verdicts.add(validate(file, true, builtIn, live)));
-        Path usual = folder.resolve(DEFAULT_NAME);
-        if (!used.containsKey(usual) && Files.isRegularFile(usual)) {
-            verdicts.add(validate(usual, false, !installed, false));
+        Path defaultFile = directory.resolve(DEFAULT_NAME);
+        if (!used.containsKey(defaultFile) && Files.isRegularFile(defaultFile)) {
+            verdicts.add(validate(defaultFile, false, !installed, false));
         }
         return verdicts;
     }
 
-    static boolean balances(Resource resource) {
+    static boolean isLoadBalancer(Resource resource) {
         return resource.script().equals("director") || resource.script().equals("ldirectord");
     }
 
     /** Locates the resource's file as ldirectord does. */
-    public static Path file(Path folder, Resource resource) {
+    public static Path locate(Path directory, Resource resource) {
         String name =
                 resource.arguments().isEmpty() ? DEFAULT_NAME : resource.arguments().getFirst();
-        Path below = folder.resolve("conf").resolve(name);
-        return !Files.exists(folder.resolve(name)) && Files.exists(below)
-                ? below
-                : folder.resolve(name);
+        Path inConfDirectory = directory.resolve("conf").resolve(name);
+        return !Files.exists(directory.resolve(name)) && Files.exists(inConfDirectory)
+                ? inConfDirectory
+                : directory.resolve(name);
     }
 
     /** Parses the file; blocks on DNS if it contains host names. */
-    public static DirectorFile.Read read(Path file, ServiceCache before) throws IOException {
+    public static DirectorFile.Read read(Path file, ServiceCache cache) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
                 throw new IOException("it has more than " + BYTES_MAX + " bytes");
             }
-            String text = ConfigFiles.text(bytes);
-            return DirectorFileParser.read(PlainText.of(text), new LocalHostResolver(), before);
+            String text = ConfigFiles.decode(bytes);
+            return DirectorFileParser.read(
+                    PlainText.normalize(text), new LocalHostResolver(), cache);
         }
     }
 
@@ -142,17 +143,18 @@ public final class DirectorFiles {
         boolean valid = read instanceof DirectorFile.Read.Accepted;
         List<String> description = List.of();
         List<Problem> firewall = List.of();
-        if (read instanceof DirectorFile.Read.Accepted(DirectorFile all, _)) {
-            findings.addAll(builtIn ? all.limits() : List.of());
-            valid = !builtIn || all.supported();
-            if (used && valid && all.services().isEmpty()) {
+        if (read instanceof DirectorFile.Read.Accepted(DirectorFile directorFile, _)) {
+            findings.addAll(builtIn ? directorFile.limits() : List.of());
+            valid = !builtIn || directorFile.isSupported();
+            if (used && valid && directorFile.services().isEmpty()) {
                 String text =
                         "the file defines no virtual service, so nothing is balanced; add a"
                                 + " \"virtual = ADDRESS:PORT\" section";
                 findings.add(new Problem(name, 0, Severity.WARNING, text));
             }
-            boolean nftables = builtIn && used && all.dataPlane() == DataPlaneKind.NFTABLES;
-            firewall = nftables && live ? firewall(name, all) : firewall;
+            boolean nftables =
+                    builtIn && used && directorFile.dataPlane() == DataPlaneKind.NFTABLES;
+            firewall = nftables && live ? firewallProblems(name, directorFile) : firewall;
             if (nftables && NFT.stream().noneMatch(Files::isExecutable)) {
                 findings.add(
                         new Problem(
@@ -162,7 +164,7 @@ public final class DirectorFiles {
                                 "nft is not installed, so the load balancer cannot forward"
                                         + " connections; install nftables"));
             }
-            description = valid ? visible(DirectorExplanation.of(all)) : description;
+            description = valid ? visible(DirectorExplanation.of(directorFile)) : description;
         }
         List<Problem> problems =
                 Stream.concat(
@@ -184,7 +186,7 @@ public final class DirectorFiles {
                 : new Problem(name, 0, Severity.ERROR, "cannot be read: " + failure.getMessage());
     }
 
-    private static List<Problem> firewall(String name, DirectorFile file) {
+    private static List<Problem> firewallProblems(String name, DirectorFile file) {
         Firewall.Report report = Firewall.inspect(file);
         return Stream.concat(
                         report.blocks().stream()
@@ -194,11 +196,11 @@ public final class DirectorFiles {
     }
 
     private static List<String> visible(List<String> lines) {
-        return lines.stream().map(ConfigText::visible).toList();
+        return lines.stream().map(ConfigText::printable).toList();
     }
 
     private static Problem problem(String file, Problem finding) {
         return new Problem(
-                file, finding.line(), finding.severity(), ConfigText.visible(finding.text()));
+                file, finding.line(), finding.severity(), ConfigText.printable(finding.text()));
     }
 }

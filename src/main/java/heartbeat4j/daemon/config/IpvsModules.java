@@ -16,7 +16,7 @@ final class IpvsModules {
      *
      * @param root the directory that contains proc, sys and lib
      */
-    static boolean available(Path root, String module) {
+    static boolean isAvailable(Path root, String module) {
         boolean running = Files.exists(root.resolve("proc/net/ip_vs"));
         if (Files.exists(root.resolve("sys/module/" + module))
                 || (running && module.equals("ip_vs"))) {
@@ -24,23 +24,24 @@ final class IpvsModules {
         }
         try {
             Path kernel = root.resolve("proc/sys/kernel");
-            Path modules = root.resolve("lib/modules").resolve(value(kernel.resolve("osrelease")));
-            return lists(modules.resolve("modules.builtin"), module)
-                    || (value(kernel.resolve("modules_disabled")).equals("0")
-                            && lists(modules.resolve("modules.dep"), module));
+            Path modules =
+                    root.resolve("lib/modules").resolve(readSysctl(kernel.resolve("osrelease")));
+            return isListed(modules.resolve("modules.builtin"), module)
+                    || (readSysctl(kernel.resolve("modules_disabled")).equals("0")
+                            && isListed(modules.resolve("modules.dep"), module));
         } catch (IOException | UncheckedIOException _) {
             // Containers and monolithic kernels have no index; the kernel decides on first use.
             return running;
         }
     }
 
-    private static String value(Path sysctl) throws IOException {
+    private static String readSysctl(Path sysctl) throws IOException {
         try (Stream<String> lines = Files.lines(sysctl)) {
             return lines.findFirst().orElse("");
         }
     }
 
-    private static boolean lists(Path index, String module) throws IOException {
+    private static boolean isListed(Path index, String module) throws IOException {
         String file = "/" + module + ".ko";
         try (Stream<String> lines = Files.lines(index, StandardCharsets.ISO_8859_1)) {
             return lines.anyMatch(line -> line.contains(file));

@@ -37,7 +37,7 @@ final class LocalAddresses {
         interfaces.forEach(state -> byIndex.put(state.index(), state));
         Map<String, InterfaceAddress> firsts = new HashMap<>();
         for (InterfaceAddress address : addresses) {
-            if (address.ipv4()) {
+            if (address.isIpv4()) {
                 firsts.putIfAbsent(family(address), address);
             } else if (address.scope() == 0) {
                 // The kernel lists the newest IPv6 address first.
@@ -62,6 +62,6 @@ final class LocalAddresses {
     }
 
     private static String family(InterfaceAddress address) {
-        return address.index() + (address.ipv4() ? " 4" : " 6");
+        return address.index() + (address.isIpv4() ? " 4" : " 6");
     }
 }

@@ -77,16 +77,17 @@ public final class LocalHostFacts implements HostFacts {
     @Override
     public Optional<NetworkInterface> networkInterface(String name) {
         try (Netlink netlink = Netlink.open()) {
-            NetworkSnapshot here = NetworkSnapshot.read(netlink);
-            return InterfaceState.named(name, here.interfaces())
-                    .map(state -> described(state, here));
+            NetworkSnapshot snapshot = NetworkSnapshot.read(netlink);
+            return InterfaceState.findByName(name, snapshot.interfaces())
+                    .map(state -> toNetworkInterface(state, snapshot));
         } catch (IOException _) {
             return Optional.empty();
         }
     }
 
-    private static NetworkInterface described(InterfaceState there, NetworkSnapshot network) {
-        int index = there.ipInterface(network.interfaces()).index();
+    private static NetworkInterface toNetworkInterface(
+            InterfaceState interfaceState, NetworkSnapshot network) {
+        int index = interfaceState.ipInterface(network.interfaces()).index();
         List<NetworkInterface.V4> v4 = new ArrayList<>();
         List<Inet6Address> v6 = new ArrayList<>();
         for (InterfaceAddress own : network.addresses()) {
@@ -102,7 +103,7 @@ public final class LocalHostFacts implements HostFacts {
                 default -> {}
             }
         }
-        return new NetworkInterface(there.name(), there.loopback(), v4, v6);
+        return new NetworkInterface(interfaceState.name(), interfaceState.loopback(), v4, v6);
     }
 
     @Override
@@ -134,7 +135,7 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     @Override
-    public FileKind file(String name) {
+    public FileKind fileKind(String name) {
         Path path;
         try {
             path = Path.of(name);
@@ -148,7 +149,7 @@ public final class LocalHostFacts implements HostFacts {
             return FileKind.DIRECTORY;
         }
         if (Files.isRegularFile(path)) {
-            return anyMayExecute(path) ? FileKind.EXECUTABLE : FileKind.PLAIN;
+            return hasExecuteBit(path) ? FileKind.EXECUTABLE : FileKind.PLAIN;
         }
         return isTerminal(path) ? FileKind.TERMINAL : FileKind.DEVICE;
     }
@@ -210,11 +211,11 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public Optional<User> user(String name) {
-        return UnixUser.named(name).map(account -> new User(account.userId(), account.groupIds()));
+        return UnixUser.lookUp(name).map(account -> new User(account.userId(), account.groupIds()));
     }
 
     /** Tests all three execute bits, because the daemon may run as a different user. */
-    private static boolean anyMayExecute(Path path) {
+    private static boolean hasExecuteBit(Path path) {
         return (unixAttribute(path, "unix:mode").orElse(0) & 0111) != 0;
     }
 
@@ -249,14 +250,14 @@ public final class LocalHostFacts implements HostFacts {
     public Optional<String> resourceScriptPath(String name) {
         return List.of(directory.resolve("resource.d"), INIT_D).stream()
                 .map(scripts -> scripts + "/" + name)
-                .filter(path -> file(path) == FileKind.EXECUTABLE)
+                .filter(path -> fileKind(path) == FileKind.EXECUTABLE)
                 .findFirst()
-                .map(path -> AddressScripts.installed().inPlaceOf(Path.of(path)).toString());
+                .map(path -> AddressScripts.installed().substitute(Path.of(path)).toString());
     }
 
     @Override
     public Optional<String> resourceScript(String name) {
-        return resourceScriptPath(name).flatMap(this::text);
+        return resourceScriptPath(name).flatMap(this::readText);
     }
 
     @Override
@@ -268,7 +269,7 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public Optional<String> agentFailure(String agent, String input) {
-        return runsAgents ? AgentMetadata.failure(agent, input) : Optional.empty();
+        return runsAgents ? AgentMetadata.failureOutput(agent, input) : Optional.empty();
     }
 
     @Override
@@ -318,7 +319,7 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     @Override
-    public String runsAs() {
+    public String daemonUser() {
         return System.getProperty("user.name");
     }
 
@@ -334,7 +335,7 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     @Override
-    public List<InetAddress> withoutRoute(List<InetAddress> addresses) {
+    public List<InetAddress> unroutable(List<InetAddress> addresses) {
         if (addresses.isEmpty() || !isNamedNode()) {
             return List.of();
         }
@@ -358,7 +359,7 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     @Override
-    public Optional<String> text(String path) {
+    public Optional<String> readText(String path) {
         return read(Path.of(path));
     }
 

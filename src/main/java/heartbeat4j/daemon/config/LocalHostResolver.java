@@ -43,13 +43,13 @@ final class LocalHostResolver implements HostResolver {
     }
 
     @Override
-    public boolean has(String file) {
+    public boolean fileExists(String file) {
         return Files.exists(Path.of(file));
     }
 
     @Override
     public boolean hasIpvsModule(String module) {
-        return IpvsModules.available(Path.of("/"), module);
+        return IpvsModules.isAvailable(Path.of("/"), module);
     }
 
     @Override

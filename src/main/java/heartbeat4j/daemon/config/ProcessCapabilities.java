@@ -25,21 +25,23 @@ public record ProcessCapabilities(boolean root, long effective, long bounding) {
     /** From the text of /proc/PID/status. */
     static ProcessCapabilities parse(String status) {
         return new ProcessCapabilities(
-                ROOT.matcher(status).find(), set(status, "CapEff"), set(status, "CapBnd"));
+                ROOT.matcher(status).find(),
+                parseSet(status, "CapEff"),
+                parseSet(status, "CapBnd"));
     }
 
-    private static long set(String status, String name) {
+    private static long parseSet(String status, String name) {
         Matcher line =
                 Pattern.compile("(?m)^" + name + ":\\s+(\\p{XDigit}{1,16})$").matcher(status);
         return line.find() ? Long.parseUnsignedLong(line.group(1), 16) : -1;
     }
 
     public boolean lacks(Capability capability) {
-        return !capability.in(effective);
+        return !capability.isIn(effective);
     }
 
     /** An ordinary user may check the files for a daemon that root will start. */
     boolean lacksAsRoot(Capability capability) {
-        return !capability.in(root ? effective : bounding);
+        return !capability.isIn(root ? effective : bounding);
     }
 }

@@ -38,9 +38,12 @@ public record ReadableConfig(
             return new ReadableConfig(Optional.empty(), host.hiddenPaths(), keysKnown);
         }
         Optional<String> keys =
-                keysKnown ? ConfigReader.text(authkeys) : Optional.of(PLACEHOLDER_KEYS);
+                keysKnown ? ConfigReader.readText(authkeys) : Optional.of(PLACEHOLDER_KEYS);
         ConfigResult result =
-                new ConfigFiles(ConfigReader.text(haCf), keys, ConfigReader.text(haresources))
+                new ConfigFiles(
+                                ConfigReader.readText(haCf),
+                                keys,
+                                ConfigReader.readText(haresources))
                         .check(host);
         return new ReadableConfig(Optional.of(result), host.hiddenPaths(), keysKnown);
     }
@@ -52,7 +55,7 @@ public record ReadableConfig(
 
     static Problem warning(String file) {
         return new Problem(
-                ConfigText.visible(file),
+                ConfigText.printable(file),
                 0,
                 Severity.WARNING,
                 "this user cannot read the file, so it was not checked; run ha check as root");

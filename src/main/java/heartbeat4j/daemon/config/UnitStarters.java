@@ -11,7 +11,7 @@ final class UnitStarters {
     private static final String PROPERTIES = "WantedBy,RequiredBy,BoundBy,UpheldBy,TriggeredBy";
 
     /** A query that takes longer is killed and has no result. */
-    private static final String LIMIT = "10s";
+    private static final String TIMEOUT = "10s";
 
     private UnitStarters() {}
 
@@ -20,7 +20,7 @@ final class UnitStarters {
         ProcessBuilder builder =
                 new ProcessBuilder(
                                 "timeout",
-                                LIMIT,
+                                TIMEOUT,
                                 "systemctl",
                                 "show",
                                 "--value",

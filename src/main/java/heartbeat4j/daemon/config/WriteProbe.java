@@ -26,7 +26,8 @@ public final class WriteProbe {
      * Why the daemon could not write its files, with the remedy. Directories that do not exist yet,
      * or that only the calling user may not write, cannot be tested and are skipped.
      */
-    public static Optional<String> unwritable(RuntimePaths paths, Configuration configuration) {
+    public static Optional<String> unwritableReason(
+            RuntimePaths paths, Configuration configuration) {
         boolean storesGeneration =
                 configuration.daemon().generationFrom() != Configuration.Source.TIME;
         Optional<String> state =
@@ -43,7 +44,7 @@ public final class WriteProbe {
      * @param alwaysWrite whether to write even if permissions and free space look sufficient; only
      *     that finds an exhausted quota or inode table
      */
-    public static Optional<String> stateUnwritable(RuntimePaths paths, boolean alwaysWrite) {
+    public static Optional<String> stateUnwritableReason(RuntimePaths paths, boolean alwaysWrite) {
         Path state = paths.state();
         File disk = state.toFile();
         if (!Files.isDirectory(state)) {
@@ -79,7 +80,7 @@ public final class WriteProbe {
         } catch (AccessDeniedException _) {
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(DurableFile.explain(file, e));
+            return Optional.of(DurableFile.describeFailure(file, e));
         }
     }
 

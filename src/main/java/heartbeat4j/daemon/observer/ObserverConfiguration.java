@@ -24,22 +24,23 @@ record ObserverConfiguration(ConfigResult checked, boolean nonMember) {
     private static final Pattern NODE =
             Pattern.compile("(?m)^[ \\t]*node[ \\t,]+([^\\s,#]+)", Pattern.UNICODE_CASE);
 
-    static ObserverConfiguration read(Path folder) {
-        ConfigResult own = ConfigReader.read(folder, Optional.empty());
+    static ObserverConfiguration read(Path directory) {
+        ConfigResult own = ConfigReader.read(directory, Optional.empty());
         if (own instanceof ConfigResult.Rejected) {
-            Optional<String> node = firstNode(folder);
+            Optional<String> node = firstNode(directory);
             if (node.isPresent()
-                    && ConfigReader.read(folder, node) instanceof ConfigResult.Accepted accepted) {
+                    && ConfigReader.read(directory, node)
+                            instanceof ConfigResult.Accepted accepted) {
                 return new ObserverConfiguration(accepted, true);
             }
         }
         return new ObserverConfiguration(own, false);
     }
 
-    private static Optional<String> firstNode(Path folder) {
+    private static Optional<String> firstNode(Path directory) {
         try {
-            byte[] bytes = Files.readAllBytes(folder.resolve(ConfigFiles.HA_CF));
-            Matcher line = NODE.matcher(ConfigFiles.text(bytes));
+            byte[] bytes = Files.readAllBytes(directory.resolve(ConfigFiles.HA_CF));
+            Matcher line = NODE.matcher(ConfigFiles.decode(bytes));
             return line.find() ? Optional.of(line.group(1)) : Optional.empty();
         } catch (IOException _) {
             return Optional.empty();
@@ -47,7 +48,7 @@ record ObserverConfiguration(ConfigResult checked, boolean nonMember) {
     }
 
     /** Whether all links are unicast, whose packets never reach a host outside the cluster. */
-    static boolean onlyUnicast(Configuration configuration) {
+    static boolean hasOnlyUnicast(Configuration configuration) {
         return ConfigMapper.media(configuration).stream().allMatch(Medium.Ucast.class::isInstance);
     }
 }

@@ -73,7 +73,7 @@ final class ObserverControlHandler implements ControlHandler {
 
     private ControlAnswer status(ObserverEngine engine) {
         Moment now = BootClock.now();
-        StatusDocument.DaemonState surroundings =
+        StatusDocument.DaemonState daemonState =
                 new StatusDocument.DaemonState(
                         Version.text(),
                         ProcessHandle.current().pid(),
@@ -84,10 +84,10 @@ final class ObserverControlHandler implements ControlHandler {
                         List.of(),
                         _ -> OptionalLong.empty(),
                         List.of(),
-                        counters.counted(),
+                        counters.nonZeroCounts(),
                         new TreeMap<>());
         return ControlAnswer.Ok.of(
                 StatusJson.write(
-                        StatusDocument.of(host, engine.observation(now), now, surroundings)));
+                        StatusDocument.of(host, engine.observation(now), now, daemonState)));
     }
 }

@@ -66,14 +66,14 @@ public final class ObserverDaemon implements TapListener {
     }
 
     /** The process id of the observer that runs on this machine. */
-    public static OptionalLong running(RuntimePaths paths, String mainClass) {
-        return PidFile.running(paths.observerPidFile(), mainClass);
+    public static OptionalLong runningPid(RuntimePaths paths, String mainClass) {
+        return PidFile.runningPid(paths.observerPidFile(), mainClass);
     }
 
     private int observe() throws StartRefusal, InterruptedException {
         ObserverConfiguration files = ObserverConfiguration.read(options.paths().configuration());
-        Configuration configuration = accepted(files);
-        process.claim(
+        Configuration configuration = requireValid(files);
+        process.claimPidFile(
                 options.paths().observerPidFile(),
                 "an observer is already running",
                 "heartbeat --observe -k");
@@ -82,7 +82,7 @@ public final class ObserverDaemon implements TapListener {
                 INFO,
                 "heartbeat %s is observing the cluster of %s passively"
                         .formatted(Version.text(), configuration.nodes()));
-        warn(configuration, files.nonMember());
+        warnOfLimits(configuration, files.nonMember());
         TapSet taps =
                 new TapSet(
                         ConfigMapper.media(configuration),
@@ -92,25 +92,27 @@ public final class ObserverDaemon implements TapListener {
                         () -> BootClock.now().nanos());
         process.closeAtEnd(taps);
         start(taps);
-        Path folder = options.paths().configuration();
-        String host = new LocalHostFacts(folder, Optional.empty()).nodeName();
+        Path directory = options.paths().configuration();
+        String host = new LocalHostFacts(directory, Optional.empty()).nodeName();
         process.require(
                 ControlServer.open(
                         options.paths().observerSocket(),
                         new ObserverControlHandler(loop, configuration, counters, host),
                         client -> PeerCredentials.of(client).uid()));
         listenToSignals();
-        process.ready();
-        EngineConfig setup = ConfigMapper.setup(configuration, NodeUuid.UNKNOWN, true);
+        process.reportReady();
+        EngineConfig engineConfig =
+                ConfigMapper.engineConfig(configuration, NodeUuid.UNKNOWN, true);
         loop.run(
-                new ObserverEngine(BootClock.now(), setup, Log::write, this::dropped),
+                new ObserverEngine(
+                        BootClock.now(), engineConfig, Log::write, this::onPacketDropped),
                 () -> {},
                 () -> {});
         log(INFO, "Observer stopped.");
         return 0;
     }
 
-    private Configuration accepted(ObserverConfiguration files) throws StartRefusal {
+    private Configuration requireValid(ObserverConfiguration files) throws StartRefusal {
         ConfigProblemLog.log(files.checked().problems(), true);
         return switch (files.checked()) {
             case ConfigResult.Rejected(List<Problem> _) ->
@@ -132,8 +134,8 @@ public final class ObserverDaemon implements TapListener {
     }
 
     /** Warns of configurations that limit what can be observed. */
-    private void warn(Configuration configuration, boolean guest) {
-        if (guest && ObserverConfiguration.onlyUnicast(configuration)) {
+    private void warnOfLimits(Configuration configuration, boolean nonMember) {
+        if (nonMember && ObserverConfiguration.hasOnlyUnicast(configuration)) {
             log(
                     WARN,
                     "This host is not a cluster node and receives no ucast heartbeats;"
@@ -172,7 +174,7 @@ public final class ObserverDaemon implements TapListener {
 
     private void listenToSignals() {
         for (Signals.Name name : List.of(Signals.Name.TERM, Signals.Name.INT)) {
-            process.on(name, () -> loop.post(ObserverEngine::end));
+            process.handleSignal(name, () -> loop.post(ObserverEngine::end));
         }
     }
 
@@ -183,33 +185,33 @@ public final class ObserverDaemon implements TapListener {
     // ---- calls from the taps, on their threads ----
 
     @Override
-    public void packet(Datagram packet) {
+    public void onPacket(Datagram packet) {
         LinkName link = new LinkName(packet.link());
         boolean queued =
                 loop.offer(
                         packet.sender(),
                         packet.bytes().length,
-                        engine -> engine.packetArrived(BootClock.now(), packet.bytes(), link));
+                        engine -> engine.onPacket(BootClock.now(), packet.bytes(), link));
         if (!queued) {
             String from = packet.sender().getHostAddress();
-            dropped(DropReason.FLOODED, from + " exceeds its share of the receive queue");
+            onPacketDropped(DropReason.FLOODED, from + " exceeds its share of the receive queue");
         }
     }
 
     /** On any thread. */
-    private void dropped(DropReason reason, String line) {
-        counters.count(reason.counter());
+    private void onPacketDropped(DropReason reason, String line) {
+        counters.increment(reason.counter());
         String kind = "packets dropped: " + reason.counter().label();
         Log.write(new Notice(WARN, line, ""), kind);
     }
 
     @Override
-    public void opened(String tap) {
+    public void onOpened(String tap) {
         log(INFO, "listening to " + tap);
     }
 
     @Override
-    public void failed(String tap, String reason) {
+    public void onFailed(String tap, String reason) {
         log(ERROR, "cannot listen to " + tap + ": " + reason);
     }
 }

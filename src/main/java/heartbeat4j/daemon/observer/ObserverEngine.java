@@ -20,32 +20,33 @@ final class ObserverEngine implements EventLoop.Driven {
     private final SignedMessageCodec codec;
     private final Observer observer;
     private final Consumer<Notice> journal;
-    private final BiConsumer<DropReason, String> dropped;
+    private final BiConsumer<DropReason, String> dropListener;
     private boolean ended;
 
     ObserverEngine(
             Moment now,
-            EngineConfig setup,
+            EngineConfig config,
             Consumer<Notice> journal,
-            BiConsumer<DropReason, String> dropped) {
-        this.codec = new SignedMessageCodec(setup.keyring(), setup.sending());
-        this.observer = new Observer(now, setup.policy());
+            BiConsumer<DropReason, String> dropListener) {
+        this.codec = new SignedMessageCodec(config.keyring(), config.encodingOptions());
+        this.observer = new Observer(now, config.policy());
         this.journal = journal;
-        this.dropped = dropped;
+        this.dropListener = dropListener;
     }
 
-    void packetArrived(Moment now, byte[] packet, LinkName link) {
+    void onPacket(Moment now, byte[] packet, LinkName link) {
         switch (codec.open(packet)) {
             case SignedMessageCodec.Result.Accepted(Message message) ->
-                    log(observer.received(now, message, link));
+                    log(observer.onMessage(now, message, link));
             case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
-                    dropped.accept(reason, "packet on %s cannot be read: %s".formatted(link, text));
+                    dropListener.accept(
+                            reason, "packet on %s cannot be read: %s".formatted(link, text));
         }
     }
 
     @Override
-    public void timePassed(Moment now) {
-        log(observer.timePassed(now));
+    public void onTimePassed(Moment now) {
+        log(observer.onTimePassed(now));
     }
 
     private void log(List<Notice> notices) {
@@ -66,12 +67,12 @@ final class ObserverEngine implements EventLoop.Driven {
     }
 
     @Override
-    public boolean ended() {
+    public boolean hasEnded() {
         return ended;
     }
 
     @Override
-    public boolean silent() {
+    public boolean isSilent() {
         return true;
     }
 }

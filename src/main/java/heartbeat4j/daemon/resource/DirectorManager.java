@@ -67,7 +67,7 @@ public final class DirectorManager implements AutoCloseable {
 
     private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(4);
 
-    private static final String NONE = "no load balancer is running on this node";
+    private static final String NOT_RUNNING_TEXT = "no load balancer is running on this node";
 
     /** The status output of an active resource. */
     private static final String RUNNING = "running";
@@ -87,9 +87,9 @@ public final class DirectorManager implements AutoCloseable {
     private static final long OTHER_BYTES = 12_000_000;
 
     private final DaemonContext context;
-    private final GroupMarkerFiles marks;
-    private final Path run;
-    private final Path state;
+    private final GroupMarkerFiles markers;
+    private final Path runDirectory;
+    private final Path stateDirectory;
 
     /**
      * Reads the files one at a time, and may block on disk or DNS. Once the load balancer runs,
@@ -113,42 +113,47 @@ public final class DirectorManager implements AutoCloseable {
     /** The files in use. */
     private final Map<Path, DirectorFile> files = new LinkedHashMap<>();
 
-    private final Map<Path, ServiceCache> known = new HashMap<>();
+    private final Map<Path, ServiceCache> serviceCaches = new HashMap<>();
     private final Map<Path, Optional<FileTime>> readAt = new ConcurrentHashMap<>();
 
     /** The modification time of each configured file when it was last loaded or validated. */
     private final Map<Path, Optional<FileTime>> validatedAt = new ConcurrentHashMap<>();
 
     /** The files that cannot be loaded as they are on disk; read on other threads. */
-    private final Set<Path> refused = ConcurrentHashMap.newKeySet();
+    private final Set<Path> refusedFiles = ConcurrentHashMap.newKeySet();
 
     /** The files that the running load balancer has received; read on other threads. */
-    private volatile Set<Path> used = Set.of();
+    private volatile Set<Path> filesInUse = Set.of();
 
     private volatile boolean leaveRunning;
 
     /** The peers that run heartbeat4j and so understand weight overrides. */
     private final Set<String> capablePeers = ConcurrentHashMap.newKeySet();
 
-    private boolean begun;
+    private boolean initialized;
 
-    public DirectorManager(DaemonContext context, GroupMarkerFiles marks, Path run, Path state) {
+    public DirectorManager(
+            DaemonContext context,
+            GroupMarkerFiles markers,
+            Path runDirectory,
+            Path stateDirectory) {
         this.context = context;
-        this.marks = marks;
-        this.run = run;
-        this.state = state;
+        this.markers = markers;
+        this.runDirectory = runDirectory;
+        this.stateDirectory = stateDirectory;
     }
 
     // ---- configuration ----
 
     /** Applies the configuration, at startup and after a reload; on the event loop's thread. */
-    public void changed() {
+    public void applyConfiguration() {
         List<Path> wanted = files(context.configuration().groups());
         // A previous daemon left these load balancers active.
-        List<Path> left = begun ? List.of() : files(marks.all(context.configuration().groups()));
-        begun = true;
+        List<Path> leftActive =
+                initialized ? List.of() : files(markers.readAll(context.configuration().groups()));
+        initialized = true;
         if (!wanted.isEmpty() || running.isPresent()) {
-            fileReader.execute(() -> changed(wanted, left));
+            fileReader.execute(() -> reloadFiles(wanted, leftActive));
         }
     }
 
@@ -162,7 +167,7 @@ public final class DirectorManager implements AutoCloseable {
     }
 
     /** Prepares for a start: a peer is about to hand groups over, or may be dead. */
-    public void expect() {
+    public void prepareForStart() {
         withDirector(Director::prepare);
     }
 
@@ -180,35 +185,35 @@ public final class DirectorManager implements AutoCloseable {
     }
 
     private Path file(Resource resource) {
-        return DirectorFiles.file(context.options().paths().configuration(), resource);
+        return DirectorFiles.locate(context.options().paths().configuration(), resource);
     }
 
-    private void changed(List<Path> wanted, List<Path> left) {
+    private void reloadFiles(List<Path> wanted, List<Path> leftActive) {
         files.keySet().retainAll(wanted);
-        known.keySet().retainAll(wanted);
+        serviceCaches.keySet().retainAll(wanted);
         validatedAt.keySet().retainAll(wanted);
-        refused.retainAll(wanted);
+        refusedFiles.retainAll(wanted);
         if (wanted.isEmpty()) {
             running.ifPresent(Director::close);
             running = Optional.empty();
         } else {
             wanted.forEach(this::load);
-            use(left);
+            applyFiles(leftActive);
         }
-        used = Set.copyOf(files.keySet());
+        filesInUse = Set.copyOf(files.keySet());
     }
 
     /** Loads a file; an invalid one changes nothing. */
     private void load(Path file) {
-        Optional<FileTime> modified = changedAt(file);
+        Optional<FileTime> modified = modifiedTime(file);
         readAt.put(file, modified);
         DirectorFile.Read read = read(file);
         Optional<String> obstacle = obstacle(file, read);
         recordValidation(file, modified, obstacle);
         if (obstacle.isPresent()) {
             log(Notice.Level.WARN, file + " is not used: " + obstacle.get());
-        } else if (read instanceof DirectorFile.Read.Accepted(DirectorFile good, _)) {
-            files.put(file, good);
+        } else if (read instanceof DirectorFile.Read.Accepted(DirectorFile parsed, _)) {
+            files.put(file, parsed);
         }
     }
 
@@ -222,12 +227,12 @@ public final class DirectorManager implements AutoCloseable {
     }
 
     private boolean isEdited(Path file) {
-        return validatedAt.containsKey(file) && !changedAt(file).equals(validatedAt.get(file));
+        return validatedAt.containsKey(file) && !modifiedTime(file).equals(validatedAt.get(file));
     }
 
     private void validate(Path file) {
         if (isEdited(file)) {
-            Optional<FileTime> modified = changedAt(file);
+            Optional<FileTime> modified = modifiedTime(file);
             recordValidation(file, modified, obstacle(file, read(file)));
         }
     }
@@ -237,15 +242,15 @@ public final class DirectorManager implements AutoCloseable {
             Path file, Optional<FileTime> modified, Optional<String> obstacle) {
         validatedAt.put(file, modified);
         if (modified.isPresent() && obstacle.isPresent()) {
-            refused.add(file);
+            refusedFiles.add(file);
         } else {
-            refused.remove(file);
+            refusedFiles.remove(file);
         }
     }
 
     /** The first file that cannot be loaded as it is on disk. */
     public Optional<Path> refusedFile() {
-        return refused.stream().min(Path::compareTo);
+        return refusedFiles.stream().min(Path::compareTo);
     }
 
     /** How many real servers fit into the heap, which the launcher sizes by the same figures. */
@@ -254,15 +259,15 @@ public final class DirectorManager implements AutoCloseable {
     }
 
     private Optional<String> obstacle(Path file, DirectorFile.Read read) {
-        if (!(read instanceof DirectorFile.Read.Accepted(DirectorFile good, _))
-                || !good.supported()) {
-            return Optional.of(first(read));
+        if (!(read instanceof DirectorFile.Read.Accepted(DirectorFile parsed, _))
+                || !parsed.isSupported()) {
+            return Optional.of(firstError(read));
         }
         int servers =
-                good.servers()
+                parsed.serverCount()
                         + files.entrySet().stream()
                                 .filter(other -> !other.getKey().equals(file))
-                                .mapToInt(other -> other.getValue().servers())
+                                .mapToInt(other -> other.getValue().serverCount())
                                 .sum();
         if (servers > serversMax(Runtime.getRuntime().maxMemory())) {
             return Optional.of(servers + " real servers need a larger heap; run ha restart");
@@ -271,7 +276,7 @@ public final class DirectorManager implements AutoCloseable {
                 .filter(other -> !other.getKey().equals(file))
                 .flatMap(
                         other ->
-                                good.common(other.getValue()).stream()
+                                parsed.findCommonService(other.getValue()).stream()
                                         .map(it -> it + " is already defined in " + other.getKey()))
                 .findFirst();
     }
@@ -281,18 +286,20 @@ public final class DirectorManager implements AutoCloseable {
      *
      * @param adopted the files that were active under that daemon
      */
-    private void use(List<Path> adopted) {
+    private void applyFiles(List<Path> adopted) {
         if (!files.isEmpty()) {
             Map<String, DirectorFile> all = new LinkedHashMap<>();
             files.forEach((file, read) -> all.put(file.toString(), read));
             running.ifPresentOrElse(
-                    it -> it.change(all), () -> running = Optional.of(director(all, adopted)));
+                    it -> it.reconfigure(all),
+                    () -> running = Optional.of(newDirector(all, adopted)));
         }
     }
 
     private DirectorFile.Read read(Path file) {
         try {
-            return DirectorFiles.read(file, known.computeIfAbsent(file, _ -> new ServiceCache()));
+            return DirectorFiles.read(
+                    file, serviceCaches.computeIfAbsent(file, _ -> new ServiceCache()));
         } catch (IOException e) {
             return new DirectorFile.Read.Refused(
                     List.of(
@@ -301,11 +308,11 @@ public final class DirectorManager implements AutoCloseable {
         }
     }
 
-    private static String first(DirectorFile.Read refused) {
+    private static String firstError(DirectorFile.Read result) {
         List<Problem> findings =
-                refused instanceof DirectorFile.Read.Accepted(DirectorFile file, _)
+                result instanceof DirectorFile.Read.Accepted(DirectorFile file, _)
                         ? file.limits()
-                        : refused.problems();
+                        : result.problems();
         return findings.stream()
                 .filter(finding -> finding.severity() == Severity.ERROR)
                 .findFirst()
@@ -314,13 +321,15 @@ public final class DirectorManager implements AutoCloseable {
                                 "line "
                                         + finding.line()
                                         + ": "
-                                        + ConfigText.visible(finding.text()))
+                                        + ConfigText.printable(finding.text()))
                 .orElse("the file has errors");
     }
 
-    private Director director(Map<String, DirectorFile> all, List<Path> adopted) {
+    private Director newDirector(Map<String, DirectorFile> all, List<Path> adopted) {
         if (commands.isEmpty()) {
-            commands = Optional.of(new OperatorCommands(state, run.resolve("director")));
+            commands =
+                    Optional.of(
+                            new OperatorCommands(stateDirectory, runDirectory.resolve("director")));
             var _ =
                     timer.scheduleWithFixedDelay(
                             () -> context.loop().post(this::checkDataPlane),
@@ -334,21 +343,21 @@ public final class DirectorManager implements AutoCloseable {
                 new DirectorContext(
                         context.configuration().self().text(),
                         context::now,
-                        programs(commands.get()),
+                        programRunner(commands.get()),
                         this::log,
-                        run.resolve("director.settings"),
-                        state.resolve("director.orders"),
+                        runDirectory.resolve("director.settings"),
+                        stateDirectory.resolve("director.orders"),
                         this::sendOverrides,
                         this::reread,
                         new HostNetfilter(line -> log(Notice.Level.WARN, line))));
     }
 
-    private ProgramRunner programs(OperatorCommands runner) {
-        return (line, further, limit) -> {
+    private ProgramRunner programRunner(OperatorCommands runner) {
+        return (line, arguments, limit) -> {
             ScriptResult result =
                     runner.run(
                             new Command(line, "root"),
-                            further,
+                            arguments,
                             context.environment().forResources(),
                             limit);
             return new ProgramRunner.ProgramResult(
@@ -359,18 +368,18 @@ public final class DirectorManager implements AutoCloseable {
     /** Reloads a file whose modification time has changed ({@code autoreload}). */
     private void reread(String name) {
         Path file = Path.of(name);
-        Optional<FileTime> now = changedAt(file);
-        if (now.isPresent() && !now.equals(readAt.get(file))) {
-            readAt.put(file, now);
+        Optional<FileTime> modified = modifiedTime(file);
+        if (modified.isPresent() && !modified.equals(readAt.get(file))) {
+            readAt.put(file, modified);
             fileReader.execute(
                     () -> {
                         load(file);
-                        use(List.of());
+                        applyFiles(List.of());
                     });
         }
     }
 
-    private static Optional<FileTime> changedAt(Path file) {
+    private static Optional<FileTime> modifiedTime(Path file) {
         try {
             return Optional.of(Files.getLastModifiedTime(file));
         } catch (IOException _) {
@@ -390,7 +399,7 @@ public final class DirectorManager implements AutoCloseable {
                                 .toList();
         dataPlaneCheck
                 .sample(error, groups)
-                .ifPresent(it -> engine.builtInCheck(context.now(), it));
+                .ifPresent(it -> engine.onBuiltInCheck(context.now(), it));
     }
 
     private void log(Notice.Level level, String line) {
@@ -400,31 +409,31 @@ public final class DirectorManager implements AutoCloseable {
     // --- as a resource -------------------------------------------------------------------------
 
     /** Returns immediately. A start from a loaded file does not wait for other files being read. */
-    void run(Action.RunScript job, Consumer<ScriptResult> then) {
+    void run(Action.RunScript job, Consumer<ScriptResult> callback) {
         if (job.verb() != Verb.STATUS) {
             context.log(Notice.Level.INFO, "director: " + job.verb().word() + " " + job.resource());
         }
         Path file = file(job.resource());
-        if (used.contains(file)) {
-            execute(job.verb(), file, then);
+        if (filesInUse.contains(file)) {
+            execute(job.verb(), file, callback);
         } else {
             fileReader.execute(
                     () -> {
                         Optional<String> obstacle =
-                                job.verb() == Verb.START ? prepared(file) : Optional.empty();
+                                job.verb() == Verb.START ? ensureLoaded(file) : Optional.empty();
                         obstacle.ifPresentOrElse(
-                                why -> then.accept(done(why)),
-                                () -> execute(job.verb(), file, then));
+                                reason -> callback.accept(resultOf(reason)),
+                                () -> execute(job.verb(), file, callback));
                     });
         }
     }
 
     /** Loads the file if necessary; returns why it cannot be used. */
-    private Optional<String> prepared(Path file) {
+    private Optional<String> ensureLoaded(Path file) {
         if (!files.containsKey(file)) {
             load(file);
-            use(List.of());
-            used = Set.copyOf(files.keySet());
+            applyFiles(List.of());
+            filesInUse = Set.copyOf(files.keySet());
         }
         return files.containsKey(file)
                 ? Optional.empty()
@@ -432,55 +441,60 @@ public final class DirectorManager implements AutoCloseable {
                         file + " is not used: " + obstacle(file, read(file)).orElse("try again"));
     }
 
-    private void execute(Verb verb, Path file, Consumer<ScriptResult> then) {
+    private void execute(Verb verb, Path file, Consumer<ScriptResult> callback) {
         Optional<Director> director = running;
         String name = file.toString();
         CompletableFuture<ScriptResult> answer =
                 switch (verb) {
                     case START ->
-                            director.map(it -> it.activate(name).thenApply(DirectorManager::ended))
-                                    .orElseGet(() -> completedFuture(done(NONE)));
+                            director.map(
+                                            it ->
+                                                    it.activate(name)
+                                                            .thenApply(DirectorManager::toResult))
+                                    .orElseGet(() -> completedFuture(resultOf(NOT_RUNNING_TEXT)));
                     case STOP ->
                             director.map(
                                             it ->
                                                     it.deactivate(name)
-                                                            .thenApply(DirectorManager::ended))
-                                    .orElseGet(() -> completedFuture(done("")));
+                                                            .thenApply(DirectorManager::toResult))
+                                    .orElseGet(() -> completedFuture(resultOf("")));
                     case STATUS ->
                             director.map(it -> it.owns(name))
                                     .orElseGet(() -> completedFuture(false))
-                                    .thenApply(DirectorManager::status);
+                                    .thenApply(DirectorManager::statusResult);
                 };
         // A status without an answer counts as timed out; plain exit code 1 would mean stopped.
         var _ =
-                within(
+                withTimeout(
                                 OPERATION_TIMEOUT,
                                 answer,
-                                e -> new ScriptResult(1, verb == Verb.STATUS, "", why(e)))
-                        .thenAccept(then);
+                                e ->
+                                        new ScriptResult(
+                                                1, verb == Verb.STATUS, "", describeFailure(e)))
+                        .thenAccept(callback);
     }
 
-    private static ScriptResult status(boolean here) {
-        return here
+    private static ScriptResult statusResult(boolean active) {
+        return active
                 ? new ScriptResult(0, false, RUNNING, "")
                 : new ScriptResult(STOPPED, false, "stopped", "");
     }
 
-    private static ScriptResult ended(Optional<String> problem) {
-        return done(problem.orElse(""));
+    private static ScriptResult toResult(Optional<String> problem) {
+        return resultOf(problem.orElse(""));
     }
 
-    private static ScriptResult done(String problem) {
+    private static ScriptResult resultOf(String problem) {
         return new ScriptResult(problem.isEmpty() ? 0 : 1, false, "", problem);
     }
 
     /** Adds a timeout without blocking a thread. */
-    private static <T> CompletableFuture<T> within(
+    private static <T> CompletableFuture<T> withTimeout(
             Duration limit, CompletableFuture<T> answer, Function<Throwable, T> otherwise) {
         return answer.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(otherwise);
     }
 
-    private static String why(Throwable e) {
+    private static String describeFailure(Throwable e) {
         return e instanceof TimeoutException ? "no answer" : "" + e;
     }
 
@@ -519,47 +533,50 @@ public final class DirectorManager implements AutoCloseable {
                 .completeOnTimeout(List.of(), OPERATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    public void weigh(ControlRequest.Weigh order, Consumer<ControlAnswer> reply) {
+    public void overrideWeight(ControlRequest.Weigh request, Consumer<ControlAnswer> reply) {
         Moment end =
-                order.seconds() == 0
+                request.seconds() == 0
                         ? Moment.NEVER
-                        : context.now().plus(Duration.ofSeconds(order.seconds()));
+                        : context.now().plus(Duration.ofSeconds(request.seconds()));
         Optional<WeightOverride> wanted =
-                order.weight() == ControlRequest.Weigh.CONFIGURED
+                request.weight() == ControlRequest.Weigh.CONFIGURED
                         ? Optional.empty()
-                        : Optional.of(new WeightOverride(order.weight(), end));
+                        : Optional.of(new WeightOverride(request.weight(), end));
         reply(
                 reply,
                 director ->
-                        director.override(order.server(), wanted)
+                        director.setOverride(request.server(), wanted)
                                 .thenApply(
-                                        meant ->
-                                                meant.isEmpty()
+                                        matchedServers ->
+                                                matchedServers.isEmpty()
                                                         ? new ControlAnswer.Refused(
                                                                 "no real server "
-                                                                        + order.server()
+                                                                        + request.server()
                                                                         + " is configured")
-                                                        : new ControlAnswer.Ok(meant)));
+                                                        : new ControlAnswer.Ok(matchedServers)));
     }
 
     private void reply(
             Consumer<ControlAnswer> reply,
-            Function<Director, CompletableFuture<ControlAnswer>> question) {
+            Function<Director, CompletableFuture<ControlAnswer>> query) {
         CompletableFuture<ControlAnswer> answer =
-                running.map(question)
-                        .orElseGet(() -> completedFuture(new ControlAnswer.Refused(NONE)));
+                running.map(query)
+                        .orElseGet(
+                                () -> completedFuture(new ControlAnswer.Refused(NOT_RUNNING_TEXT)));
         var _ =
-                within(
+                withTimeout(
                                 VIEW_TIMEOUT,
                                 answer,
-                                e -> new ControlAnswer.Failed("load balancer: " + why(e)))
+                                e ->
+                                        new ControlAnswer.Failed(
+                                                "load balancer: " + describeFailure(e)))
                         .thenAccept(reply);
     }
 
     // --- other nodes ---------------------------------------------------------------------------
 
     /** Receives the same messages and status changes as rc.d hooks; on the event loop's thread. */
-    public void received(String type, Map<String, String> texts) {
+    public void onMessage(String type, Map<String, String> texts) {
         String node = texts.getOrDefault("src", "");
         if (node.equals(context.configuration().self().text())) {
             return;
@@ -569,8 +586,9 @@ public final class DirectorManager implements AutoCloseable {
             withDirector(it -> it.receiveOverrides(node, overrides));
         } else if (type.equals("status")) {
             // A Heartbeat 3 peer gets no message types that it does not know.
-            boolean listens = texts.keySet().stream().anyMatch(name -> name.startsWith("h4j_"));
-            if (!listens || "dead".equals(texts.get("st"))) {
+            boolean supportsOverrides =
+                    texts.keySet().stream().anyMatch(name -> name.startsWith("h4j_"));
+            if (!supportsOverrides || "dead".equals(texts.get("st"))) {
                 capablePeers.remove(node);
             } else {
                 capablePeers.add(node);
@@ -583,14 +601,14 @@ public final class DirectorManager implements AutoCloseable {
     private void sendOverrides(List<String> overrides) {
         for (String node : capablePeers) {
             for (int i = 0; i < overrides.size(); i += OVERRIDES_MAX) {
-                List<String> some =
+                List<String> batch =
                         overrides.subList(i, Math.min(i + OVERRIDES_MAX, overrides.size()));
                 List<Message.Text> texts =
                         List.of(
                                 new Message.Text("t", OVERRIDES),
                                 new Message.Text("dest", node),
-                                new Message.Text(OVERRIDES, String.join(",", some)));
-                context.loop().later(engine -> engine.scriptMessage(context.now(), texts));
+                                new Message.Text(OVERRIDES, String.join(",", batch)));
+                context.loop().postAsync(engine -> engine.onScriptMessage(context.now(), texts));
             }
         }
     }
@@ -598,7 +616,7 @@ public final class DirectorManager implements AutoCloseable {
     // ---- shutdown ----
 
     /** Leaves the kernel's forwarding rules in place for the next daemon. */
-    public void leave() {
+    public void keepRulesOnClose() {
         leaveRunning = true;
     }
 

@@ -35,7 +35,7 @@ public final class GroupMarkerFiles {
      *
      * @param known the current groups of haresources, for the empty markers of an older daemon
      */
-    public List<Group> all(List<Group> known) {
+    public List<Group> readAll(List<Group> known) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> read(file, known))
                     .sorted(Comparator.comparing(Group::name))
@@ -62,7 +62,7 @@ public final class GroupMarkerFiles {
     }
 
     /** Records that these resources of the group may be running; returns the error, if any. */
-    public Optional<String> set(Group group) {
+    public Optional<String> write(Group group) {
         try {
             // For an existing directory the JDK throws and catches an exception, once per group.
             if (!Files.isDirectory(directory)) {

@@ -22,18 +22,18 @@ final class HostNetfilter implements Netfilter {
     }
 
     @Override
-    public void forget(int mark, int mask) {
+    public void deleteConnections(int mark, int mask) {
         if (TrackedConnections.delete(mark, mask) instanceof Outcome.Failed(String reason)) {
             warnings.accept(reason);
         }
     }
 
     @Override
-    public void forgetUnmarked(Set<Endpoint> destinations, int mark, int mask) {
+    public void deleteUnmarkedUdpFlows(Set<Endpoint> destinations, int mark, int mask) {
         try {
             TrackedConnections.deleteUdp(
-                    (to, its) ->
-                            (its & mask) != mark
+                    (to, flowMark) ->
+                            (flowMark & mask) != mark
                                     && destinations.contains(
                                             new Endpoint(to.getAddress(), to.getPort())));
         } catch (IOException e) {
@@ -42,7 +42,7 @@ final class HostNetfilter implements Netfilter {
     }
 
     @Override
-    public Map<Integer, Integer> count(int mark, int mask) {
+    public Map<Integer, Integer> countConnections(int mark, int mask) {
         try {
             return TrackedConnections.count(mark, mask);
         } catch (IOException e) {

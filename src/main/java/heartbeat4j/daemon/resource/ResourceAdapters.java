@@ -44,9 +44,11 @@ final class ResourceAdapters {
     Optional<Command> withoutScript(Resource resource) {
         Optional<AgentAdapter> agent = AgentAdapter.named(resource.script());
         if (agent.isPresent()) {
-            return agent.get().translate(resource.arguments()).flatMap(it -> shipped(OCF, it));
+            return agent.get()
+                    .translate(resource.arguments())
+                    .flatMap(it -> bundledCommand(OCF, it));
         }
-        return units.unitOf(resource).flatMap(unit -> shipped(SYSTEMD, List.of(unit)));
+        return units.unitOf(resource).flatMap(unit -> bundledCommand(SYSTEMD, List.of(unit)));
     }
 
     /** An init script may redirect to its unit, whose order and results then need the adapter. */
@@ -56,10 +58,10 @@ final class ResourceAdapters {
         }
         List<String> arguments = new ArrayList<>(List.of("--init", command.script().toString()));
         arguments.addAll(command.arguments());
-        return shipped(SYSTEMD, arguments).orElse(command);
+        return bundledCommand(SYSTEMD, arguments).orElse(command);
     }
 
-    private Optional<Command> shipped(String script, List<String> arguments) {
+    private Optional<Command> bundledCommand(String script, List<String> arguments) {
         return home.map(it -> new Command(it.resolve(script), arguments));
     }
 }

@@ -74,20 +74,20 @@ public final class ResourceExecutor implements AutoCloseable {
         this.vips = vips;
         this.leases = leases;
         this.director = director;
-        this.scripts = new ScriptCache(context.scripts()::locate, context::later);
+        this.scripts = new ScriptCache(context.scripts()::locate, context::runLater);
         Path configuration = context.options().paths().configuration();
         this.adapters =
                 new ResourceAdapters(
                         DaemonContext.HOME,
                         new SystemdUnits(new LocalHostFacts(configuration, Optional.empty())),
-                        SystemdNotifier.ofThisProcess().present());
+                        SystemdNotifier.ofThisProcess().isPresent());
         this.worker = new AddressWorker(Netlink::open, context::enableRealtime);
     }
 
     /** Runs an operation that needs no address state; the result goes to the engine. */
     public void run(Action.RunScript job) {
         if (director.handles(job.resource())) {
-            director.run(job, result -> ended(job, result));
+            director.run(job, result -> reportResult(job, result));
         } else {
             run(List.of(job), false, false);
         }
@@ -103,7 +103,7 @@ public final class ResourceExecutor implements AutoCloseable {
     }
 
     public void remove(AddressAction.Remove command) {
-        vips.stopping(
+        vips.stopAnnouncing(
                 command.jobs().stream().map(Action.RunScript::resource).toList(),
                 () -> run(command.jobs(), false, false));
     }
@@ -121,14 +121,14 @@ public final class ResourceExecutor implements AutoCloseable {
     }
 
     public boolean supportsLease(Resource address) {
-        return scripts.named(address.script()).supportsLease();
+        return scripts.lookUp(address.script()).supportsLease();
     }
 
     private void run(List<Action.RunScript> jobs, boolean leased, boolean force) {
         List<Call> builtIn = new ArrayList<>();
         for (Action.RunScript job : jobs) {
             String name = job.resource().script();
-            switch (scripts.named(name).located()) {
+            switch (scripts.lookUp(name).located()) {
                 case ScriptLocator.Located.Missing(String reason) -> runWithoutScript(job, reason);
                 case ScriptLocator.Located.Found(Path script) -> {
                     Call call =
@@ -170,14 +170,14 @@ public final class ResourceExecutor implements AutoCloseable {
         if (job.purpose() != Action.RunScript.Purpose.STRAY_CHECK) {
             Log.write(new Notice(Notice.Level.ERROR, line, reason));
         }
-        ended(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
+        reportResult(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
     }
 
     /** If the daemon may not send announcements, the script has to. */
     private boolean isBuiltIn(Resource resource) {
-        return vips.announces()
-                && vips.of(resource)
-                        .filter(it -> scripts.named(resource.script()).asShipped(!v4(it)))
+        return vips.canAnnounce()
+                && vips.resolve(resource)
+                        .filter(it -> scripts.lookUp(resource.script()).isUnmodified(!isIpv4(it)))
                         .isPresent();
     }
 
@@ -190,7 +190,7 @@ public final class ResourceExecutor implements AutoCloseable {
 
     private void runScript(Call call) {
         Action.RunScript job = call.job();
-        Optional<AddressResource> address = vips.of(job.resource());
+        Optional<AddressResource> address = vips.resolve(job.resource());
         Map<String, String> environment =
                 vips.environment(
                         address.filter(_ -> supportsLease(job.resource())), environment(job));
@@ -199,20 +199,21 @@ public final class ResourceExecutor implements AutoCloseable {
                 job.job(),
                 command.script(),
                 command.arguments(job.verb()),
-                () -> call.leased() ? leases.with(environment) : environment,
+                () -> call.leased() ? leases.withLeaseVariables(environment) : environment,
                 job.limit(),
                 result -> {
                     failures.record(context.now(), job, result);
                     if (address.isPresent() && job.verb() == Verb.START && result.succeeded()) {
-                        vips.addedByScript(
+                        vips.onAddedByScript(
                                 address.get(),
                                 call.force(),
-                                why ->
-                                        ended(
+                                reason ->
+                                        reportResult(
                                                 job,
-                                                why.map(ResourceExecutor::failed).orElse(result)));
+                                                reason.map(ResourceExecutor::failure)
+                                                        .orElse(result)));
                     } else {
-                        ended(job, result);
+                        reportResult(job, result);
                     }
                 });
     }
@@ -247,7 +248,7 @@ public final class ResourceExecutor implements AutoCloseable {
     private boolean hasOwnTimeout(Action.RunScript job) {
         ScriptLimits limits = context.configuration().limits();
         return job.verb() != Verb.STATUS
-                && (limits.own(job.resource(), job.verb()).isPresent()
+                && (limits.specificTimeout(job.resource(), job.verb()).isPresent()
                         || !job.limit().equals(limits.of(job.verb())));
     }
 
@@ -259,13 +260,13 @@ public final class ResourceExecutor implements AutoCloseable {
                     new AddressActions.Task(
                             call.job().verb(),
                             address(call.job()),
-                            call.leased() ? leases::current : Optional::empty));
+                            call.leased() ? leases::currentLease : Optional::empty));
         }
-        worker.request(new AddressWorker.Request(tasks, answers -> answered(calls, answers)));
+        worker.submit(new AddressWorker.Request(tasks, answers -> onWorkerAnswers(calls, answers)));
     }
 
     /** On the worker's thread, so that the announcements do not wait for the event loop. */
-    private void answered(List<Call> calls, List<AddressActions.Answer> answers) {
+    private void onWorkerAnswers(List<Call> calls, List<AddressActions.Answer> answers) {
         List<AddressResource> added = new ArrayList<>();
         for (int i = 0; i < calls.size(); i++) {
             Action.RunScript job = calls.get(i).job();
@@ -275,9 +276,9 @@ public final class ResourceExecutor implements AutoCloseable {
                 added.add(address(job));
             }
         }
-        vips.added(added);
+        vips.startAnnouncing(added);
         context.loop()
-                .post(engine -> engine.scriptsFinished(context.now(), finish(calls, answers)));
+                .post(engine -> engine.onScriptsFinished(context.now(), finish(calls, answers)));
     }
 
     /** Returns the calls that have ended, and hands the others to their scripts. */
@@ -304,25 +305,26 @@ public final class ResourceExecutor implements AutoCloseable {
     private void logFallbackOnce(String refusal) {
         if (!refusal.isEmpty() && !loggedFallback) {
             loggedFallback = true;
-            String what = "falling back to the address scripts, because netlink failed: ";
-            context.log(Notice.Level.WARN, what + refusal);
+            String prefix = "falling back to the address scripts, because netlink failed: ";
+            context.log(Notice.Level.WARN, prefix + refusal);
         }
     }
 
     /** On any thread. */
-    private void ended(Action.RunScript job, ScriptResult result) {
-        context.loop().later(engine -> engine.scriptFinished(context.now(), job.job(), result));
+    private void reportResult(Action.RunScript job, ScriptResult result) {
+        context.loop()
+                .postAsync(engine -> engine.onScriptFinished(context.now(), job.job(), result));
     }
 
     private AddressResource address(Action.RunScript job) {
-        return vips.of(job.resource()).orElseThrow();
+        return vips.resolve(job.resource()).orElseThrow();
     }
 
-    private static ScriptResult failed(String why) {
-        return new ScriptResult(1, false, "", why);
+    private static ScriptResult failure(String reason) {
+        return new ScriptResult(1, false, "", reason);
     }
 
-    private static boolean v4(AddressResource address) {
+    private static boolean isIpv4(AddressResource address) {
         return address.address() instanceof Inet4Address;
     }
 

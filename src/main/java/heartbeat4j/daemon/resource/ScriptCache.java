@@ -20,7 +20,7 @@ final class ScriptCache {
     static final class Script {
         private final ScriptLocator.Located located;
         private Optional<Boolean> supportsLease = Optional.empty();
-        private final Map<Boolean, Boolean> shipped = new TreeMap<>();
+        private final Map<Boolean, Boolean> unmodifiedByFamily = new TreeMap<>();
 
         private Script(ScriptLocator.Located located) {
             this.located = located;
@@ -40,9 +40,9 @@ final class ScriptCache {
         }
 
         /** Whether it is unmodified, so that the built-in implementation can replace it. */
-        boolean asShipped(boolean v6) {
-            return shipped.computeIfAbsent(
-                    v6, _ -> file().filter(f -> AddressScripts.asShipped(f, v6)).isPresent());
+        boolean isUnmodified(boolean v6) {
+            return unmodifiedByFamily.computeIfAbsent(
+                    v6, _ -> file().filter(f -> AddressScripts.isAsShipped(f, v6)).isPresent());
         }
 
         private Optional<Path> file() {
@@ -66,7 +66,7 @@ final class ScriptCache {
         this.later = later;
     }
 
-    Script named(String name) {
+    Script lookUp(String name) {
         if (found.isEmpty()) {
             later.accept(found::clear);
         }

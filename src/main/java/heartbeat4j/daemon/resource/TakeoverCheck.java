@@ -30,7 +30,7 @@ public final class TakeoverCheck implements AutoCloseable {
 
     private final DaemonContext context;
     private final ProcessCapabilities capabilities = ProcessCapabilities.ofThisProcess();
-    private final ScheduledExecutorService thread =
+    private final ScheduledExecutorService executor =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("takeover check").factory());
     private Optional<ScheduledFuture<?>> schedule = Optional.empty();
@@ -46,7 +46,7 @@ public final class TakeoverCheck implements AutoCloseable {
             schedule.ifPresent(earlier -> earlier.cancel(false));
             schedule =
                     Optional.of(
-                            thread.scheduleWithFixedDelay(
+                            executor.scheduleWithFixedDelay(
                                     this::check, 0, INTERVAL.toSeconds(), TimeUnit.SECONDS));
         }
     }
@@ -54,7 +54,8 @@ public final class TakeoverCheck implements AutoCloseable {
     private void check() {
         var host = new LocalHostFacts(context.options().paths().configuration(), Optional.empty());
         var found =
-                Prerequisites.missing(context.configuration().policy(), host, capabilities::lacks);
+                Prerequisites.findMissing(
+                        context.configuration().policy(), host, capabilities::lacks);
         context.loop().post(_ -> report(found));
     }
 
@@ -64,7 +65,8 @@ public final class TakeoverCheck implements AutoCloseable {
                     if (!findings.containsKey(finding)) {
                         context.log(
                                 Level.WARN,
-                                "Takeover of %s is at risk: %s".formatted(named(groups), finding));
+                                "Takeover of %s is at risk: %s"
+                                        .formatted(describeGroups(groups), finding));
                     }
                 });
         if (found.isEmpty() && !findings.isEmpty()) {
@@ -87,20 +89,20 @@ public final class TakeoverCheck implements AutoCloseable {
                 .map(
                         it ->
                                 new StatusDocument.Helper(
-                                        "takeover of " + named(it.getValue()),
+                                        "takeover of " + describeGroups(it.getValue()),
                                         HelperStatus.AT_RISK,
                                         it.getKey(),
                                         true))
                 .toList();
     }
 
-    private static String named(Set<GroupName> groups) {
+    private static String describeGroups(Set<GroupName> groups) {
         String first = "group " + groups.iterator().next();
         return groups.size() == 1 ? first : "%s and %d more".formatted(first, groups.size() - 1);
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

@@ -9,54 +9,54 @@ import java.util.OptionalInt;
 
 /** Resolves each name once, and counts the names that a file depends on. */
 final class CachingHostResolver implements HostResolver {
-    private final HostResolver host;
+    private final HostResolver delegate;
     private final Map<String, Optional<InetAddress>> addresses = new HashMap<>();
     private final Map<String, Boolean> files = new HashMap<>();
     private final Map<String, Boolean> modules = new HashMap<>();
     private Optional<String> name = Optional.empty();
-    private int lookups;
+    private int lookupCount;
 
-    CachingHostResolver(HostResolver host) {
-        this.host = host;
+    CachingHostResolver(HostResolver delegate) {
+        this.delegate = delegate;
     }
 
     /** The number of host and port lookups so far; their results may differ at the next reload. */
-    int lookups() {
-        return lookups;
+    int lookupCount() {
+        return lookupCount;
     }
 
     @Override
     public String name() {
         if (name.isEmpty()) {
-            name = Optional.of(host.name());
+            name = Optional.of(delegate.name());
         }
         return name.get();
     }
 
     @Override
-    public Optional<InetAddress> resolve(String other, boolean v6) {
-        lookups++;
-        return addresses.computeIfAbsent(other + " " + v6, _ -> host.resolve(other, v6));
+    public Optional<InetAddress> resolve(String hostName, boolean v6) {
+        lookupCount++;
+        return addresses.computeIfAbsent(hostName + " " + v6, _ -> delegate.resolve(hostName, v6));
     }
 
     @Override
     public OptionalInt port(String service, String protocol) {
-        lookups++;
-        return host.port(service, protocol);
+        lookupCount++;
+        return delegate.port(service, protocol);
     }
 
     @Override
-    public boolean has(String file) {
-        return files.computeIfAbsent(file, host::has);
+    public boolean fileExists(String file) {
+        return files.computeIfAbsent(file, delegate::fileExists);
     }
 
     @Override
     public boolean hasIpvsModule(String module) {
-        return modules.computeIfAbsent(module, host::hasIpvsModule);
+        return modules.computeIfAbsent(module, delegate::hasIpvsModule);
     }
 
     @Override
     public String didYouMean(String word, Collection<String> known) {
-        return host.didYouMean(word, known);
+        return delegate.didYouMean(word, known);
     }
 }

@@ -35,23 +35,24 @@ public final class DataPlaneChoice {
             Optional<Setting> directive, SortedMap<Integer, VirtualService> services) {
         String value = directive.map(Setting::text).orElse("");
         if (value.equals("nftables")) {
-            services.forEach((line, service) -> ipvsOnly(service).ifPresent(f -> refuse(line, f)));
+            services.forEach(
+                    (line, service) -> ipvsOnlyFeature(service).ifPresent(f -> refuse(line, f)));
             return DataPlaneKind.NFTABLES;
         }
         if (value.equals("ipvs")) {
             return requireIpvs(directive.orElseThrow().line(), "dataplane = ipvs");
         }
         for (var service : services.entrySet()) {
-            Optional<String> feature = ipvsOnly(service.getValue());
+            Optional<String> feature = ipvsOnlyFeature(service.getValue());
             if (feature.isPresent()) {
                 return requireIpvs(service.getKey(), feature.get());
             }
         }
-        return directive.map(auto -> auto(auto.line())).orElse(DataPlaneKind.NFTABLES);
+        return directive.map(auto -> resolveAuto(auto.line())).orElse(DataPlaneKind.NFTABLES);
     }
 
     /** The first setting of a service that nftables cannot provide. */
-    private static Optional<String> ipvsOnly(VirtualService service) {
+    private static Optional<String> ipvsOnlyFeature(VirtualService service) {
         if (service.uses(ForwardingMethod.IPIP)) {
             return Optional.of("ipip");
         }
@@ -69,18 +70,21 @@ public final class DataPlaneChoice {
     }
 
     private DataPlaneKind requireIpvs(int line, String feature) {
-        missing().ifPresent(why -> problems.at(line).error("%s needs IPVS, but %s", feature, why));
+        ipvsUnavailableReason()
+                .ifPresent(
+                        reason ->
+                                problems.at(line).error("%s needs IPVS, but %s", feature, reason));
         return DataPlaneKind.IPVS;
     }
 
-    private DataPlaneKind auto(int line) {
-        Optional<String> missing = missing();
-        missing.ifPresent(why -> problems.at(line).note("%s%s", FALLBACK, why));
+    private DataPlaneKind resolveAuto(int line) {
+        Optional<String> missing = ipvsUnavailableReason();
+        missing.ifPresent(reason -> problems.at(line).note("%s%s", FALLBACK, reason));
         return missing.isPresent() ? DataPlaneKind.NFTABLES : DataPlaneKind.IPVS;
     }
 
     /** Returns the note that explains why {@code auto} chose nftables for a file. */
-    public static Optional<String> fallback(DirectorFile file) {
+    public static Optional<String> fallbackNote(DirectorFile file) {
         return file.limits().stream()
                 .map(Problem::text)
                 .filter(it -> it.startsWith(FALLBACK))
@@ -88,12 +92,12 @@ public final class DataPlaneChoice {
     }
 
     /** Why this host cannot use IPVS, and the fix. */
-    private Optional<String> missing() {
+    private Optional<String> ipvsUnavailableReason() {
         if (!host.hasIpvsModule("ip_vs")) {
             return Optional.of(
                     "this kernel has no ip_vs module; boot a kernel that has it (CONFIG_IP_VS)");
         }
-        return LinuxIpvs.paths("ipvsadm").anyMatch(host::has)
+        return LinuxIpvs.candidatePaths("ipvsadm").anyMatch(host::fileExists)
                 ? Optional.empty()
                 : Optional.of("ipvsadm is not installed; install the package ipvsadm");
     }

@@ -34,7 +34,8 @@ final class DataPlaneLimits {
                     "dh", "fo", "lblc", "lblcr", "lc", "mh", "nq", "ovf", "rr", "sed", "sh", "twos",
                     "wlc", "wrr");
 
-    private static final List<String> COUNTING = List.of("lc", "wlc", "sed", "nq", "twos");
+    private static final List<String> CONNECTION_COUNTING_SCHEDULERS =
+            List.of("lc", "wlc", "sed", "nq", "twos");
 
     /** Beyond this many, further services with the same message are counted instead of listed. */
     private static final int LINES_MAX = 5;
@@ -69,10 +70,10 @@ final class DataPlaneLimits {
         services.forEach(
                 (line, service) -> {
                     limits.line = line;
-                    limits.onBoth(service);
+                    limits.validateCommon(service);
                     switch (plane) {
-                        case NFTABLES -> limits.onNftables(service);
-                        case IPVS -> limits.onIpvs(service);
+                        case NFTABLES -> limits.validateForNftables(service);
+                        case IPVS -> limits.validateForIpvs(service);
                     }
                 });
         limits.messages.forEach((message, lines) -> report(message, lines, problems));
@@ -88,7 +89,7 @@ final class DataPlaneLimits {
     }
 
     private static void report(Message message, List<Integer> lines, Problems problems) {
-        String text = message.text() + others(lines.subList(1, lines.size()));
+        String text = message.text() + otherLinesSuffix(lines.subList(1, lines.size()));
         switch (message.severity()) {
             case ERROR -> problems.at(lines.getFirst()).error("%s", text);
             case WARNING -> problems.at(lines.getFirst()).warn("%s", text);
@@ -96,7 +97,7 @@ final class DataPlaneLimits {
         }
     }
 
-    private static String others(List<Integer> lines) {
+    private static String otherLinesSuffix(List<Integer> lines) {
         if (lines.size() > LINES_MAX) {
             return " (also in " + lines.size() + " more services)";
         }
@@ -106,136 +107,144 @@ final class DataPlaneLimits {
                 : lines.stream().map(String::valueOf).collect(Collectors.joining(", ", start, ")"));
     }
 
-    private void add(Severity severity, boolean applies, String text) {
+    private void addIf(Severity severity, boolean applies, String text) {
         if (applies) {
             messages.computeIfAbsent(new Message(severity, text), _ -> new ArrayList<>()).add(line);
         }
     }
 
-    private void error(boolean applies, String text) {
-        add(Severity.ERROR, applies, text);
+    private void errorIf(boolean applies, String text) {
+        addIf(Severity.ERROR, applies, text);
     }
 
-    private void warn(boolean applies, String text) {
-        add(Severity.WARNING, applies, text);
+    private void warnIf(boolean applies, String text) {
+        addIf(Severity.WARNING, applies, text);
     }
 
-    private void note(boolean applies, String text) {
-        add(Severity.NOTE, applies, text);
+    private void noteIf(boolean applies, String text) {
+        addIf(Severity.NOTE, applies, text);
     }
 
-    private void onBoth(VirtualService service) {
+    private void validateCommon(VirtualService service) {
         String scheduler = service.scheduler();
-        error(
+        errorIf(
                 !IPVS_SCHEDULERS.contains(scheduler) && !scheduler.equals("random"),
                 "scheduler " + scheduler + ": unknown scheduler; use wrr, wlc, sh or mh");
-        note(
+        noteIf(
                 service.netmask().isPresent() && service.persistentSeconds().isEmpty(),
                 "netmask has no effect without persistent");
-        warn(
+        warnIf(
                 service.onePacket() && !service.virtual().isUdp(),
                 "ops has no effect: it applies only to services with protocol = udp");
-        note(
+        noteIf(
                 service.schedulerFlags().isPresent() && !isSourceHash(service),
                 "schedflags has no effect: only the schedulers sh and mh have flags");
         unknownFlag(service)
                 .ifPresent(
                         flag ->
-                                warn(
+                                warnIf(
                                         isSourceHash(service),
                                         "schedflags: ignoring unknown flag " + flag));
-        note(
-                service.servers().stream().anyMatch(it -> least(it) > 0 && most(it) == 0),
+        noteIf(
+                service.servers().stream()
+                        .anyMatch(it -> lowerThreshold(it) > 0 && upperThreshold(it) == 0),
                 "l: has no effect without u:");
     }
 
     // --- nftables ------------------------------------------------------------------------------
 
-    private void onNftables(VirtualService service) {
-        countsOnNftables(service);
-        warn(
+    private void validateForNftables(VirtualService service) {
+        validateNftablesCounting(service);
+        warnIf(
                 isFtp(service),
                 "FTP: nftables forwards only the control connection, so a passive data connection"
                         + " fails, and with masq an active one too"
                         + USE_IPVS);
-        warn(
+        warnIf(
                 isWeightedRr(service),
                 "scheduler rr: nftables shares connections by weight, IPVS shares them equally;"
                         + " use wrr, or dataplane = ipvs for equal shares");
-        warn(
+        warnIf(
                 service.scheduler().equals("ovf"),
                 "scheduler ovf: on nftables the server with the highest weight gets all"
                         + " connections and never overflows to the next"
                         + USE_IPVS);
-        note(
+        noteIf(
                 service.persistentSeconds().isPresent() && !isHash(service),
                 "persistent: on nftables a client may get another server after a takeover; set"
                         + " dataplane = ipvs, which synchronises persistence, or scheduler = mh");
-        warn(
+        warnIf(
                 service.virtual() instanceof ServiceAddress.Mark
                         && service.uses(ForwardingMethod.GATE),
                 "gate with a firewall mark: nftables does not pass ICMP \"fragmentation needed\" to"
                         + " the real server, so large replies stall on a path with a small MTU"
                         + USE_IPVS);
-        warn(
+        warnIf(
                 service.onePacket() && service.virtual().isUdp(),
                 "ops: on nftables the packets from one client port go to one server until the flow"
                         + " is idle"
                         + USE_IPVS);
-        warn(
+        warnIf(
                 service.passive() && (service.virtual().isUdp() || hasGate(service)),
                 "passive has no effect on UDP services and gate servers: it needs the TCP replies"
                         + " of masq servers");
-        warn(
+        warnIf(
                 !service.cleanStop(),
                 "cleanstop = no: on nftables forwarding ends when heartbeat stops" + USE_IPVS);
     }
 
-    private void countsOnNftables(VirtualService service) {
+    private void validateNftablesCounting(VirtualService service) {
         String scheduler = "scheduler " + service.scheduler();
-        boolean counts = COUNTING.contains(service.scheduler());
-        warn(
+        boolean counts = CONNECTION_COUNTING_SCHEDULERS.contains(service.scheduler());
+        warnIf(
                 counts && hasGate(service),
                 scheduler
                         + ": nftables cannot count the open connections of gate servers and treats"
                         + " them as idle"
                         + USE_IPVS);
-        note(
+        noteIf(
                 counts && !hasGate(service),
                 scheduler
                         + ": nftables chooses at random, weighted by connection counts that are up"
                         + " to a second old; dataplane = ipvs counts exactly");
-        warn(
+        warnIf(
                 service.servers().stream()
-                        .anyMatch(it -> it.forward() == ForwardingMethod.GATE && most(it) > 0),
+                        .anyMatch(
+                                it ->
+                                        it.forward() == ForwardingMethod.GATE
+                                                && upperThreshold(it) > 0),
                 "u: is not enforced: nftables cannot count the open connections of gate servers"
                         + USE_IPVS);
     }
 
     // --- IPVS ----------------------------------------------------------------------------------
 
-    private void onIpvs(VirtualService service) {
-        schedulerOnIpvs(service);
-        ftpOnIpvs(service);
-        warn(
+    private void validateForIpvs(VirtualService service) {
+        validateIpvsScheduler(service);
+        validateIpvsFtp(service);
+        warnIf(
                 service.passive(),
                 "passive has no effect on IPVS, which does not report failed"
                         + " connections; remove it,"
                         + " or set dataplane = nftables");
-        warn(
+        warnIf(
                 service.persistentSeconds().orElse(0) > IpvsService.PERSISTENT_SECONDS_MAX,
                 "persistent: IPVS uses its maximum of 31 days");
-        note(
-                service.persistentSeconds().isPresent() && sync.off(),
+        noteIf(
+                service.persistentSeconds().isPresent() && sync.isOff(),
                 "persistent: with ipvs_sync = no a client may get another server after a takeover");
-        warn(
-                service.servers().stream().anyMatch(it -> most(it) > 0 && least(it) > most(it)),
+        warnIf(
+                service.servers().stream()
+                        .anyMatch(
+                                it ->
+                                        upperThreshold(it) > 0
+                                                && lowerThreshold(it) > upperThreshold(it)),
                 "l: is above u:, so IPVS uses three quarters of u: instead; lower it");
-        note(
-                service.servers().stream().anyMatch(it -> most(it) > 0),
+        noteIf(
+                service.servers().stream().anyMatch(it -> upperThreshold(it) > 0),
                 "u: on IPVS also counts closed connections until they expire, by"
                         + " default for 2 minutes");
-        warn(
+        warnIf(
                 service.servers().stream()
                                 .anyMatch(it -> isLoopbackMasq(it.endpoint(), it.forward()))
                         || service.fallback()
@@ -244,7 +253,7 @@ final class DataPlaneLimits {
                 "IPVS drops packets for a loopback address with masq; use gate, or"
                         + " another address"
                         + " of the load balancer");
-        warn(
+        warnIf(
                 service.fallback()
                         .filter(it -> !IpvsService.destination(service, it).equals(it.endpoint()))
                         .isPresent(),
@@ -252,25 +261,25 @@ final class DataPlaneLimits {
                         + " or masq with an address other than loopback");
     }
 
-    private void schedulerOnIpvs(VirtualService service) {
+    private void validateIpvsScheduler(VirtualService service) {
         String name = service.scheduler();
         String scheduler = "scheduler " + name;
-        error(
+        errorIf(
                 name.equals("random"),
                 "scheduler random: only nftables has it; use wrr, or dataplane = nftables");
-        error(
+        errorIf(
                 IPVS_SCHEDULERS.contains(name) && lacksModule("ip_vs_" + name),
                 scheduler
                         + ": this kernel has no ip_vs_"
                         + name
                         + " module; choose another scheduler");
-        note(
-                (name.equals("rr") || name.equals("lc")) && weightsDiffer(service),
+        noteIf(
+                (name.equals("rr") || name.equals("lc")) && hasUnequalWeights(service),
                 scheduler + ": IPVS ignores weights other than 0; use w" + name + " to use them");
         if (isHash(service) && (name.equals("dh") || !flags(service).contains("flag-1"))) {
             boolean expected =
                     service.servers().stream().anyMatch(it -> it.quiescent() || it.weight() == 0);
-            add(
+            addIf(
                     expected ? Severity.WARNING : Severity.NOTE,
                     true,
                     scheduler
@@ -280,7 +289,7 @@ final class DataPlaneLimits {
                                     ? ""
                                     : "; add " + name + "-fallback to schedflags"));
         }
-        note(
+        noteIf(
                 name.equals("sh") || name.equals("dh"),
                 scheduler
                         + ": on IPVS the result depends on the order in which servers"
@@ -288,32 +297,34 @@ final class DataPlaneLimits {
                         + " can differ between the nodes; with mh few clients move");
     }
 
-    private void ftpOnIpvs(VirtualService service) {
+    private void validateIpvsFtp(VirtualService service) {
         if (!isFtp(service) || !(service.virtual() instanceof ServiceAddress.Address address)) {
             return;
         }
         if (address.endpoint().port() != ServiceKind.FTP.port()) {
-            warn(
+            warnIf(
                     true,
                     "FTP: IPVS forwards a data connection only for port 21; use a persistent"
                             + " firewall mark service that covers the data ports");
             return;
         }
         boolean helper = IpvsHostSetup.needsFtpHelper(service);
-        warn(
+        warnIf(
                 service.persistentSeconds().isEmpty()
                         && (!helper
                                 || service.uses(ForwardingMethod.GATE)
                                 || service.uses(ForwardingMethod.IPIP)),
                 "FTP: with gate, ipip or IPv6 a passive data connection needs persistence; set"
                         + " persistent = 600");
-        warn(
+        warnIf(
                 helper && lacksModule("ip_vs_ftp"),
                 "FTP: with masq a data connection needs the ip_vs_ftp module, which"
                         + " this kernel lacks");
     }
 
-    /** A kernel without any IPVS has been reported already. */
+    /**
+     * Returns false for a kernel without any IPVS, because that problem has been reported already.
+     */
     private boolean lacksModule(String module) {
         return host.hasIpvsModule("ip_vs") && !host.hasIpvsModule(module);
     }
@@ -326,15 +337,15 @@ final class DataPlaneLimits {
                 && protocol == ServiceAddress.Protocol.TCP
                 && (endpoint.port() == ServiceKind.FTP.port()
                         || service.servers().stream()
-                                .anyMatch(it -> checksFtp(it.healthCheck(), it.endpoint())));
+                                .anyMatch(it -> isFtpCheck(it.healthCheck(), it.endpoint())));
     }
 
-    private static boolean checksFtp(ServerCheck check, Endpoint server) {
+    private static boolean isFtpCheck(ServerCheck check, Endpoint server) {
         return check instanceof ServerCheck.Alternating alternating
-                ? checksFtp(alternating.seldom(), server)
-                : check instanceof ServerCheck.Exchange talk
-                        && talk.kind() == ServiceKind.FTP
-                        && talk.server().equals(server);
+                ? isFtpCheck(alternating.negotiateCheck(), server)
+                : check instanceof ServerCheck.Exchange exchange
+                        && exchange.kind() == ServiceKind.FTP
+                        && exchange.server().equals(server);
     }
 
     private static boolean isSourceHash(VirtualService service) {
@@ -354,12 +365,15 @@ final class DataPlaneLimits {
         return flags(service).stream().filter(flag -> !IpvsService.isKnownFlag(flag)).findFirst();
     }
 
-    /** The data planes share its connections differently. */
+    /**
+     * Whether the service uses the scheduler rr with unequal weights, which nftables honours and
+     * IPVS ignores.
+     */
     static boolean isWeightedRr(VirtualService service) {
-        return service.scheduler().equals("rr") && weightsDiffer(service);
+        return service.scheduler().equals("rr") && hasUnequalWeights(service);
     }
 
-    private static boolean weightsDiffer(VirtualService service) {
+    private static boolean hasUnequalWeights(VirtualService service) {
         return service.servers().stream()
                         .mapToInt(RealServer::weight)
                         .filter(w -> w > 0)
@@ -377,11 +391,11 @@ final class DataPlaneLimits {
         return forward == ForwardingMethod.MASQ && server.address().isLoopbackAddress();
     }
 
-    private static int least(RealServer server) {
+    private static int lowerThreshold(RealServer server) {
         return server.lowerThreshold().orElse(0);
     }
 
-    private static int most(RealServer server) {
+    private static int upperThreshold(RealServer server) {
         return server.upperThreshold().orElse(0);
     }
 }

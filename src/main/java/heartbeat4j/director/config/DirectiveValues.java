@@ -36,63 +36,67 @@ final class DirectiveValues {
     }
 
     /** Returns the normalised value, or reports an error if it is invalid. */
-    Optional<Setting> of(DirectorDirective directive, int line, String value, Section section) {
-        Optional<String> read = normalise(directive, line, value, section);
-        read.ifPresent(text -> surplus(directive, line, value, text));
-        return read.map(text -> new Setting(line, text));
+    Optional<Setting> parse(DirectorDirective directive, int line, String value, Section section) {
+        Optional<String> normalised = normalise(directive, line, value, section);
+        normalised.ifPresent(text -> warnAboutIgnoredParts(directive, line, value, text));
+        return normalised.map(text -> new Setting(line, text));
     }
 
     /** Warns about the parts of a value that ldirectord ignores. */
-    private void surplus(DirectorDirective directive, int line, String written, String read) {
-        String known = " " + plain(read) + " ";
-        List<String> left =
-                Arrays.stream(plain(written.replaceFirst("(?s)#.*", "")).split(" "))
+    private void warnAboutIgnoredParts(
+            DirectorDirective directive, int line, String written, String normalised) {
+        String known = " " + comparableForm(normalised) + " ";
+        List<String> ignored =
+                Arrays.stream(comparableForm(written.replaceFirst("(?s)#.*", "")).split(" "))
                         .filter(part -> !part.isEmpty() && !known.contains(part))
                         .toList();
-        if (!left.isEmpty()) {
+        if (!ignored.isEmpty()) {
             problems.at(line)
                     .warn(
                             "%s: ignoring \"%s\"; the value is %s",
-                            directive.name(), String.join(" ", left), read);
+                            directive.name(), String.join(" ", ignored), normalised);
         }
     }
 
-    private static String plain(String text) {
+    private static String comparableForm(String text) {
         return text.toLowerCase(Locale.ROOT).replaceAll("[\\s,\"]+", " ").strip();
     }
 
     private Optional<String> normalise(
             DirectorDirective directive, int line, String value, Section section) {
         return switch (directive.kind()) {
-            case POSITIVE -> number(directive, line, value, 1, Integer.MAX_VALUE);
-            case NUMBER -> number(directive, line, value, 0, Integer.MAX_VALUE);
-            case PORT -> number(directive, line, value, 1, Endpoint.PORT_MAX);
-            case TRUTH -> oneOf(directive, line, value, List.of("yes", "no"));
-            case QUOTED -> quoted(directive, line, value);
-            case TEXT -> text(directive, line, unquoted(value));
-            case SENDER -> text(directive, line, value.replaceFirst("^\"([^\"]*)\"$", "$1"));
+            case POSITIVE -> parseNumber(directive, line, value, 1, Integer.MAX_VALUE);
+            case NUMBER -> parseNumber(directive, line, value, 0, Integer.MAX_VALUE);
+            case PORT -> parseNumber(directive, line, value, 1, Endpoint.PORT_MAX);
+            case TRUTH -> parseChoice(directive, line, value, List.of("yes", "no"));
+            case QUOTED -> parseQuoted(directive, line, value);
+            case TEXT -> parseText(directive, line, unquote(value));
+            case SENDER -> parseText(directive, line, value.replaceFirst("^\"([^\"]*)\"$", "$1"));
             case REMARK -> Optional.of(value);
             case HOST_HEADER -> Optional.of(value.replaceFirst("^\"", "").replaceFirst("\".*", ""));
-            case FALLBACK -> fallback(directive, line, value);
-            case CHECKTYPE -> checktype(directive, line, value);
-            case DATAPLANE -> oneOf(directive, line, value, DataPlaneChoice.VALUES);
+            case FALLBACK -> parseFallback(directive, line, value);
+            case CHECKTYPE -> parseChecktype(directive, line, value);
+            case DATAPLANE -> parseChoice(directive, line, value, DataPlaneChoice.VALUES);
             case SYNC_INTERFACE ->
-                    matching(
+                    parseMatching(
                             directive,
                             line,
                             value,
                             "^\\w[\\w.-]{0,14}(?=\\s|$)",
                             "an interface name, yes or no");
-            case SYNC_ID -> number(directive, line, value, 1, SyncSettings.ID_MAX);
-            case SERVICE -> oneOf(directive, line, first("\\w+", value), ServiceKind.words());
+            case SYNC_ID -> parseNumber(directive, line, value, 1, SyncSettings.ID_MAX);
+            case SERVICE ->
+                    parseChoice(directive, line, firstMatch("\\w+", value), ServiceKind.words());
             case SCHEDULER ->
-                    matching(directive, line, value, "^[a-z]+(?=\\s|$)", "a name like wrr");
-            case PROTOCOL -> protocol(directive, line, first("\\w+", value), section.mark());
-            case NETMASK -> netmask(directive, line, value, section.v6);
-            case METHOD -> method(directive, line, first("\\w+", value));
-            case STATES -> states(directive, line, value);
+                    parseMatching(directive, line, value, "^[a-z]+(?=\\s|$)", "a name like wrr");
+            case PROTOCOL ->
+                    parseProtocol(
+                            directive, line, firstMatch("\\w+", value), section.isFirewallMark());
+            case NETMASK -> parseNetmask(directive, line, value, section.v6);
+            case METHOD -> parseHttpMethod(directive, line, firstMatch("\\w+", value));
+            case STATES -> parseAlertStates(directive, line, value);
             case MAIL_SERVER ->
-                    matching(
+                    parseMatching(
                             directive,
                             line,
                             value,
@@ -101,13 +105,19 @@ final class DirectiveValues {
             case STATUS ->
                     StatusCodes.parse(value)
                             .map(StatusCodes::toString)
-                            .or(() -> invalid(directive, line, "codes like 200-299,301", value));
+                            .or(
+                                    () ->
+                                            reportInvalid(
+                                                    directive,
+                                                    line,
+                                                    "codes like 200-299,301",
+                                                    value));
         };
     }
 
-    private Optional<String> invalid(
+    private Optional<String> reportInvalid(
             DirectorDirective directive, int line, String expected, String found) {
-        if (directive.secret()) {
+        if (directive.isSecret()) {
             problems.at(line).error("%s: expected %s", directive.name(), expected);
         } else {
             problems.at(line)
@@ -117,26 +127,26 @@ final class DirectiveValues {
     }
 
     /** Returns the first match in a value, as ldirectord extracts it, or an empty string. */
-    private static String first(String pattern, String value) {
+    private static String firstMatch(String pattern, String value) {
         Matcher found = Pattern.compile(pattern).matcher(value);
         return found.find() ? found.group() : "";
     }
 
     /** ldirectord ignores what surrounds the digits. */
-    private Optional<String> number(
-            DirectorDirective directive, int line, String value, int least, int most) {
-        String digits = first("\\d+", value);
+    private Optional<String> parseNumber(
+            DirectorDirective directive, int line, String value, int min, int max) {
+        String digits = firstMatch("\\d+", value);
         if (!digits.isEmpty() && digits.length() <= 9) {
             int number = Integer.parseInt(digits);
-            if (least <= number && number <= most) {
+            if (min <= number && number <= max) {
                 return Optional.of("" + number);
             }
         }
-        String range = most == Integer.MAX_VALUE ? "from " + least : least + " to " + most;
-        return invalid(directive, line, "a number " + range, value);
+        String range = max == Integer.MAX_VALUE ? "from " + min : min + " to " + max;
+        return reportInvalid(directive, line, "a number " + range, value);
     }
 
-    private Optional<String> oneOf(
+    private Optional<String> parseChoice(
             DirectorDirective directive, int line, String value, List<String> known) {
         if (known.contains(value)) {
             return Optional.of(value);
@@ -159,50 +169,52 @@ final class DirectiveValues {
         return Optional.empty();
     }
 
-    private Optional<String> matching(
+    private Optional<String> parseMatching(
             DirectorDirective directive, int line, String value, String pattern, String expected) {
-        String found = first(pattern, value);
-        return found.isEmpty() ? invalid(directive, line, expected, value) : Optional.of(found);
+        String found = firstMatch(pattern, value);
+        return found.isEmpty()
+                ? reportInvalid(directive, line, expected, value)
+                : Optional.of(found);
     }
 
-    private Optional<String> quoted(DirectorDirective directive, int line, String value) {
+    private Optional<String> parseQuoted(DirectorDirective directive, int line, String value) {
         int last = value.lastIndexOf('"');
         if (value.startsWith("\"") && last > 1) {
             return Optional.of(value.substring(1, last));
         }
         // ldirectord either rejects an empty global value or never uses it.
-        return invalid(directive, line, "a quoted string", value);
+        return reportInvalid(directive, line, "a quoted string", value);
     }
 
-    private static String unquoted(String value) {
+    private static String unquote(String value) {
         int last = value.lastIndexOf('"');
         return value.startsWith("\"") && last > 0 ? value.substring(1, last) : value;
     }
 
-    private Optional<String> text(DirectorDirective directive, int line, String value) {
+    private Optional<String> parseText(DirectorDirective directive, int line, String value) {
         return value.isEmpty()
-                ? invalid(directive, line, "a non-empty value", value)
+                ? reportInvalid(directive, line, "a non-empty value", value)
                 : Optional.of(value);
     }
 
-    private Optional<String> fallback(DirectorDirective directive, int line, String value) {
+    private Optional<String> parseFallback(DirectorDirective directive, int line, String value) {
         Matcher fallback = FALLBACK.matcher(value);
         if (!fallback.matches()) {
-            return invalid(directive, line, "ADDRESS:PORT and gate, masq or ipip", value);
+            return reportInvalid(directive, line, "ADDRESS:PORT and gate, masq or ipip", value);
         }
         String forward = fallback.group(2);
         return forward == null
                 ? Optional.of(fallback.group(1))
-                : oneOf(directive, line, forward, ForwardingMethod.words())
+                : parseChoice(directive, line, forward, ForwardingMethod.words())
                         .map(known -> fallback.group(1) + " " + known);
     }
 
-    private Optional<String> checktype(DirectorDirective directive, int line, String value) {
+    private Optional<String> parseChecktype(DirectorDirective directive, int line, String value) {
         // Treat a name that contains a digit as a typo; ldirectord would use the digit.
         if (value.matches("(?s)\\d+(\\s.*)?")) {
-            return number(directive, line, value, 0, Integer.MAX_VALUE);
+            return parseNumber(directive, line, value, 0, Integer.MAX_VALUE);
         }
-        String name = first("[\\w-]+", value);
+        String name = firstMatch("[\\w-]+", value);
         if (CHECKTYPES.contains(name)) {
             return Optional.of(name);
         }
@@ -213,41 +225,44 @@ final class DirectiveValues {
         return Optional.empty();
     }
 
-    private Optional<String> protocol(
+    private Optional<String> parseProtocol(
             DirectorDirective directive, int line, String value, boolean mark) {
         if (mark && !value.equals("fwm")) {
-            return invalid(directive, line, "fwm, since the service is a firewall mark", value);
+            return reportInvalid(
+                    directive, line, "fwm, since the service is a firewall mark", value);
         }
-        return mark ? Optional.of(value) : oneOf(directive, line, value, List.of("tcp", "udp"));
+        return mark
+                ? Optional.of(value)
+                : parseChoice(directive, line, value, List.of("tcp", "udp"));
     }
 
-    private Optional<String> method(DirectorDirective directive, int line, String value) {
-        return oneOf(directive, line, value.toUpperCase(Locale.ROOT), List.of("GET", "HEAD"));
+    private Optional<String> parseHttpMethod(DirectorDirective directive, int line, String value) {
+        return parseChoice(directive, line, value.toUpperCase(Locale.ROOT), List.of("GET", "HEAD"));
     }
 
-    private Optional<String> netmask(
+    private Optional<String> parseNetmask(
             DirectorDirective directive, int line, String value, boolean v6) {
         if (v6) {
             return DIGITS.matcher(value).matches()
-                    ? number(directive, line, value, 1, 128)
-                    : invalid(directive, line, "a prefix length from 1 to 128", value);
+                    ? parseNumber(directive, line, value, 1, 128)
+                    : reportInvalid(directive, line, "a prefix length from 1 to 128", value);
         }
-        boolean quad =
+        boolean dottedQuad =
                 value.matches("\\d{1,3}(\\.\\d{1,3}){3}")
                         && Arrays.stream(value.split("\\."))
                                 .allMatch(p -> Integer.parseInt(p) < 256);
-        return quad
+        return dottedQuad
                 ? Optional.of(value)
-                : invalid(directive, line, "a mask like 255.255.255.0", value);
+                : reportInvalid(directive, line, "a mask like 255.255.255.0", value);
     }
 
-    private Optional<String> states(DirectorDirective directive, int line, String value) {
+    private Optional<String> parseAlertStates(DirectorDirective directive, int line, String value) {
         List<String> states = List.of(value.split("\\s*,\\s*"));
         if (states.contains("none") && states.stream().anyMatch(state -> !state.equals("none"))) {
-            return invalid(directive, line, "none alone, or other states", value);
+            return reportInvalid(directive, line, "none alone, or other states", value);
         }
         for (String state : states) {
-            if (oneOf(directive, line, state, STATES).isEmpty()) {
+            if (parseChoice(directive, line, state, STATES).isEmpty()) {
                 return Optional.empty();
             }
         }

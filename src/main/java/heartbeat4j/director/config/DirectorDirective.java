@@ -117,7 +117,7 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
             virtualhost SE HOST_HEADER
             """;
 
-    public static final Map<String, DirectorDirective> ALL = all();
+    public static final Map<String, DirectorDirective> ALL = parseTable();
 
     /** heartbeat4j extensions, which ldirectord rejects. */
     private static final List<String> EXTENSIONS =
@@ -134,7 +134,7 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
                     "risecount",
                     "status");
 
-    private static Map<String, DirectorDirective> all() {
+    private static Map<String, DirectorDirective> parseTable() {
         Map<String, DirectorDirective> all = new LinkedHashMap<>();
         for (String row : TABLE.lines().toList()) {
             String[] parts = row.split(" ");
@@ -157,28 +157,28 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
         return EXTENSIONS.contains(name);
     }
 
-    boolean allowedIn(Scope place) {
-        return scopes.contains(place);
+    boolean isAllowedIn(Scope scope) {
+        return scopes.contains(scope);
     }
 
     /** Whether the value must be kept out of messages. */
-    boolean secret() {
+    boolean isSecret() {
         return name.equals("passwd") || name.equals("secret");
     }
 
     /** Formats a value for the file, with quotation marks where ldirectord requires them. */
-    String written(String read, String found) {
+    String formatValue(String normalised, String original) {
         return switch (kind) {
-            case QUOTED -> '"' + read + '"';
-            case TEXT, REMARK, HOST_HEADER, SENDER -> found;
-            default -> read;
+            case QUOTED -> '"' + normalised + '"';
+            case TEXT, REMARK, HOST_HEADER, SENDER -> original;
+            default -> normalised;
         };
     }
 
     /** Returns the names of the directives that are allowed in a scope. */
-    public static List<String> names(Scope place) {
+    public static List<String> names(Scope scope) {
         return ALL.values().stream()
-                .filter(word -> word.allowedIn(place))
+                .filter(directive -> directive.isAllowedIn(scope))
                 .map(DirectorDirective::name)
                 .toList();
     }

@@ -32,28 +32,28 @@ public final class DirectorExplanation {
         List<String> lines = new ArrayList<>();
         boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
         if (ipvs) {
-            lines.add("the data plane is IPVS; " + synchronisation(file.sync()));
+            lines.add("the data plane is IPVS; " + describeSync(file.sync()));
         }
         for (VirtualService service : file.services()) {
-            lines.add("service " + service.virtual() + ": " + scheduling(service, ipvs));
-            lines.addAll(healthChecks(service));
+            lines.add("service " + service.virtual() + ": " + describeScheduling(service, ipvs));
+            lines.addAll(describeHealthChecks(service));
             if (service.passive() && !ipvs) {
                 lines.add(
                         ("  a real server is also removed after %d consecutive failed client"
                                         + " connections")
-                                .formatted(PassiveHealthCheck.FAILURES));
+                                .formatted(PassiveHealthCheck.FAILURE_THRESHOLD));
             }
             if (!service.alerts().to().isEmpty()) {
                 lines.add("  email alerts go to " + String.join(", ", service.alerts().to()));
             }
-            lines.add("  when " + few(service) + ": " + fallback(service));
+            lines.add("  when " + describeBriefly(service) + ": " + describeFallback(service));
         }
         lines.addAll(requirements(file));
         return lines;
     }
 
-    private static String synchronisation(SyncSettings sync) {
-        if (sync.off()) {
+    private static String describeSync(SyncSettings sync) {
+        if (sync.isOff()) {
             return "connections are not synchronised, and end at a takeover";
         }
         return "connections are synchronised between the nodes by unauthenticated multicast on "
@@ -87,43 +87,43 @@ public final class DirectorExplanation {
                     "servers with ipip need the virtual IP on a tunnel interface"
                             + " (tunl0, or ip6tnl0 for IPv6), with rp_filter off for it");
         }
-        List<Endpoint> lost = ipvs ? List.of() : new SharedServers(file).lost();
+        List<Endpoint> lost = ipvs ? List.of() : new SharedServers(file).unrecoverableServers();
         if (!lost.isEmpty()) {
             requirements.add(
                     ("connections to %s do not survive a failover: it is shared by a"
                                     + " firewall mark and another service, or by more than %d"
                                     + " services; use a separate port for each service")
-                            .formatted(few(lost), SharedServers.SERVICES_MAX));
+                            .formatted(describeBriefly(lost), SharedServers.SERVICES_MAX));
         }
         return requirements;
     }
 
-    private static String few(List<Endpoint> servers) {
+    private static String describeBriefly(List<Endpoint> servers) {
         String first = servers.getFirst().toString();
         return servers.size() == 1
                 ? first
                 : first + " and " + (servers.size() - 1) + " more servers";
     }
 
-    private static String scheduling(VirtualService service, boolean ipvs) {
+    private static String describeScheduling(VirtualService service, boolean ipvs) {
         if (service.servers().isEmpty()) {
             return "has no real server";
         }
-        String stay =
+        String persistence =
                 service.persistentSeconds().isEmpty()
                         ? ""
                         : "; persistence timeout " + service.persistentSeconds().getAsInt() + " s";
         return "balanced by "
-                + scheduler(
+                + describeScheduler(
                         !ipvs && DataPlaneLimits.isWeightedRr(service)
                                 ? "wrr"
                                 : service.scheduler())
                 + " across "
-                + servers(service.servers())
-                + stay;
+                + describeServers(service.servers())
+                + persistence;
     }
 
-    private static String scheduler(String name) {
+    private static String describeScheduler(String name) {
         return switch (name) {
             case "rr" -> "round robin";
             case "wrr" -> "weighted round robin";
@@ -135,7 +135,7 @@ public final class DirectorExplanation {
         };
     }
 
-    private static String servers(List<RealServer> servers) {
+    private static String describeServers(List<RealServer> servers) {
         if (servers.size() > SERVERS_SHOWN) {
             return "%d servers from %s to %s"
                     .formatted(
@@ -143,21 +143,23 @@ public final class DirectorExplanation {
                             servers.getFirst().endpoint(),
                             servers.getLast().endpoint());
         }
-        return servers.stream().map(DirectorExplanation::server).collect(Collectors.joining(", "));
+        return servers.stream()
+                .map(DirectorExplanation::describeServer)
+                .collect(Collectors.joining(", "));
     }
 
-    private static String server(RealServer server) {
-        int most = server.upperThreshold().orElse(0);
+    private static String describeServer(RealServer server) {
+        int upperThreshold = server.upperThreshold().orElse(0);
         return "%s (%s, weight %d%s)"
                 .formatted(
                         server.endpoint(),
                         server.forward().word(),
                         server.weight(),
-                        most == 0 ? "" : ", at most " + most + " connections");
+                        upperThreshold == 0 ? "" : ", at most " + upperThreshold + " connections");
     }
 
     /** Describes the health checks; servers with identical checks share a line. */
-    private static List<String> healthChecks(VirtualService service) {
+    private static List<String> describeHealthChecks(VirtualService service) {
         Map<String, List<String>> hosts = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
             String fall =
@@ -167,16 +169,17 @@ public final class DirectorExplanation {
             if (server.rise() > 1) {
                 fall += ", restored after " + server.rise() + " successes";
             }
-            String words =
-                    server.healthCheck() instanceof ServerCheck.Fixed(boolean good)
-                            ? "not checked and always " + (good ? "up" : "down")
+            String description =
+                    server.healthCheck() instanceof ServerCheck.Fixed(boolean healthy)
+                            ? "not checked and always " + (healthy ? "up" : "down")
                             : "checked every %s: %s; %s"
                                     .formatted(
                                             Formats.seconds(server.interval()),
                                             describe(server.healthCheck()),
                                             fall);
-            words += server.agent().map(agent -> "; " + describe(agent)).orElse("");
-            hosts.computeIfAbsent(words, _ -> new ArrayList<>()).add(server.endpoint().toString());
+            description += server.agent().map(agent -> "; " + describe(agent)).orElse("");
+            hosts.computeIfAbsent(description, _ -> new ArrayList<>())
+                    .add(server.endpoint().toString());
         }
         return hosts.entrySet().stream()
                 .map(entry -> "  " + subject(entry.getValue(), hosts.size() == 1) + entry.getKey())
@@ -190,7 +193,7 @@ public final class DirectorExplanation {
 
     private static String describe(ServerCheck check) {
         return switch (check) {
-            case ServerCheck.Fixed(boolean good) -> good ? "always up" : "always down";
+            case ServerCheck.Fixed(boolean healthy) -> healthy ? "always up" : "always down";
             case ServerCheck.Ping p ->
                     (p.attempts() == 1
                                     ? "a ping reply"
@@ -203,48 +206,51 @@ public final class DirectorExplanation {
             case ServerCheck.Program p ->
                     "\"%s\" exits with status 0 within %s"
                             .formatted(p.command(), Formats.seconds(p.timeout()));
-            case ServerCheck.Http p -> page(p);
+            case ServerCheck.Http p -> describeHttpCheck(p);
             case ServerCheck.Exchange t ->
                     "%s on port %d responds within %s%s"
                             .formatted(
                                     t.kind().word(),
                                     t.server().port(),
                                     Formats.seconds(t.timeout()),
-                                    matching(t.receive()));
+                                    describeReceive(t.receive()));
             case ServerCheck.Agent a ->
                     "its agent on port %d is polled".formatted(a.server().port());
             case ServerCheck.Alternating a ->
                     "%d times %s, then once %s"
-                            .formatted(a.cheap(), describe(a.often()), describe(a.seldom()));
+                            .formatted(
+                                    a.connectCount(),
+                                    describe(a.connectCheck()),
+                                    describe(a.negotiateCheck()));
         };
     }
 
-    private static String page(ServerCheck.Http page) {
+    private static String describeHttpCheck(ServerCheck.Http httpCheck) {
         return "%s %s over %s on port %d returns %s within %s%s"
                 .formatted(
-                        page.method(),
-                        page.request(),
-                        page.scheme().name().toLowerCase(Locale.ROOT),
-                        page.server().port(),
-                        page.good(),
-                        Formats.seconds(page.timeout()),
-                        matching(page.receive()));
+                        httpCheck.method(),
+                        httpCheck.request(),
+                        httpCheck.scheme().name().toLowerCase(Locale.ROOT),
+                        httpCheck.server().port(),
+                        httpCheck.healthyCodes(),
+                        Formats.seconds(httpCheck.timeout()),
+                        describeReceive(httpCheck.receive()));
     }
 
-    private static String matching(Optional<String> receive) {
-        return receive.map(text -> ", and matches \"" + FileText.decoded(text) + "\"").orElse("");
+    private static String describeReceive(Optional<String> receive) {
+        return receive.map(text -> ", and matches \"" + FileText.decode(text) + "\"").orElse("");
     }
 
-    private static String few(VirtualService service) {
-        int least = Math.max(1, service.quorum() - service.hysteresis());
+    private static String describeBriefly(VirtualService service) {
+        int minWeight = Math.max(1, service.quorum() - service.hysteresis());
         if (service.quorum() + service.hysteresis() == 1) {
             return "no real server is available";
         }
         return "the total weight of healthy servers falls below %d, until it reaches %d"
-                .formatted(least, service.quorum() + service.hysteresis());
+                .formatted(minWeight, service.quorum() + service.hysteresis());
     }
 
-    private static String fallback(VirtualService service) {
+    private static String describeFallback(VirtualService service) {
         String hook =
                 service.fallbackCommand().map(command -> "; \"" + command + "\" is run").orElse("");
         String refused =

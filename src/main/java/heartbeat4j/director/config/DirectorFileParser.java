@@ -19,19 +19,20 @@ public final class DirectorFileParser {
     /**
      * Parses a file that is reloaded, reusing its unchanged services.
      *
-     * @param before the file's cache; warnings and notes about cached services are not repeated
+     * @param cache the file's cache; warnings and notes about cached services are not repeated
      */
-    public static Read read(String text, HostResolver host, ServiceCache before) {
+    public static Read read(String text, HostResolver host, ServiceCache cache) {
         Problems problems = newProblems();
         CachingHostResolver resolver = new CachingHostResolver(host);
-        ServiceCache.Cut cut = before.cut(text);
-        SectionParser sections = SectionParser.of(cut.left, problems, resolver);
-        ServiceAssembler assembly = new ServiceAssembler(sections, cut.known, problems, resolver);
-        DirectorFile file = assembly.file();
-        if (problems.failed()) {
+        ServiceCache.SplitFile split = cache.split(text);
+        SectionParser sections = SectionParser.parse(split.textToParse, problems, resolver);
+        ServiceAssembler assembler =
+                new ServiceAssembler(sections, split.cachedServices, problems, resolver);
+        DirectorFile file = assembler.assemble();
+        if (problems.hasErrors()) {
             return new Read.Refused(problems.sorted());
         }
-        before.remember(cut, assembly.cacheable());
+        cache.update(split, assembler.cacheable());
         return new Read.Accepted(file, problems.sorted());
     }
 

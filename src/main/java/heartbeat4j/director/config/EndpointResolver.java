@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 
 /** Resolves the addresses and ports that a file names. */
 final class EndpointResolver {
-    static final String DOWNWARD = "invalid address range: the lower address must come first";
+    static final String DESCENDING_RANGE_ERROR =
+            "invalid address range: the lower address must come first";
 
     private static final Pattern V4_LIKE = Pattern.compile("[\\d.]+");
     private static final Pattern NUMBER = Pattern.compile("\\d+");
@@ -26,20 +27,20 @@ final class EndpointResolver {
     }
 
     /** Resolves an address (IPv6 in brackets) or a host name, or reports an error. */
-    Optional<InetAddress> address(int line, String host, boolean v6) {
+    Optional<InetAddress> resolveAddress(int line, String host, boolean v6) {
         Optional<InetAddress> found = find(host, v6);
         if (found.isEmpty()) {
             problems.at(line)
                     .error(
                             "%s is neither an %s address nor a known host name",
-                            host, SectionParser.family(v6));
+                            host, SectionParser.familyName(v6));
         }
         return found;
     }
 
     private Optional<InetAddress> find(String host, boolean v6) {
         boolean literal = v6 ? host.contains(":") : V4_LIKE.matcher(host).matches();
-        return literal ? Endpoint.literal(host, v6) : resolver.resolve(host, v6);
+        return literal ? Endpoint.parseLiteral(host, v6) : resolver.resolve(host, v6);
     }
 
     /**
@@ -47,7 +48,7 @@ final class EndpointResolver {
      *
      * @param protocol the protocol of the service name; empty for any
      */
-    OptionalInt port(int line, String port, String protocol) {
+    OptionalInt resolvePort(int line, String port, String protocol) {
         OptionalInt found =
                 !NUMBER.matcher(port).matches()
                         ? resolver.port(port, protocol)

@@ -58,8 +58,8 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
     /** Validates each line without resolving host names. */
     public static Parsed read(String text, HostResolver host) {
         Problems problems = DirectorFileParser.newProblems();
-        FileLayout layout = SectionParser.of(text, problems, host).layout();
-        return new Parsed(layout, !problems.failed(), problems.kept());
+        FileLayout layout = SectionParser.parse(text, problems, host).layout();
+        return new Parsed(layout, !problems.hasErrors(), problems.retained());
     }
 
     /** Returns the file in canonical form. */

@@ -21,11 +21,11 @@ public interface HostResolver {
     OptionalInt port(String service, String protocol);
 
     /** Whether the file exists. */
-    boolean has(String file);
+    boolean fileExists(String file);
 
     /** Whether {@code ip_vs}, or a module that extends it, is loaded, built in or loadable. */
     default boolean hasIpvsModule(String module) {
-        return has("/sys/module/" + module);
+        return fileExists("/sys/module/" + module);
     }
 
     /** {@code , did you mean "X"?}, or nothing. */

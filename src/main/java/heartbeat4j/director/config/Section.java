@@ -41,7 +41,7 @@ final class Section {
         this.title = title;
     }
 
-    boolean mark() {
+    boolean isFirewallMark() {
         return !title.isEmpty() && title.chars().allMatch(c -> c >= '0' && c <= '9');
     }
 

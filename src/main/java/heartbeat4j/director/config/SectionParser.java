@@ -20,8 +20,9 @@ final class SectionParser {
             Pattern.compile(
                     "(?s)((?:\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9._+-]+):[A-Za-z0-9_-]+"
                             + "|\\d+)(?=[\\s#]|$)(.*)");
-    private static final Set<String> OF_A_FAMILY = Set.of("real", "real6", "fallback", "fallback6");
-    private static final Pattern NAME_SERVICE = Pattern.compile("(?s).*:(53|domain)");
+    private static final Set<String> FAMILY_SPECIFIC_DIRECTIVES =
+            Set.of("real", "real6", "fallback", "fallback6");
+    private static final Pattern DNS_SERVICE = Pattern.compile("(?s).*:(53|domain)");
     private static final String INDENT = "    ";
 
     final Section globals = new Section(1, false, "");
@@ -32,16 +33,19 @@ final class SectionParser {
     private final DirectiveValues values;
 
     /** The line of each service, by address and protocol or by firewall mark. */
-    private final Map<String, Integer> seen = new HashMap<>();
+    private final Map<String, Integer> serviceLines = new HashMap<>();
 
     /** Comments that belong to what follows them. */
     private final List<Entry> comments = new ArrayList<>();
 
     /** The service that is being read. */
-    private Optional<Section> open = Optional.empty();
+    private Optional<Section> currentService = Optional.empty();
 
-    /** False if the open service's virtual line is invalid; its other lines are still validated. */
-    private boolean usable = true;
+    /**
+     * False if the virtual line of the current service is invalid; its other lines are still
+     * validated.
+     */
+    private boolean currentServiceValid = true;
 
     private SectionParser(Problems problems, HostResolver host) {
         this.problems = problems;
@@ -49,15 +53,16 @@ final class SectionParser {
         this.values = new DirectiveValues(problems, host);
     }
 
-    static SectionParser of(String text, Problems problems, HostResolver host) {
+    static SectionParser parse(String text, Problems problems, HostResolver host) {
         SectionParser sections = new SectionParser(problems, host);
         String[] lines = text.split("\n", -1);
         int count = lines[lines.length - 1].isEmpty() ? lines.length - 1 : lines.length;
         for (int i = 0; i < count; i++) {
             String line = lines[i];
-            sections.line(i + 1, line.endsWith("\r") ? line.substring(0, line.length() - 1) : line);
+            sections.parseLine(
+                    i + 1, line.endsWith("\r") ? line.substring(0, line.length() - 1) : line);
         }
-        sections.close();
+        sections.endService();
         sections.globals.entries.addAll(sections.comments);
         return sections;
     }
@@ -68,38 +73,38 @@ final class SectionParser {
                 services.stream().map(s -> new FileLayout.Service(s.head, s.entries)).toList());
     }
 
-    private void line(int number, String raw) {
+    private void parseLine(int number, String raw) {
         String text = raw.replace("\t", INDENT).stripTrailing();
-        String words = text.stripLeading();
-        if (words.startsWith("#")) {
-            boolean inside = open.isPresent() && text.startsWith(" ");
-            (inside ? open.get().entries : comments).add(Entry.comment(words));
-        } else if (words.isEmpty()) {
+        String content = text.stripLeading();
+        if (content.startsWith("#")) {
+            boolean inside = currentService.isPresent() && text.startsWith(" ");
+            (inside ? currentService.get().entries : comments).add(Entry.comment(content));
+        } else if (content.isEmpty()) {
             // Skip a line of only whitespace, which ldirectord rejects as an unknown directive.
             if (raw.isEmpty()) {
-                close();
+                endService();
                 comments.add(Entry.comment(""));
             }
         } else if (text.startsWith(" ")) {
-            indented(number, text, words);
+            parseIndentedLine(number, text, content);
         } else {
-            close();
-            top(number, words);
+            endService();
+            parseTopLevelLine(number, content);
         }
     }
 
-    private void close() {
-        open.filter(_ -> usable).ifPresent(this::add);
-        open = Optional.empty();
+    private void endService() {
+        currentService.filter(_ -> currentServiceValid).ifPresent(this::addService);
+        currentService = Optional.empty();
     }
 
-    private void add(Section service) {
+    private void addService(Section service) {
         services.add(service);
         String name =
-                service.mark()
+                service.isFirewallMark()
                         ? "mark " + service.title + (service.v6 ? " (IPv6)" : "")
                         : service.title + " " + protocol(service);
-        Integer before = seen.putIfAbsent(name, service.line);
+        Integer before = serviceLines.putIfAbsent(name, service.line);
         if (before != null) {
             problems.at(service.line)
                     .error("service %s is already defined on line %d", name, before);
@@ -108,27 +113,27 @@ final class SectionParser {
 
     /** Returns the service's protocol; the default is UDP for DNS and TCP otherwise. */
     static String protocol(Section service) {
-        boolean names = NAME_SERVICE.matcher(service.title).matches();
-        return service.text("protocol").orElse(names ? "udp" : "tcp");
+        boolean isDns = DNS_SERVICE.matcher(service.title).matches();
+        return service.text("protocol").orElse(isDns ? "udp" : "tcp");
     }
 
-    private void indented(int line, String text, String words) {
-        if (open.isEmpty()) {
+    private void parseIndentedLine(int line, String text, String content) {
+        if (currentService.isEmpty()) {
             problems.at(line)
                     .error(
                             "\"%s\" is indented but belongs to no service: an empty line ends a"
                                     + " service; remove the one above, or the indentation",
-                            words);
+                            content);
         } else if (!text.startsWith(INDENT)) {
             problems.at(line).error("indent the line with a tab or at least four spaces");
-            open.get().invalidServers |= words.startsWith("real");
+            currentService.get().invalidServers |= content.startsWith("real");
         } else {
             comments.stream()
                     .filter(c -> !c.equals(Entry.comment("")))
-                    .forEach(open.get().entries::add);
+                    .forEach(currentService.get().entries::add);
             comments.clear();
-            int hash = words.indexOf('#');
-            String plain = hash < 0 ? words : words.substring(0, hash).stripTrailing();
+            int hash = content.indexOf('#');
+            String plain = hash < 0 ? content : content.substring(0, hash).stripTrailing();
             if (hash >= 0 && plain.chars().filter(c -> c == '"').count() % 2 == 1) {
                 problems.at(line)
                         .error(
@@ -136,105 +141,108 @@ final class SectionParser {
                                         + " regular expression, or %%23 in a URL");
                 return;
             }
-            setting(
+            parseSetting(
                     new Line(
                             line,
                             plain,
-                            hash < 0 ? Optional.empty() : Optional.of(words.substring(hash))),
+                            hash < 0 ? Optional.empty() : Optional.of(content.substring(hash))),
                     Scope.SERVICE,
-                    open.get());
+                    currentService.get());
         }
     }
 
     /** A line without its indentation and comment. */
     private record Line(int number, String text, Optional<String> comment) {}
 
-    private void top(int line, String words) {
-        Matcher setting = SETTING.matcher(words);
+    private void parseTopLevelLine(int line, String content) {
+        Matcher setting = SETTING.matcher(content);
         if (setting.matches() && Set.of("virtual", "virtual6").contains(setting.group(1))) {
-            begin(line, setting.group(1), setting.group(2));
+            beginService(line, setting.group(1), setting.group(2));
             return;
         }
         globals.entries.addAll(comments);
         comments.clear();
-        if (words.equals("supervised")) {
+        if (content.equals("supervised")) {
             problems.at(line)
                     .note("supervised without a value is deprecated; use supervised = yes");
-            globals.put(words, new Setting(line, "yes"));
-            globals.entries.add(Entry.of(words, "yes"));
+            globals.put(content, new Setting(line, "yes"));
+            globals.entries.add(Entry.of(content, "yes"));
         } else {
-            setting(new Line(line, words, Optional.empty()), Scope.GLOBAL, globals);
+            parseSetting(new Line(line, content, Optional.empty()), Scope.GLOBAL, globals);
         }
     }
 
-    private void begin(int line, String directive, String value) {
+    private void beginService(int line, String directive, String value) {
         boolean v6 = directive.endsWith("6");
         Matcher title = TITLE.matcher(value);
-        usable = title.matches() && (v6 || !value.startsWith("["));
+        currentServiceValid = title.matches() && (v6 || !value.startsWith("["));
         if (!title.matches()) {
             problems.at(line)
                     .error(
                             "expected %s or the number of a firewall mark, found \"%s\"",
                             v6 ? "[ADDRESS]:PORT" : "ADDRESS:PORT", value);
-        } else if (!usable) {
+        } else if (!currentServiceValid) {
             problems.at(line).error("use virtual6 for an IPv6 address");
         } else if (!title.group(2).replaceFirst("(?s)#.*", "").isBlank()) {
             problems.at(line).warn("ignoring \"%s\"", title.group(2).strip());
         }
         Section section =
-                new Section(line, v6 || value.startsWith("["), usable ? title.group(1) : "?:0");
+                new Section(
+                        line,
+                        v6 || value.startsWith("["),
+                        currentServiceValid ? title.group(1) : "?:0");
         section.head.addAll(comments);
         comments.clear();
         section.head.add(Entry.of(directive, section.title));
-        open = Optional.of(section);
+        currentService = Optional.of(section);
     }
 
-    private void setting(Line line, Scope place, Section section) {
+    private void parseSetting(Line line, Scope scope, Section section) {
         Matcher setting = SETTING.matcher(line.text());
         if (!setting.matches()) {
             problems.at(line.number()).error("expected NAME = VALUE, found \"%s\"", line.text());
             return;
         }
         String name = setting.group(1);
-        if (place == Scope.SERVICE
-                && OF_A_FAMILY.contains(name)
+        if (scope == Scope.SERVICE
+                && FAMILY_SPECIFIC_DIRECTIVES.contains(name)
                 && name.endsWith("6") != section.v6) {
-            String right = name.replace("6", "") + (section.v6 ? "6" : "");
+            String expected = name.replace("6", "") + (section.v6 ? "6" : "");
             problems.at(line.number())
-                    .error("use %s: the service is %s", right, family(section.v6));
+                    .error("use %s: the service is %s", expected, familyName(section.v6));
             section.invalidServers |= name.startsWith("real");
             return;
         }
-        if (place == Scope.SERVICE && name.startsWith("real")) {
-            server(line, name, setting.group(2), section);
+        if (scope == Scope.SERVICE && name.startsWith("real")) {
+            parseRealServer(line, name, setting.group(2), section);
             return;
         }
         DirectorDirective directive = DirectorDirective.ALL.get(name);
-        if (directive == null || !directive.allowedIn(place)) {
-            unknown(line.number(), name, place);
+        if (directive == null || !directive.isAllowedIn(scope)) {
+            reportUnknownDirective(line.number(), name, scope);
             return;
         }
-        values.of(directive, line.number(), setting.group(2), section)
+        values.parse(directive, line.number(), setting.group(2), section)
                 .ifPresent(
-                        read -> {
-                            put(directive, read, section);
-                            String written = directive.written(read.text(), setting.group(2));
+                        parsed -> {
+                            put(directive, parsed, section);
+                            String written = directive.formatValue(parsed.text(), setting.group(2));
                             section.entries.add(new Entry(name, written, line.comment()));
                         });
     }
 
-    private void server(Line line, String name, String value, Section section) {
+    private void parseRealServer(Line line, String name, String value, Section section) {
         Optional<ServerLine> server =
                 ServerLine.parse(new Setting(line.number(), value), section, problems, host);
         section.invalidServers |= server.isEmpty();
         server.ifPresent(
-                read -> {
-                    section.servers.add(read);
-                    section.entries.add(new Entry(name, read.text(), line.comment()));
+                parsed -> {
+                    section.servers.add(parsed);
+                    section.entries.add(new Entry(name, parsed.text(), line.comment()));
                 });
     }
 
-    static String family(boolean v6) {
+    static String familyName(boolean v6) {
         return v6 ? "IPv6" : "IPv4";
     }
 
@@ -255,8 +263,8 @@ final class SectionParser {
                                                 directive.name(), before.line()));
     }
 
-    private void unknown(int line, String name, Scope place) {
-        boolean top = place == Scope.GLOBAL;
+    private void reportUnknownDirective(int line, String name, Scope scope) {
+        boolean top = scope == Scope.GLOBAL;
         if (DirectorDirective.ALL.containsKey(name) || name.matches("real6?")) {
             problems.at(line)
                     .error(
@@ -272,7 +280,7 @@ final class SectionParser {
                 switch (name) {
                     case "timeout" -> "; use checktimeout or negotiatetimeout";
                     case "connecttimeout" -> "; use negotiatetimeout";
-                    default -> host.didYouMean(name, DirectorDirective.names(place));
+                    default -> host.didYouMean(name, DirectorDirective.names(scope));
                 };
         problems.at(line).error("unknown directive \"%s\"%s", name, hint);
     }

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 
 /** Builds the health check of each real server of one service. */
 final class ServerCheckBuilder {
-    private static final int CHEAP_SECONDS = 5;
-    private static final int THOROUGH_SECONDS = 30;
+    private static final int CHECK_TIMEOUT_SECONDS = 5;
+    private static final int NEGOTIATE_TIMEOUT_SECONDS = 30;
 
     private final Section section;
     private final Section globals;
@@ -33,7 +33,7 @@ final class ServerCheckBuilder {
     private final HostResolver host;
 
     /** The receive patterns validated so far; thousands of servers may share one. */
-    private final Set<String> valid = new HashSet<>();
+    private final Set<String> validatedPatterns = new HashSet<>();
 
     ServerCheckBuilder(
             Section section,
@@ -48,74 +48,76 @@ final class ServerCheckBuilder {
         this.host = host;
     }
 
-    ServerCheck of(ServerLine line, Endpoint server) {
-        String type = word(line, "checktype").orElse("negotiate");
+    ServerCheck build(ServerLine line, Endpoint server) {
+        String type = directiveValue(line, "checktype").orElse("negotiate");
         return switch (type) {
             case "on" -> new ServerCheck.Fixed(true);
             case "off" -> new ServerCheck.Fixed(false);
-            case "ping" -> ping(line, server);
-            case "external", "external-perl" -> program(line, server, type.endsWith("perl"));
-            case "connect" -> connect(line, server);
-            case "negotiate" -> negotiate(line, server);
+            case "ping" -> pingCheck(line, server);
+            case "external", "external-perl" -> programCheck(line, server, type.endsWith("perl"));
+            case "connect" -> connectCheck(line, server);
+            case "negotiate" -> negotiateCheck(line, server);
             default -> {
-                int cheap = Integer.parseInt(type);
-                ServerCheck thorough = negotiate(line, server);
-                yield cheap == 0
-                        ? thorough
-                        : new ServerCheck.Alternating(cheap, connect(line, server), thorough);
+                int connectCount = Integer.parseInt(type);
+                ServerCheck negotiateCheck = negotiateCheck(line, server);
+                yield connectCount == 0
+                        ? negotiateCheck
+                        : new ServerCheck.Alternating(
+                                connectCount, connectCheck(line, server), negotiateCheck);
             }
         };
     }
 
     Optional<ServerCheck.Agent> agent(ServerLine line, Endpoint server) {
-        return word(line, "agentport")
+        return directiveValue(line, "agentport")
                 .map(Integer::parseInt)
-                .map(port -> new ServerCheck.Agent(server.withPort(port), cheapTimeout(line)));
+                .map(port -> new ServerCheck.Agent(server.withPort(port), checkTimeout(line)));
     }
 
-    private Optional<String> word(ServerLine line, String word) {
-        return line.own().text(word).or(() -> section.text(word));
+    private Optional<String> directiveValue(ServerLine line, String directive) {
+        return line.options().text(directive).or(() -> section.text(directive));
     }
 
     /** checktimeout and negotiatetimeout default to each other. */
-    private Duration cheapTimeout(ServerLine line) {
-        return timeout(line, "checktimeout", "negotiatetimeout", CHEAP_SECONDS);
+    private Duration checkTimeout(ServerLine line) {
+        return timeout(line, "checktimeout", "negotiatetimeout", CHECK_TIMEOUT_SECONDS);
     }
 
-    private Duration thoroughTimeout(ServerLine line) {
-        return timeout(line, "negotiatetimeout", "checktimeout", THOROUGH_SECONDS);
+    private Duration negotiateTimeout(ServerLine line) {
+        return timeout(line, "negotiatetimeout", "checktimeout", NEGOTIATE_TIMEOUT_SECONDS);
     }
 
-    private Duration timeout(ServerLine line, String word, String other, int otherwise) {
+    private Duration timeout(
+            ServerLine line, String directive, String fallbackDirective, int defaultSeconds) {
         return Stream.of(
-                        line.own().get("checktimeout"),
-                        section.get(word),
-                        section.get(other),
-                        globals.get(word),
-                        globals.get(other))
+                        line.options().get("checktimeout"),
+                        section.get(directive),
+                        section.get(fallbackDirective),
+                        globals.get(directive),
+                        globals.get(fallbackDirective))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .map(Setting::number)
                 .map(Duration::ofSeconds)
-                .orElse(Duration.ofSeconds(otherwise));
+                .orElse(Duration.ofSeconds(defaultSeconds));
     }
 
-    private ServerCheck ping(ServerLine line, Endpoint server) {
+    private ServerCheck pingCheck(ServerLine line, Endpoint server) {
         int attempts =
                 section.get("checkcount")
                         .or(() -> globals.get("checkcount"))
                         .map(Setting::number)
                         .orElse(1);
-        return new ServerCheck.Ping(server.address(), attempts, cheapTimeout(line));
+        return new ServerCheck.Ping(server.address(), attempts, checkTimeout(line));
     }
 
-    private ServerCheck program(ServerLine line, Endpoint server, boolean perl) {
+    private ServerCheck programCheck(ServerLine line, Endpoint server, boolean perl) {
         String command = section.text("checkcommand").orElse("/bin/true");
         List<String> service =
                 switch (virtual) {
                     case ServiceAddress.Address a ->
                             List.of(
-                                    Endpoint.shown(a.endpoint().address()),
+                                    Endpoint.formatAddress(a.endpoint().address()),
                                     "" + a.endpoint().port());
                     case ServiceAddress.Mark m -> List.of("" + m.number(), "0");
                 };
@@ -123,48 +125,49 @@ final class ServerCheckBuilder {
                 List.of(
                         service.get(0),
                         service.get(1),
-                        Endpoint.shown(server.address()),
+                        Endpoint.formatAddress(server.address()),
                         "" + server.port());
-        return new ServerCheck.Program(command, arguments, perl, cheapTimeout(line));
+        return new ServerCheck.Program(command, arguments, perl, checkTimeout(line));
     }
 
-    private ServerCheck connect(ServerLine line, Endpoint server) {
+    private ServerCheck connectCheck(ServerLine line, Endpoint server) {
         if (virtual instanceof ServiceAddress.Address a && a.protocol() == Protocol.UDP) {
-            return ping(line, server);
+            return pingCheck(line, server);
         }
-        Endpoint at = checkEndpoint(line, server);
-        if (at.port() == 0) {
+        Endpoint endpoint = checkEndpoint(line, server);
+        if (endpoint.port() == 0) {
             problems.at(line.line())
                     .error("real server %s has no port to check; set checkport", server);
         }
-        return new ServerCheck.Connect(at, cheapTimeout(line));
+        return new ServerCheck.Connect(endpoint, checkTimeout(line));
     }
 
     private Endpoint checkEndpoint(ServerLine line, Endpoint server) {
         int port =
-                word(line, "checkport")
+                directiveValue(line, "checkport")
                         .map(Integer::parseInt)
                         .orElse(server.port() > 0 ? server.port() : kind(line).port());
         return server.withPort(port);
     }
 
     private ServiceKind kind(ServerLine line) {
-        return word(line, "service")
-                .flatMap(ServiceKind::named)
+        return directiveValue(line, "service")
+                .flatMap(ServiceKind::parse)
                 .orElse(
                         switch (virtual) {
-                            case ServiceAddress.Address a -> ServiceKind.at(a.endpoint().port());
+                            case ServiceAddress.Address a ->
+                                    ServiceKind.forPort(a.endpoint().port());
                             case ServiceAddress.Mark _ -> ServiceKind.NONE;
                         });
     }
 
-    private ServerCheck negotiate(ServerLine line, Endpoint server) {
+    private ServerCheck negotiateCheck(ServerLine line, Endpoint server) {
         ServiceKind kind = kind(line);
         if (kind == ServiceKind.NONE) {
             return new ServerCheck.Fixed(true);
         }
-        Endpoint at = checkEndpoint(line, server);
-        if (at.port() == 0) {
+        Endpoint endpoint = checkEndpoint(line, server);
+        if (endpoint.port() == 0) {
             problems.at(line.line())
                     .error("real server %s has no port to check; set checkport", server);
         }
@@ -180,25 +183,29 @@ final class ServerCheckBuilder {
                         .filter(text -> !text.isEmpty());
         receive.ifPresent(text -> validateReceive(line, text));
         return switch (kind) {
-            case HTTP -> page(line, at, Scheme.HTTP, target(line, kind, request), receive);
-            case HTTPS -> page(line, at, Scheme.HTTPS, target(line, kind, request), receive);
-            case HTTP_PROXY -> page(line, at, Scheme.PROXY, request(kind, request), receive);
+            case HTTP ->
+                    httpCheck(line, endpoint, Scheme.HTTP, target(line, kind, request), receive);
+            case HTTPS ->
+                    httpCheck(line, endpoint, Scheme.HTTPS, target(line, kind, request), receive);
+            case HTTP_PROXY ->
+                    httpCheck(line, endpoint, Scheme.PROXY, request(kind, request), receive);
             default ->
                     new ServerCheck.Exchange(
-                            at,
+                            endpoint,
                             kind,
-                            udp(kind),
-                            forLibrary(kind, request(kind, request)),
-                            receive.filter(_ -> compares(kind)),
-                            account(kind),
+                            usesUdp(kind),
+                            decodeForLibrary(kind, request(kind, request)),
+                            receive.filter(_ -> usesReceive(kind)),
+                            credentials(kind),
                             new TlsTrust(
-                                    word(line, "virtualhost").orElse(""), section.text("cafile")),
-                            thoroughTimeout(line));
+                                    directiveValue(line, "virtualhost").orElse(""),
+                                    section.text("cafile")),
+                            negotiateTimeout(line));
         };
     }
 
     /** Whether the protocol's check evaluates {@code receive}; the others need only succeed. */
-    private static boolean compares(ServiceKind kind) {
+    private static boolean usesReceive(ServiceKind kind) {
         return switch (kind) {
             case DNS, FTP, LDAP, LDAPS, REDIS, SIMPLETCP -> true;
             default -> false;
@@ -206,7 +213,7 @@ final class ServerCheckBuilder {
     }
 
     /** A firewall mark can cover both protocols; there, only DNS is checked over UDP. */
-    private boolean udp(ServiceKind kind) {
+    private boolean usesUdp(ServiceKind kind) {
         return switch (virtual) {
             case ServiceAddress.Address a -> a.protocol() == Protocol.UDP;
             case ServiceAddress.Mark _ -> kind == ServiceKind.DNS;
@@ -223,15 +230,15 @@ final class ServerCheckBuilder {
     }
 
     private void validateReceive(ServerLine line, String receive) {
-        if (valid.contains(receive)) {
+        if (validatedPatterns.contains(receive)) {
             return;
         }
         try {
             ReceivePattern.compile(receive);
-            valid.add(receive);
+            validatedPatterns.add(receive);
         } catch (PatternSyntaxException e) {
-            int at = section.get("receive").map(Setting::line).orElse(line.line());
-            problems.at(line.checkRequest().isPresent() ? line.line() : at)
+            int lineNumber = section.get("receive").map(Setting::line).orElse(line.line());
+            problems.at(line.checkRequest().isPresent() ? line.line() : lineNumber)
                     .error(
                             "receive: invalid regular expression \"%s\": %s",
                             receive, e.getDescription());
@@ -241,54 +248,64 @@ final class ServerCheckBuilder {
     /** As in ldirectord, only a server's own request may be a whole URL. */
     private static String target(ServerLine line, ServiceKind kind, String request) {
         String url = request(kind, request);
-        boolean whole = line.checkRequest().isPresent() && url.startsWith(kind.word() + "://");
-        return whole ? url : path(request);
+        boolean isFullUrl = line.checkRequest().isPresent() && url.startsWith(kind.word() + "://");
+        return isFullUrl ? url : path(request);
     }
 
     private static String path(String request) {
         return request.startsWith("/") ? request : "/" + request;
     }
 
-    private ServerCheck page(
-            ServerLine line, Endpoint at, Scheme scheme, String request, Optional<String> receive) {
+    private ServerCheck httpCheck(
+            ServerLine line,
+            Endpoint endpoint,
+            Scheme scheme,
+            String request,
+            Optional<String> receive) {
         if (scheme == Scheme.PROXY && !request.contains("://")) {
             problems.at(line.line())
                     .error("a proxy health check needs a full URL; set request = \"http://...\"");
         }
-        int usual = scheme == Scheme.HTTPS ? 443 : 80;
-        String name = (at.port() == usual ? at.withPort(0) : at).toString();
-        String host = word(line, "virtualhost").filter(text -> !text.isEmpty()).orElse(name);
+        int defaultPort = scheme == Scheme.HTTPS ? 443 : 80;
+        String name = (endpoint.port() == defaultPort ? endpoint.withPort(0) : endpoint).toString();
+        String host =
+                directiveValue(line, "virtualhost").filter(text -> !text.isEmpty()).orElse(name);
         return new ServerCheck.Http(
-                at,
+                endpoint,
                 scheme,
                 section.text("httpmethod").orElse("GET"),
                 request,
                 host,
                 receive,
-                word(line, "status").flatMap(StatusCodes::parse).orElse(StatusCodes.SUCCESS),
+                directiveValue(line, "status")
+                        .flatMap(StatusCodes::parse)
+                        .orElse(StatusCodes.SUCCESS),
                 new TlsTrust(host.replaceFirst(":\\d+$", ""), section.text("cafile")),
-                thoroughTimeout(line));
+                negotiateTimeout(line));
     }
 
-    private Credentials account(ServiceKind kind) {
-        String me = "ldirectord@" + host.name();
+    private Credentials credentials(ServiceKind kind) {
+        String defaultIdentity = "ldirectord@" + host.name();
         String login =
                 switch (kind) {
                     case FTP -> "anonymous";
-                    case SIP -> me;
+                    case SIP -> defaultIdentity;
                     default -> "";
                 };
         return new Credentials(
-                forLibrary(kind, section.text("login").orElse(login)),
-                forLibrary(kind, section.text("passwd").orElse(kind == ServiceKind.FTP ? me : "")),
-                forLibrary(kind, section.text("database").orElse("")),
-                forLibrary(kind, section.text("secret").orElse("")));
+                decodeForLibrary(kind, section.text("login").orElse(login)),
+                decodeForLibrary(
+                        kind,
+                        section.text("passwd")
+                                .orElse(kind == ServiceKind.FTP ? defaultIdentity : "")),
+                decodeForLibrary(kind, section.text("database").orElse("")),
+                decodeForLibrary(kind, section.text("secret").orElse("")));
     }
 
     /** The server must get the file's bytes, and these libraries encode their text as UTF-8. */
-    private static String forLibrary(ServiceKind kind, String value) {
+    private static String decodeForLibrary(ServiceKind kind, String value) {
         return switch (kind) {
-            case LDAP, LDAPS, MYSQL, ORACLE, PGSQL, RADIUS, REDIS, SIP -> FileText.decoded(value);
+            case LDAP, LDAPS, MYSQL, ORACLE, PGSQL, RADIUS, REDIS, SIP -> FileText.decode(value);
             default -> value;
         };
     }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  *
  * @param last the end of a range of hosts
  * @param port a number or a service's name
- * @param own the options of this real server
+ * @param options the options of this real server
  * @param checkRequest the request and receive pattern of this real server
  */
 record ServerLine(
@@ -26,9 +26,9 @@ record ServerLine(
         Optional<String> port,
         ForwardingMethod forward,
         OptionalInt weight,
-        OptionalInt least,
-        OptionalInt most,
-        Section own,
+        OptionalInt lowerThreshold,
+        OptionalInt upperThreshold,
+        Section options,
         Optional<CheckRequest> checkRequest) {
     private static final String HOST = "(\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9._-]*[A-Za-z0-9_]|\\.+)";
     private static final Pattern ADDRESS =
@@ -48,12 +48,12 @@ record ServerLine(
         last.ifPresent(end -> text.append("->").append(end));
         port.ifPresent(number -> text.append(':').append(number));
         text.append(' ').append(forward.word());
-        own.directives().forEach((word, value) -> text.append(' ' + word + ':' + value.text()));
+        options.directives().forEach((word, value) -> text.append(' ' + word + ':' + value.text()));
         weight.ifPresent(number -> text.append(' ').append(number));
         checkRequest.ifPresent(
                 q -> text.append(" \"%s\", \"%s\"".formatted(q.request(), q.receive())));
-        least.ifPresent(number -> text.append(" l:").append(number));
-        most.ifPresent(number -> text.append(" u:").append(number));
+        lowerThreshold.ifPresent(number -> text.append(" l:").append(number));
+        upperThreshold.ifPresent(number -> text.append(" u:").append(number));
         return text.toString();
     }
 
@@ -70,13 +70,13 @@ record ServerLine(
             return Optional.empty();
         }
         Optional<String> last = Optional.ofNullable(address.group(2));
-        if (last.flatMap(end -> Endpoint.literal(end, section.v6))
+        if (last.flatMap(end -> Endpoint.parseLiteral(end, section.v6))
                 .flatMap(
                         end ->
-                                Endpoint.literal(address.group(1), section.v6)
+                                Endpoint.parseLiteral(address.group(1), section.v6)
                                         .map(begin -> EndpointResolver.isRange(begin, end)))
                 .equals(Optional.of(false))) {
-            problems.at(line).error(EndpointResolver.DOWNWARD);
+            problems.at(line).error(EndpointResolver.DESCENDING_RANGE_ERROR);
             return Optional.empty();
         }
         String forward = address.group(4);
@@ -97,11 +97,11 @@ record ServerLine(
                         address.group(1),
                         last,
                         Optional.ofNullable(address.group(3)),
-                        ForwardingMethod.named(forward),
+                        ForwardingMethod.parse(forward),
                         parts.weight,
-                        parts.least,
-                        parts.most,
-                        parts.own,
+                        parts.lowerThreshold,
+                        parts.upperThreshold,
+                        parts.options,
                         parts.checkRequest));
     }
 
@@ -111,11 +111,11 @@ record ServerLine(
         private final Problems problems;
         private final HostResolver host;
         private final DirectiveValues values;
-        private final Section own;
+        private final Section options;
 
         private OptionalInt weight = OptionalInt.empty();
-        private OptionalInt least = OptionalInt.empty();
-        private OptionalInt most = OptionalInt.empty();
+        private OptionalInt lowerThreshold = OptionalInt.empty();
+        private OptionalInt upperThreshold = OptionalInt.empty();
         private Optional<CheckRequest> checkRequest = Optional.empty();
 
         Parts(int line, Section section, Problems problems, HostResolver host) {
@@ -123,49 +123,49 @@ record ServerLine(
             this.problems = problems;
             this.host = host;
             this.values = new DirectiveValues(problems, host);
-            this.own = new Section(line, section.v6, section.title);
+            this.options = new Section(line, section.v6, section.title);
         }
 
         boolean read(String text) {
             Matcher part = PART.matcher(text);
-            boolean good = true;
+            boolean valid = true;
             int end = 0;
-            while (good && part.find() && part.start() == end) {
+            while (valid && part.find() && part.start() == end) {
                 end = part.end();
                 if (part.group(3) == null) {
                     checkRequest = Optional.of(new CheckRequest(part.group(1), part.group(2)));
                 } else {
-                    good = word(part.group(3), text.substring(end));
+                    valid = parseOption(part.group(3), text.substring(end));
                 }
             }
-            if (good && !text.substring(end).isBlank()) {
-                good = expected(text.substring(end).strip());
+            if (valid && !text.substring(end).isBlank()) {
+                valid = reportUnexpected(text.substring(end).strip());
             }
-            if (good && weight.isEmpty() && !own.directives().isEmpty()) {
+            if (valid && weight.isEmpty() && !options.directives().isEmpty()) {
                 problems.at(line).error("per-server options must be followed by a weight");
                 return false;
             }
-            return good;
+            return valid;
         }
 
-        private boolean word(String word, String rest) {
+        private boolean parseOption(String word, String rest) {
             String[] parts = word.split(":", 2);
             boolean number = NUMBER.matcher(parts[parts.length - 1]).matches();
             if (parts.length == 1 && number && weight.isEmpty()) {
-                return weight(Integer.parseInt(word));
+                return setWeight(Integer.parseInt(word));
             }
             if (number && parts[0].equals("l")) {
-                least = OptionalInt.of(Integer.parseInt(parts[1]));
+                lowerThreshold = OptionalInt.of(Integer.parseInt(parts[1]));
                 return true;
             }
             if (number && parts[0].equals("u")) {
-                most = OptionalInt.of(Integer.parseInt(parts[1]));
+                upperThreshold = OptionalInt.of(Integer.parseInt(parts[1]));
                 return true;
             }
-            DirectorDirective known = DirectorDirective.ALL.get(parts[0]);
-            if (parts.length == 2 && known != null && known.allowedIn(Scope.SERVER)) {
-                Optional<Setting> value = values.of(known, line, parts[1], own);
-                value.ifPresent(setting -> own.put(known.name(), setting));
+            DirectorDirective directive = DirectorDirective.ALL.get(parts[0]);
+            if (parts.length == 2 && directive != null && directive.isAllowedIn(Scope.SERVER)) {
+                Optional<Setting> value = values.parse(directive, line, parts[1], options);
+                value.ifPresent(setting -> options.put(directive.name(), setting));
                 return value.isPresent();
             }
             if (weight.isEmpty() && rest.matches("(?s).*\\s\\d+.*")) {
@@ -176,10 +176,10 @@ record ServerLine(
                                 host.didYouMean(parts[0], DirectorDirective.names(Scope.SERVER)));
                 return true;
             }
-            return expected(word);
+            return reportUnexpected(word);
         }
 
-        private boolean weight(int number) {
+        private boolean setWeight(int number) {
             if (number > RealServer.WEIGHT_MAX) {
                 problems.at(line)
                         .error(
@@ -191,7 +191,7 @@ record ServerLine(
             return true;
         }
 
-        private boolean expected(String found) {
+        private boolean reportUnexpected(String found) {
             problems.at(line)
                     .error(
                             "expected a weight, \"REQUEST\", \"RECEIVE\", l:NUMBER or u:NUMBER,"

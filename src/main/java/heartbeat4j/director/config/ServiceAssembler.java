@@ -38,7 +38,7 @@ final class ServiceAssembler {
     private final Section globals;
     private final Problems problems;
     private final CachingHostResolver host;
-    private final EndpointResolver hosts;
+    private final EndpointResolver endpointResolver;
     private final UnsupportedFeatures features;
 
     /** By line number. */
@@ -47,8 +47,8 @@ final class ServiceAssembler {
     /** The services that depend only on the file's text, and so can be cached. */
     private final Map<Integer, VirtualService> cacheable = new HashMap<>();
 
-    private final Map<ServiceAddress, Integer> seen = new HashMap<>();
-    private int servers;
+    private final Map<ServiceAddress, Integer> serviceLines = new HashMap<>();
+    private int serverCount;
 
     /**
      * Creates the assembler for one file.
@@ -64,33 +64,34 @@ final class ServiceAssembler {
         this.globals = sections.globals;
         this.problems = problems;
         this.host = host;
-        this.hosts = new EndpointResolver(host, problems);
+        this.endpointResolver = new EndpointResolver(host, problems);
         this.features = new UnsupportedFeatures(host);
         this.services = new TreeMap<>(known);
     }
 
-    DirectorFile file() {
+    DirectorFile assemble() {
         // Validate the global fallbacks even if every service overrides them.
-        for (String six : List.of("", "6")) {
-            globals.get("fallback" + six).ifPresent(f -> fallback(f, !six.isEmpty(), 0));
+        for (String suffix : List.of("", "6")) {
+            globals.get("fallback" + suffix).ifPresent(f -> parseFallback(f, !suffix.isEmpty(), 0));
         }
         noteExtensions(globals);
         services.forEach(
                 (line, service) -> {
-                    if (isNew(line, service.virtual())) {
-                        servers += service.servers().size();
+                    if (registerService(line, service.virtual())) {
+                        serverCount += service.servers().size();
                     }
                 });
         for (Section section : sections.services) {
-            int lookups = host.lookups();
-            int limits = features.limits();
-            Optional<VirtualService> service = virtual(section).flatMap(v -> service(section, v));
+            int lookups = host.lookupCount();
+            int problemCount = features.problemCount();
+            Optional<VirtualService> service =
+                    parseServiceAddress(section).flatMap(v -> buildService(section, v));
             service.ifPresent(it -> services.put(section.line, it));
-            if (host.lookups() == lookups && features.limits() == limits) {
+            if (host.lookupCount() == lookups && features.problemCount() == problemCount) {
                 service.ifPresent(it -> cacheable.put(section.line, it));
             }
         }
-        DataPlaneKind dataPlane = features.dataPlane(globals, services);
+        DataPlaneKind dataPlane = features.chooseDataPlane(globals, services);
         return new DirectorFile(
                 flag(globals, "autoreload", false),
                 globals.text("callback"),
@@ -99,7 +100,7 @@ final class ServiceAssembler {
                 dataPlane,
                 globals.syncSettings(),
                 List.copyOf(services.values()),
-                features.of(globals));
+                features.finishValidation(globals));
     }
 
     /** Returns the services that can be cached, by line number. */
@@ -107,10 +108,10 @@ final class ServiceAssembler {
         return cacheable;
     }
 
-    private Optional<ServiceAddress> virtual(Section section) {
+    private Optional<ServiceAddress> parseServiceAddress(Section section) {
         String title = section.title;
         int line = section.line;
-        if (section.mark()) {
+        if (section.isFirewallMark()) {
             long number = title.length() > 10 ? Long.MAX_VALUE : Long.parseLong(title);
             if (number == 0 || number > ServiceAddress.Mark.NUMBER_MAX) {
                 problems.at(line).error("a firewall mark must be a number from 1 to 4294967295");
@@ -121,8 +122,9 @@ final class ServiceAssembler {
         int colon = title.lastIndexOf(':');
         String port = title.substring(colon + 1);
         String protocol = SectionParser.protocol(section);
-        Optional<InetAddress> address = hosts.address(line, title.substring(0, colon), section.v6);
-        OptionalInt number = hosts.port(line, port, protocol);
+        Optional<InetAddress> address =
+                endpointResolver.resolveAddress(line, title.substring(0, colon), section.v6);
+        OptionalInt number = endpointResolver.resolvePort(line, port, protocol);
         if (number.equals(OptionalInt.of(0))) {
             problems.at(line)
                     .error(
@@ -139,27 +141,27 @@ final class ServiceAssembler {
                                         new Endpoint(a, number.getAsInt())));
     }
 
-    private Optional<VirtualService> service(Section section, ServiceAddress virtual) {
-        if (!isNew(section.line, virtual)) {
+    private Optional<VirtualService> buildService(Section section, ServiceAddress virtual) {
+        if (!registerService(section.line, virtual)) {
             return Optional.empty();
         }
         int port = virtual instanceof ServiceAddress.Address a ? a.endpoint().port() : 0;
-        List<RealServer> real = servers(section, virtual, port);
+        List<RealServer> real = buildServers(section, virtual, port);
         int weight = real.stream().mapToInt(RealServer::weight).sum();
         noteExtensions(section);
-        int quorum = capped(section, "quorum", 1, Math.max(weight, 1));
-        int hysteresis = capped(section, "hysteresis", 0, Math.max(weight, 1) - quorum);
+        int quorum = cappedNumber(section, "quorum", 1, Math.max(weight, 1));
+        int hysteresis = cappedNumber(section, "hysteresis", 0, Math.max(weight, 1) - quorum);
         VirtualService service =
                 new VirtualService(
                         virtual,
                         section.text("scheduler").orElse("wrr"),
                         section.text("schedflags"),
                         flag(section, "ops", false),
-                        persistent(section),
+                        persistentSeconds(section),
                         section.text("netmask").map(mask -> mask(mask, section.v6)),
                         real,
                         ownOrGlobal(section, section.v6 ? "fallback6" : "fallback")
-                                .flatMap(f -> fallback(f, section.v6, port)),
+                                .flatMap(f -> parseFallback(f, section.v6, port)),
                         ownOrGlobal(section, "fallbackcommand").map(Setting::text),
                         flag(section, "passive", false),
                         quorum,
@@ -171,12 +173,12 @@ final class ServiceAssembler {
                         flag(section, "cleanstop", true),
                         alerts(section),
                         section.text("monitorfile"));
-        features.service(section.line, service);
+        features.validateService(section.line, service);
         return Optional.of(service);
     }
 
-    private boolean isNew(int line, ServiceAddress virtual) {
-        Integer before = seen.putIfAbsent(virtual, line);
+    private boolean registerService(int line, ServiceAddress virtual) {
+        Integer before = serviceLines.putIfAbsent(virtual, line);
         if (before != null) {
             problems.at(line).error("service %s is already defined on line %d", virtual, before);
         }
@@ -198,18 +200,18 @@ final class ServiceAssembler {
     }
 
     /** Caps a quorum setting at the value that the total server weight can reach. */
-    private int capped(Section section, String directive, int otherwise, int most) {
-        int wanted = number(section, directive, otherwise);
-        if (wanted > most) {
+    private int cappedNumber(Section section, String directive, int defaultValue, int max) {
+        int wanted = number(section, directive, defaultValue);
+        if (wanted > max) {
             problems.at(section.get(directive).orElseThrow().line())
                     .warn(
                             "%s %d is unreachable with the total server weight; using %d",
-                            directive, wanted, most);
+                            directive, wanted, max);
         }
-        return Math.min(wanted, most);
+        return Math.min(wanted, max);
     }
 
-    private OptionalInt persistent(Section section) {
+    private OptionalInt persistentSeconds(Section section) {
         Optional<Setting> seconds = section.get("persistent");
         if (seconds.filter(s -> s.number() == 0).isPresent()) {
             problems.at(seconds.get().line()).warn("persistent = 0 disables persistence");
@@ -230,16 +232,16 @@ final class ServiceAssembler {
         return String.join(":", parts);
     }
 
-    private List<RealServer> servers(Section section, ServiceAddress virtual, int port) {
+    private List<RealServer> buildServers(Section section, ServiceAddress virtual, int port) {
         List<RealServer> all = new ArrayList<>();
         ServerCheckBuilder checks =
                 new ServerCheckBuilder(section, globals, virtual, problems, host);
         Map<Endpoint, Integer> lines = new HashMap<>();
         for (ServerLine line : section.servers) {
             int known = all.size();
-            add(line, section, port, checks, all);
+            addServers(line, section, port, checks, all);
             for (RealServer server : all.subList(known, all.size())) {
-                features.server(line.line(), server);
+                features.validateServer(line.line(), server);
                 Integer before = lines.putIfAbsent(server.endpoint(), line.line());
                 if (before != null) {
                     problems.at(line.line())
@@ -259,13 +261,13 @@ final class ServiceAssembler {
         return all;
     }
 
-    private void add(
+    private void addServers(
             ServerLine line,
             Section section,
             int port,
             ServerCheckBuilder checks,
             List<RealServer> all) {
-        line.own()
+        line.options()
                 .directives()
                 .forEach(
                         (directive, value) ->
@@ -274,35 +276,39 @@ final class ServiceAssembler {
                                                 "%s:%s is a heartbeat4j extension; ldirectord"
                                                         + " ignores it",
                                                 directive, value.text()));
-        Optional<InetAddress> first = hosts.address(line.line(), line.host(), section.v6);
+        Optional<InetAddress> first =
+                endpointResolver.resolveAddress(line.line(), line.host(), section.v6);
         Optional<InetAddress> last =
                 line.last().isEmpty()
                         ? first
-                        : hosts.address(line.line(), line.last().get(), section.v6);
-        OptionalInt own =
-                line.port().map(p -> hosts.port(line.line(), p, "")).orElse(OptionalInt.of(0));
-        if (first.isEmpty() || last.isEmpty() || own.isEmpty()) {
+                        : endpointResolver.resolveAddress(
+                                line.line(), line.last().get(), section.v6);
+        OptionalInt configuredPort =
+                line.port()
+                        .map(p -> endpointResolver.resolvePort(line.line(), p, ""))
+                        .orElse(OptionalInt.of(0));
+        if (first.isEmpty() || last.isEmpty() || configuredPort.isEmpty()) {
             return;
         }
         if (line.last().isPresent() && section.v6) {
             problems.at(line.line()).error("address ranges are supported only for IPv4");
             return;
         }
-        int used = own.getAsInt() == 0 ? port : own.getAsInt();
-        if (used != port && port > 0 && line.forward() != ForwardingMethod.MASQ) {
+        int effectivePort = configuredPort.getAsInt() == 0 ? port : configuredPort.getAsInt();
+        if (effectivePort != port && port > 0 && line.forward() != ForwardingMethod.MASQ) {
             problems.at(line.line())
                     .warn(
                             "%s cannot change the destination port; using the service's port %d",
                             line.forward().word(), port);
-            used = port;
+            effectivePort = port;
         }
         InetAddress address = first.get();
         if (!EndpointResolver.isRange(address, last.get())) {
-            problems.at(line.line()).error(EndpointResolver.DOWNWARD);
+            problems.at(line.line()).error(EndpointResolver.DESCENDING_RANGE_ERROR);
             return;
         }
-        while (++servers <= SERVERS_MAX) {
-            all.add(server(line, new Endpoint(address, used), section, checks));
+        while (++serverCount <= SERVERS_MAX) {
+            all.add(buildServer(line, new Endpoint(address, effectivePort), section, checks));
             if (address.equals(last.get())) {
                 return;
             }
@@ -311,38 +317,40 @@ final class ServiceAssembler {
         problems.at(line.line()).error("more than %d real servers in this file", SERVERS_MAX);
     }
 
-    private RealServer server(
+    private RealServer buildServer(
             ServerLine line, Endpoint endpoint, Section section, ServerCheckBuilder checks) {
-        Optional<Setting> quiescent = line.own().get("quiescent");
+        Optional<Setting> quiescent = line.options().get("quiescent");
         return new RealServer(
                 endpoint,
                 line.forward(),
                 line.weight().orElse(1),
-                line.least(),
-                line.most(),
-                checks.of(line, endpoint),
+                line.lowerThreshold(),
+                line.upperThreshold(),
+                checks.build(line, endpoint),
                 checks.agent(line, endpoint),
                 Duration.ofSeconds(number(line, section, "checkinterval", INTERVAL_SECONDS)),
                 number(line, section, "failurecount", 1),
                 number(line, section, "risecount", 1),
-                quiescent.map(Setting::yes).orElseGet(() -> flag(section, "quiescent", false)));
+                quiescent.map(Setting::isYes).orElseGet(() -> flag(section, "quiescent", false)));
     }
 
-    private Optional<Fallback> fallback(Setting setting, boolean v6, int port) {
+    private Optional<Fallback> parseFallback(Setting setting, boolean v6, int port) {
         String[] words = setting.text().split(" ");
         String target = words[0];
         int colon = target.endsWith("]") ? -1 : target.lastIndexOf(':');
         String name = colon < 0 ? target : target.substring(0, colon);
         ForwardingMethod forward =
-                words.length > 1 ? ForwardingMethod.named(words[1]) : ForwardingMethod.GATE;
-        Optional<InetAddress> address = hosts.address(setting.line(), name, v6);
-        OptionalInt own =
+                words.length > 1 ? ForwardingMethod.parse(words[1]) : ForwardingMethod.GATE;
+        Optional<InetAddress> address = endpointResolver.resolveAddress(setting.line(), name, v6);
+        OptionalInt configuredPort =
                 colon < 0
                         ? OptionalInt.of(port)
-                        : hosts.port(setting.line(), target.substring(colon + 1), "");
-        return own.isEmpty()
+                        : endpointResolver.resolvePort(
+                                setting.line(), target.substring(colon + 1), "");
+        return configuredPort.isEmpty()
                 ? Optional.empty()
-                : address.map(a -> new Fallback(new Endpoint(a, own.getAsInt()), forward));
+                : address.map(
+                        a -> new Fallback(new Endpoint(a, configuredPort.getAsInt()), forward));
     }
 
     private AlertSettings alerts(Section section) {
@@ -373,18 +381,18 @@ final class ServiceAssembler {
         return section.get(directive).or(() -> globals.get(directive));
     }
 
-    private int number(ServerLine line, Section section, String directive, int otherwise) {
-        return line.own()
+    private int number(ServerLine line, Section section, String directive, int defaultValue) {
+        return line.options()
                 .get(directive)
                 .map(Setting::number)
-                .orElseGet(() -> number(section, directive, otherwise));
+                .orElseGet(() -> number(section, directive, defaultValue));
     }
 
-    private int number(Section section, String directive, int otherwise) {
-        return ownOrGlobal(section, directive).map(Setting::number).orElse(otherwise);
+    private int number(Section section, String directive, int defaultValue) {
+        return ownOrGlobal(section, directive).map(Setting::number).orElse(defaultValue);
     }
 
-    private boolean flag(Section section, String directive, boolean otherwise) {
-        return ownOrGlobal(section, directive).map(Setting::yes).orElse(otherwise);
+    private boolean flag(Section section, String directive, boolean defaultValue) {
+        return ownOrGlobal(section, directive).map(Setting::isYes).orElse(defaultValue);
     }
 }

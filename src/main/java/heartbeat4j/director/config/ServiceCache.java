@@ -13,52 +13,52 @@ import java.util.Map;
  */
 public final class ServiceCache {
     /** The global directives; a change to them invalidates the cache. */
-    private String top = "";
+    private String globalsText = "";
 
     /** By the text of their sections. */
     private Map<String, VirtualService> services = Map.of();
 
     /** A file split into cached services and the text that must be parsed. */
-    static final class Cut {
-        private final String top;
+    static final class SplitFile {
+        private final String globalsText;
 
         /** The text of each service, by its first line number. */
         private final Map<Integer, String> blocks = new LinkedHashMap<>();
 
         /** The cached services, by their first line number. */
-        final Map<Integer, VirtualService> known = new LinkedHashMap<>();
+        final Map<Integer, VirtualService> cachedServices = new LinkedHashMap<>();
 
         /** The text to parse, with empty lines in place of cached services. */
-        final String left;
+        final String textToParse;
 
-        private Cut(String text, ServiceCache before) {
+        private SplitFile(String text, ServiceCache cache) {
             String[] lines = text.split("\n", -1);
             StringBuilder others = new StringBuilder();
             for (int i = 0; i < lines.length; i++) {
                 if (lines[i].startsWith("virtual")) {
-                    int end = end(lines, i);
+                    int end = serviceEnd(lines, i);
                     blocks.put(i + 1, String.join("\n", Arrays.asList(lines).subList(i, end)));
                     i = end - 1;
                 } else if (!lines[i].isBlank() && !lines[i].startsWith("#")) {
                     others.append(lines[i]).append('\n');
                 }
             }
-            top = others.toString();
-            if (top.equals(before.top)) {
+            globalsText = others.toString();
+            if (globalsText.equals(cache.globalsText)) {
                 blocks.forEach(
                         (first, block) -> {
-                            VirtualService service = before.services.get(block);
+                            VirtualService service = cache.services.get(block);
                             if (service != null) {
-                                known.put(first, service);
-                                Arrays.fill(lines, first - 1, end(lines, first - 1), "");
+                                cachedServices.put(first, service);
+                                Arrays.fill(lines, first - 1, serviceEnd(lines, first - 1), "");
                             }
                         });
             }
-            left = known.isEmpty() ? text : String.join("\n", lines);
+            textToParse = cachedServices.isEmpty() ? text : String.join("\n", lines);
         }
 
         /** A service ends at an empty line, or at an unindented line that is not a comment. */
-        private static int end(String[] lines, int first) {
+        private static int serviceEnd(String[] lines, int first) {
             int end = first + 1;
             while (end < lines.length
                     && !lines[end].isEmpty()
@@ -69,8 +69,8 @@ public final class ServiceCache {
         }
     }
 
-    Cut cut(String text) {
-        return new Cut(text, this);
+    SplitFile split(String text) {
+        return new SplitFile(text, this);
     }
 
     /**
@@ -78,11 +78,11 @@ public final class ServiceCache {
      *
      * @param cacheable the newly parsed services that can be cached, by their first line number
      */
-    void remember(Cut cut, Map<Integer, VirtualService> cacheable) {
+    void update(SplitFile split, Map<Integer, VirtualService> cacheable) {
         Map<String, VirtualService> all = new HashMap<>();
-        cut.known.forEach((line, service) -> all.put(cut.blocks.get(line), service));
-        cacheable.forEach((line, service) -> all.put(cut.blocks.get(line), service));
-        top = cut.top;
+        split.cachedServices.forEach((line, service) -> all.put(split.blocks.get(line), service));
+        cacheable.forEach((line, service) -> all.put(split.blocks.get(line), service));
+        globalsText = split.globalsText;
         services = all;
     }
 }

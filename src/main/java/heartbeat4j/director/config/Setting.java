@@ -10,7 +10,7 @@ record Setting(int line, String text) {
         return Integer.parseInt(text);
     }
 
-    boolean yes() {
+    boolean isYes() {
         return text.equals("yes");
     }
 }

@@ -35,7 +35,7 @@ final class UnsupportedFeatures {
      *
      * @param services by line
      */
-    DataPlaneKind dataPlane(Section globals, SortedMap<Integer, VirtualService> services) {
+    DataPlaneKind chooseDataPlane(Section globals, SortedMap<Integer, VirtualService> services) {
         DataPlaneKind plane =
                 new DataPlaneChoice(host, problems).resolve(globals.get("dataplane"), services);
         DataPlaneLimits.report(plane, globals, services, host, problems);
@@ -43,7 +43,7 @@ final class UnsupportedFeatures {
     }
 
     /** Checks the global directives and returns all problems of the file, in line order. */
-    List<Problem> of(Section globals) {
+    List<Problem> finishValidation(Section globals) {
         globals.get("execute")
                 .ifPresent(
                         file ->
@@ -52,12 +52,12 @@ final class UnsupportedFeatures {
                                                 "execute: %s is not run; add it to haresources as a"
                                                         + " separate resource",
                                                 file.text()));
-        for (var word : NOT_NEEDED.entrySet()) {
-            globals.get(word.getKey())
-                    .ifPresent(it -> problems.at(it.line()).note("%s", word.getValue()));
+        for (var directive : NOT_NEEDED.entrySet()) {
+            globals.get(directive.getKey())
+                    .ifPresent(it -> problems.at(it.line()).note("%s", directive.getValue()));
         }
         globals.get("readdquiescent")
-                .filter(it -> !it.yes())
+                .filter(it -> !it.isYes())
                 .ifPresent(
                         it ->
                                 problems.at(it.line())
@@ -65,7 +65,7 @@ final class UnsupportedFeatures {
                                                 "readdquiescent = no has no effect: a new"
                                                         + " server has weight 0 until its first"
                                                         + " successful health check"));
-        globals.get("callback").ifPresent(it -> command(it.line(), "callback", it.text()));
+        globals.get("callback").ifPresent(it -> validateCommand(it.line(), "callback", it.text()));
         return problems.sorted();
     }
 
@@ -74,10 +74,10 @@ final class UnsupportedFeatures {
      *
      * @param line where it begins
      */
-    void service(int line, VirtualService service) {
+    void validateService(int line, VirtualService service) {
         if (!service.alerts().to().isEmpty()
                 && service.alerts().smtp().isEmpty()
-                && !host.has(AlertSettings.SENDMAIL.toString())) {
+                && !host.fileExists(AlertSettings.SENDMAIL.toString())) {
             problems.at(line)
                     .warn(
                             "emailalert: %s not found; install a mail server, or set smtp = HOST",
@@ -86,61 +86,61 @@ final class UnsupportedFeatures {
         if (service.monitorFile().isPresent()) {
             problems.at(line).warn("monitorfile is not written; see ha director");
         }
-        service.fallbackCommand().ifPresent(it -> command(line, "fallbackcommand", it));
-        service.quorumCommands().up().ifPresent(it -> command(line, "quorum_up", it));
-        service.quorumCommands().down().ifPresent(it -> command(line, "quorum_down", it));
+        service.fallbackCommand().ifPresent(it -> validateCommand(line, "fallbackcommand", it));
+        service.quorumCommands().up().ifPresent(it -> validateCommand(line, "quorum_up", it));
+        service.quorumCommands().down().ifPresent(it -> validateCommand(line, "quorum_down", it));
     }
 
     /**
      * Checks that a program exists, but only if its path is absolute; the shell resolves others.
      */
-    private void command(int line, String word, String command) {
+    private void validateCommand(int line, String directive, String command) {
         String program = command.split("\\s+")[0];
-        if (program.startsWith("/") && !host.has(program)) {
-            problems.at(line).warn("%s: %s not found", word, program);
+        if (program.startsWith("/") && !host.fileExists(program)) {
+            problems.at(line).warn("%s: %s not found", directive, program);
         }
     }
 
-    void server(int line, RealServer server) {
-        healthCheck(line, server.healthCheck());
+    void validateServer(int line, RealServer server) {
+        validateHealthCheck(line, server.healthCheck());
     }
 
     /** The number of problems reported so far. */
-    int limits() {
+    int problemCount() {
         return problems.count();
     }
 
-    private void healthCheck(int line, ServerCheck healthCheck) {
+    private void validateHealthCheck(int line, ServerCheck healthCheck) {
         if (healthCheck instanceof ServerCheck.Alternating alternating) {
-            healthCheck(line, alternating.seldom());
+            validateHealthCheck(line, alternating.negotiateCheck());
         } else if (healthCheck instanceof ServerCheck.Program program) {
-            command(line, "checkcommand", program.command());
-            if (program.perl() && !host.has(ServerCheck.Program.PERL)) {
+            validateCommand(line, "checkcommand", program.command());
+            if (program.perl() && !host.fileExists(ServerCheck.Program.PERL)) {
                 problems.at(line)
                         .error(
                                 "external-perl needs %s: apt install perl",
                                 ServerCheck.Program.PERL);
             }
-        } else if (healthCheck instanceof ServerCheck.Http page) {
-            authorities(line, page.trust());
-        } else if (healthCheck instanceof ServerCheck.Exchange talk) {
-            authorities(line, talk.trust());
-            SqlDriver.of(talk.kind())
-                    .filter(driver -> !host.has(driver.file()))
+        } else if (healthCheck instanceof ServerCheck.Http httpCheck) {
+            validateCaFile(line, httpCheck.trust());
+        } else if (healthCheck instanceof ServerCheck.Exchange exchange) {
+            validateCaFile(line, exchange.trust());
+            SqlDriver.of(exchange.kind())
+                    .filter(driver -> !host.fileExists(driver.file()))
                     .ifPresent(
                             driver ->
                                     problems.at(line)
                                             .error(
                                                     "service = %s needs %s: %s",
-                                                    talk.kind().word(),
+                                                    exchange.kind().word(),
                                                     driver.file(),
                                                     driver.remedy()));
         }
     }
 
-    private void authorities(int line, TlsTrust trust) {
-        trust.authorities()
-                .filter(file -> !host.has(file))
+    private void validateCaFile(int line, TlsTrust trust) {
+        trust.caFile()
+                .filter(file -> !host.fileExists(file))
                 .ifPresent(file -> problems.at(line).error("cafile: %s not found", file));
     }
 }

@@ -19,7 +19,7 @@ public final class ConnectionLimits {
     /** The default lower limit, as a fraction of the upper limit. */
     private static final double LOWER_FRACTION = 0.75;
 
-    private final Set<Endpoint> full = new HashSet<>();
+    private final Set<Endpoint> fullServers = new HashSet<>();
 
     public static boolean appliesTo(VirtualService service) {
         return service.servers().stream().anyMatch(server -> server.upperThreshold().orElse(0) > 0);
@@ -28,20 +28,20 @@ public final class ConnectionLimits {
     /**
      * Updates the set of full servers from new connection counts.
      *
-     * @param open gives a server's current number of connections
+     * @param openConnections gives a server's current number of connections
      */
-    public void count(VirtualService service, ToIntFunction<Endpoint> open) {
+    public void update(VirtualService service, ToIntFunction<Endpoint> openConnections) {
         for (RealServer server : service.servers()) {
             int upper = server.upperThreshold().orElse(0);
             int lower =
                     server.lowerThreshold().orElse(0) > 0
                             ? server.lowerThreshold().getAsInt()
                             : defaultLower(upper);
-            int now = upper == 0 ? 0 : open.applyAsInt(server.endpoint());
-            if (upper > 0 && now >= upper) {
-                full.add(server.endpoint());
-            } else if (upper == 0 || now < lower) {
-                full.remove(server.endpoint());
+            int connections = upper == 0 ? 0 : openConnections.applyAsInt(server.endpoint());
+            if (upper > 0 && connections >= upper) {
+                fullServers.add(server.endpoint());
+            } else if (upper == 0 || connections < lower) {
+                fullServers.remove(server.endpoint());
             }
         }
     }
@@ -50,22 +50,22 @@ public final class ConnectionLimits {
         return (int) (upper * LOWER_FRACTION);
     }
 
-    public Set<Endpoint> all() {
-        return full;
+    public Set<Endpoint> fullServers() {
+        return fullServers;
     }
 
-    boolean contains(Endpoint server) {
-        return full.contains(server);
+    boolean isFull(Endpoint server) {
+        return fullServers.contains(server);
     }
 
-    public TrafficDistribution without(TrafficDistribution share) {
-        if (share.members().stream().noneMatch(member -> contains(member.endpoint()))) {
-            return share;
+    public TrafficDistribution withoutFullServers(TrafficDistribution distribution) {
+        if (distribution.members().stream().noneMatch(member -> isFull(member.endpoint()))) {
+            return distribution;
         }
         List<Member> members =
-                share.members().stream()
-                        .map(m -> contains(m.endpoint()) ? m.withWeight(0) : m)
+                distribution.members().stream()
+                        .map(m -> isFull(m.endpoint()) ? m.withWeight(0) : m)
                         .toList();
-        return new TrafficDistribution(share.service(), members, share.fallback());
+        return new TrafficDistribution(distribution.service(), members, distribution.fallback());
     }
 }

@@ -19,13 +19,13 @@ public interface DataPlane extends AutoCloseable {
     void configure(Map<String, DirectorFile> files);
 
     /**
-     * Makes the kernel forward according to the shares. The first call adopts what an earlier
-     * daemon left in the kernel. A failure is reported by {@link #status} and retried by {@link
-     * #reconcile}.
+     * Makes the kernel forward according to the traffic distributions. The first call adopts what
+     * an earlier daemon left in the kernel. A failure is reported by {@link #status} and retried by
+     * {@link #reconcile}.
      *
-     * @param shares one for each configured service
+     * @param distributions one for each configured service
      */
-    void apply(List<TrafficDistribution> shares);
+    void apply(List<TrafficDistribution> distributions);
 
     /**
      * Restores kernel state that is missing or was altered, and does periodic work. Called ten
@@ -60,17 +60,20 @@ public interface DataPlane extends AutoCloseable {
      * @param error why the kernel does not forward as it should; makes the node unhealthy
      * @param warnings problems that need an operator but no failover
      * @param notes facts for {@code ha status} that are not problems
-     * @param full real servers at their connection limit
+     * @param fullServers real servers at their connection limit
      */
     record Status(
-            Optional<String> error, List<String> warnings, List<String> notes, Set<Server> full) {
+            Optional<String> error,
+            List<String> warnings,
+            List<String> notes,
+            Set<Server> fullServers) {
         public static final Status OK =
                 new Status(Optional.empty(), List.of(), List.of(), Set.of());
 
         public Status {
             warnings = List.copyOf(warnings);
             notes = List.copyOf(notes);
-            full = Set.copyOf(full);
+            fullServers = Set.copyOf(fullServers);
         }
     }
 

@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
  * can take seconds, and must not delay health checks or commands.
  */
 public final class DataPlaneWorker implements AutoCloseable {
-    /** A large transaction that is still running then finishes without the daemon. */
+    /**
+     * How long closing waits for the worker. A large transaction that is still running after this
+     * time finishes without the daemon.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(100);
@@ -30,7 +33,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     /**
      * The state after the latest operation.
      *
-     * @param applied shares have been applied at least once
+     * @param applied whether traffic distributions have been applied at least once
      * @param active the services whose virtual IPs are on this node, by file name
      */
     public record Snapshot(
@@ -40,7 +43,8 @@ public final class DataPlaneWorker implements AutoCloseable {
         }
     }
 
-    private record Desired(Map<String, DirectorFile> files, List<TrafficDistribution> shares) {}
+    private record Desired(
+            Map<String, DirectorFile> files, List<TrafficDistribution> distributions) {}
 
     private final SerialWorker worker = new SerialWorker("director-kernel");
     private final DataPlane plane;
@@ -53,7 +57,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     private Map<String, DirectorFile> files;
     private final Map<String, Set<ServiceAddress>> active = new HashMap<>();
     private boolean applied;
-    private boolean ended;
+    private boolean stopped;
 
     public DataPlaneWorker(DataPlane plane, Map<String, DirectorFile> files) {
         this.plane = plane;
@@ -73,7 +77,7 @@ public final class DataPlaneWorker implements AutoCloseable {
                     try {
                         return work.get();
                     } finally {
-                        publish();
+                        publishSnapshot();
                     }
                 });
     }
@@ -90,23 +94,24 @@ public final class DataPlaneWorker implements AutoCloseable {
         var _ = run(work);
     }
 
-    private void publish() {
+    private void publishSnapshot() {
         snapshot = new Snapshot(applied, plane.status(), Map.copyOf(active));
     }
 
     private void reconcile() {
-        if (!ended) {
+        if (!stopped) {
             plane.reconcile();
-            publish();
+            publishSnapshot();
         }
     }
 
     /** Of several calls while the data plane is busy, only the latest is applied. */
-    public void apply(Map<String, DirectorFile> next, List<TrafficDistribution> shares) {
-        if (desired.filter(it -> it.files() == next && it.shares() == shares).isPresent()) {
+    public void apply(Map<String, DirectorFile> next, List<TrafficDistribution> distributions) {
+        if (desired.filter(it -> it.files() == next && it.distributions() == distributions)
+                .isPresent()) {
             return;
         }
-        desired = Optional.of(new Desired(next, shares));
+        desired = Optional.of(new Desired(next, distributions));
         if (!applyQueued.getAndSet(true)) {
             execute(
                     () -> {
@@ -124,12 +129,12 @@ public final class DataPlaneWorker implements AutoCloseable {
             active.replaceAll((name, _) -> services(name));
             plane.configure(files);
         }
-        return latest.shares();
+        return latest.distributions();
     }
 
-    private void apply(List<TrafficDistribution> shares) {
+    private void apply(List<TrafficDistribution> distributions) {
         applied = true;
-        plane.apply(shares);
+        plane.apply(distributions);
     }
 
     private Set<ServiceAddress> services(String name) {
@@ -156,8 +161,8 @@ public final class DataPlaneWorker implements AutoCloseable {
 
     /** Starts to serve a file; the result is the error, if any. */
     public CompletableFuture<Optional<String>> activate(
-            String name, Map<String, DirectorFile> next, List<TrafficDistribution> shares) {
-        desired = Optional.of(new Desired(next, shares));
+            String name, Map<String, DirectorFile> next, List<TrafficDistribution> distributions) {
+        desired = Optional.of(new Desired(next, distributions));
         return submit(
                 () -> {
                     List<TrafficDistribution> latest = configure();
@@ -186,7 +191,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     public CompletableFuture<Boolean> remove() {
         return run(
                 () -> {
-                    ended = true;
+                    stopped = true;
                     plane.remove();
                 });
     }
@@ -195,7 +200,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     public void close() {
         execute(
                 () -> {
-                    ended = true;
+                    stopped = true;
                     plane.close();
                 });
         worker.shutDown(CLOSE_TIMEOUT);

@@ -20,14 +20,14 @@ import java.util.function.Consumer;
  * file, so that a restarted daemon can restore them too.
  */
 public final class ForwardingSysctls {
-    public static final Path KERNEL = Path.of("/proc/sys");
+    public static final Path PROC_SYS = Path.of("/proc/sys");
 
     private final Path file;
     private final Path sysctls;
     private final Consumer<String> log;
 
     public ForwardingSysctls(Path file, Consumer<String> log) {
-        this(file, KERNEL, log);
+        this(file, PROC_SYS, log);
     }
 
     public ForwardingSysctls(Path file, Path sysctls, Consumer<String> log) {
@@ -37,10 +37,10 @@ public final class ForwardingSysctls {
     }
 
     /** The sysctl values that these services need. */
-    public static Map<String, String> wanted(DirectorFile services) {
+    public static Map<String, String> requiredValues(DirectorFile services) {
         Map<String, String> wanted = new LinkedHashMap<>();
         for (VirtualService service : services.services()) {
-            wanted.put(forwarding(service.virtual()), "1");
+            wanted.put(forwardingSysctl(service.virtual()), "1");
         }
         // Lets conntrack pick up connections that began on the other load balancer.
         wanted.put("net/netfilter/nf_conntrack_tcp_loose", "1");
@@ -49,7 +49,7 @@ public final class ForwardingSysctls {
     }
 
     /** The sysctl that enables forwarding for a service's address family. */
-    public static String forwarding(ServiceAddress service) {
+    public static String forwardingSysctl(ServiceAddress service) {
         return service.v6() ? "net/ipv6/conf/all/forwarding" : "net/ipv4/ip_forward";
     }
 
@@ -60,16 +60,17 @@ public final class ForwardingSysctls {
     /** Like {@link #set}, but returns the failures instead of logging them. */
     public List<String> enforce(Map<String, String> wanted) {
         List<String> failures = new ArrayList<>();
-        Map<String, String> before = saved();
+        Map<String, String> originals = readOriginals();
         wanted.forEach(
                 (name, value) -> {
                     try {
-                        String now = read(name);
-                        if (!now.equals(value)) {
-                            before.putIfAbsent(name, now);
-                            save(before);
+                        String current = read(name);
+                        if (!current.equals(value)) {
+                            originals.putIfAbsent(name, current);
+                            saveOriginals(originals);
                             Files.writeString(sysctls.resolve(name), value);
-                            log.accept("set sysctl %s to %s (was %s)".formatted(name, value, now));
+                            log.accept(
+                                    "set sysctl %s to %s (was %s)".formatted(name, value, current));
                         }
                     } catch (IOException e) {
                         failures.add("cannot set sysctl %s to %s: %s".formatted(name, value, e));
@@ -86,7 +87,8 @@ public final class ForwardingSysctls {
     }
 
     public void restore() {
-        saved().forEach(
+        readOriginals()
+                .forEach(
                         (name, value) -> {
                             try {
                                 Files.writeString(sysctls.resolve(name), value);
@@ -102,26 +104,26 @@ public final class ForwardingSysctls {
         }
     }
 
-    private void save(Map<String, String> before) throws IOException {
+    private void saveOriginals(Map<String, String> originals) throws IOException {
         List<String> lines =
-                before.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList();
+                originals.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList();
         Files.write(file, lines);
     }
 
-    private Map<String, String> saved() {
-        Map<String, String> before = new LinkedHashMap<>();
+    private Map<String, String> readOriginals() {
+        Map<String, String> originals = new LinkedHashMap<>();
         try {
             if (Files.exists(file)) {
                 for (String line : Files.readAllLines(file)) {
                     String[] parts = line.split("=", 2);
                     if (parts.length == 2) {
-                        before.put(parts[0], parts[1]);
+                        originals.put(parts[0], parts[1]);
                     }
                 }
             }
         } catch (IOException e) {
             log.accept("cannot read " + file + ": " + e);
         }
-        return before;
+        return originals;
     }
 }

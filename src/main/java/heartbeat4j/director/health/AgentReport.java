@@ -10,11 +10,11 @@ import java.util.Optional;
  * keyword changes one property, which persists until another keyword changes it.
  *
  * @param percent of the configured weight
- * @param drains the server gets no new connections
+ * @param draining the server gets no new connections
  * @param down the server is out of service regardless of its health checks
- * @param last the agent's last response, for display
+ * @param lastResponse the agent's last response, for display
  */
-public record AgentReport(int percent, boolean drains, boolean down, String last) {
+public record AgentReport(int percent, boolean draining, boolean down, String lastResponse) {
     /** The state before the first report. */
     static final AgentReport NONE = new AgentReport(100, false, false, "");
 
@@ -23,46 +23,48 @@ public record AgentReport(int percent, boolean drains, boolean down, String last
     /**
      * Applies a response. An unreachable agent changes nothing: the health check detects failures.
      */
-    AgentReport after(CheckResult answer) {
-        if (!answer.good()) {
-            return new AgentReport(percent, drains, down, answer.text());
+    AgentReport after(CheckResult result) {
+        if (!result.healthy()) {
+            return new AgentReport(percent, draining, down, result.text());
         }
-        AgentReport word = this;
-        for (String one : answer.text().replaceFirst("#.*", "").split("[\\s,]+")) {
-            word = word.with(one);
+        AgentReport report = this;
+        for (String keyword : result.text().replaceFirst("#.*", "").split("[\\s,]+")) {
+            report = report.withKeyword(keyword);
         }
-        return new AgentReport(word.percent, word.drains, word.down, answer.text());
+        return new AgentReport(report.percent, report.draining, report.down, result.text());
     }
 
-    private AgentReport with(String word) {
-        return switch (word) {
-            case "ready" -> new AgentReport(percent, false, down, last);
-            case "drain", "maint" -> new AgentReport(percent, true, down, last);
-            case "up" -> new AgentReport(percent, drains, false, last);
+    private AgentReport withKeyword(String keyword) {
+        return switch (keyword) {
+            case "ready" -> new AgentReport(percent, false, down, lastResponse);
+            case "drain", "maint" -> new AgentReport(percent, true, down, lastResponse);
+            case "up" -> new AgentReport(percent, draining, false, lastResponse);
             case "down", "fail", "failed", "stopped" ->
-                    new AgentReport(percent, drains, true, last);
+                    new AgentReport(percent, draining, true, lastResponse);
             default ->
-                    word.matches("\\d{1,4}%")
+                    keyword.matches("\\d{1,4}%")
                             ? new AgentReport(
-                                    Math.min(Integer.parseInt(word.replace("%", "")), PERCENT_MAX),
-                                    drains,
+                                    Math.min(
+                                            Integer.parseInt(keyword.replace("%", "")),
+                                            PERCENT_MAX),
+                                    draining,
                                     down,
-                                    last)
+                                    lastResponse)
                             : this;
         };
     }
 
     /** Scales a weight, rounding up so that a small weight does not become 0. */
     int scale(int weight) {
-        return drains ? 0 : Math.min((weight * percent + 99) / 100, RealServer.WEIGHT_MAX);
+        return draining ? 0 : Math.min((weight * percent + 99) / 100, RealServer.WEIGHT_MAX);
     }
 
-    boolean sameEffect(AgentReport other) {
-        return percent == other.percent && drains == other.drains && down == other.down;
+    boolean hasSameEffect(AgentReport other) {
+        return percent == other.percent && draining == other.draining && down == other.down;
     }
 
     /** The agent's last response, shown after the health check result. */
     public Optional<String> describe() {
-        return last.isEmpty() ? Optional.empty() : Optional.of("agent: " + last);
+        return lastResponse.isEmpty() ? Optional.empty() : Optional.of("agent: " + lastResponse);
     }
 }

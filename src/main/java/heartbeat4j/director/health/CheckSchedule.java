@@ -27,13 +27,13 @@ import java.util.Set;
  */
 public final class CheckSchedule {
     /** The gap between initial checks, so that startup causes no burst. */
-    private static final Duration FIRST_GAP = Duration.ofMillis(2);
+    private static final Duration INITIAL_GAP = Duration.ofMillis(2);
 
     /** All initial checks start within this time. */
-    private static final Duration FIRST_MAX = Duration.ofSeconds(3);
+    private static final Duration INITIAL_SPREAD_MAX = Duration.ofSeconds(3);
 
     /** A check that takes this long counts as slow: its server may be down. */
-    private static final Duration SLOW = Duration.ofSeconds(1);
+    private static final Duration SLOW_THRESHOLD = Duration.ofSeconds(1);
 
     /**
      * The limit on concurrent slow checks; further ones are postponed. This leaves {@code
@@ -57,7 +57,7 @@ public final class CheckSchedule {
         Moment nextEarlyRun = new Moment(0);
 
         /** When the last result arrived, or when the interval was set. */
-        Moment fresh;
+        Moment lastResultAt;
 
         boolean running;
         boolean slow;
@@ -66,7 +66,7 @@ public final class CheckSchedule {
         int connectsLeft;
 
         ScheduledCheck(ServerCheck check, Duration interval, Moment next) {
-            this.fresh = next;
+            this.lastResultAt = next;
             this.check = check;
             this.interval = interval;
             this.next = next;
@@ -82,36 +82,38 @@ public final class CheckSchedule {
     /** Slow checks that are due but exceed {@link #SLOW_MAX}. */
     private final Queue<ScheduledCheck> postponed = new ArrayDeque<>();
 
-    private final Set<ServerCheck> slow = new HashSet<>();
+    private final Set<ServerCheck> runningSlowChecks = new HashSet<>();
 
     /** Applies a configuration. New checks are due at once; the others keep their schedule. */
-    public void plan(Moment now, DirectorFile file) {
+    public void configure(Moment now, DirectorFile file) {
         Map<ServerCheck, Duration> wanted = new LinkedHashMap<>();
         for (VirtualService service : file.services()) {
             for (RealServer server : service.servers()) {
                 if (!(server.healthCheck() instanceof ServerCheck.Fixed)) {
-                    want(wanted, server.healthCheck(), server.interval());
+                    putShortestInterval(wanted, server.healthCheck(), server.interval());
                 }
-                server.agent().ifPresent(agent -> want(wanted, agent, server.interval()));
+                server.agent()
+                        .ifPresent(agent -> putShortestInterval(wanted, agent, server.interval()));
             }
         }
         checks.keySet().retainAll(wanted.keySet());
         Moment next = now;
-        Duration gap = Durations.part(FIRST_MAX, Math.max(1, wanted.size()));
-        gap = gap.compareTo(FIRST_GAP) < 0 ? gap : FIRST_GAP;
-        int place = 0;
+        Duration gap = Durations.divide(INITIAL_SPREAD_MAX, Math.max(1, wanted.size()));
+        gap = gap.compareTo(INITIAL_GAP) < 0 ? gap : INITIAL_GAP;
+        int position = 0;
         for (var check : wanted.entrySet()) {
             Duration interval = check.getValue();
             ScheduledCheck scheduled = checks.get(check.getKey());
-            place++;
+            position++;
             if (scheduled == null) {
                 scheduled = new ScheduledCheck(check.getKey(), interval, next);
-                scheduled.offset = Durations.part(Durations.times(interval, place), wanted.size());
+                scheduled.offset =
+                        Durations.divide(Durations.multiply(interval, position), wanted.size());
                 checks.put(check.getKey(), scheduled);
                 next = next.plus(gap);
             }
             if (!interval.equals(scheduled.interval)) {
-                scheduled.fresh = now;
+                scheduled.lastResultAt = now;
             }
             scheduled.interval = interval;
             scheduled.next = Moment.earlier(scheduled.next, now.plus(interval));
@@ -122,22 +124,22 @@ public final class CheckSchedule {
     }
 
     /** A shared check runs at the shortest interval of its services. */
-    private static void want(
+    private static void putShortestInterval(
             Map<ServerCheck, Duration> wanted, ServerCheck check, Duration interval) {
         wanted.merge(check, interval, (one, other) -> one.compareTo(other) <= 0 ? one : other);
     }
 
-    /** Returns the checks that are due; each counts as running until {@link #ended}. */
-    public List<ServerCheck> due(Moment now) {
+    /** Returns the checks that are due; each counts as running until {@link #onCheckFinished}. */
+    public List<ServerCheck> takeDueChecks(Moment now) {
         List<ServerCheck> due = new ArrayList<>();
-        while (!waiting.isEmpty() && now.reached(waiting.peek().next)) {
+        while (!waiting.isEmpty() && now.hasReached(waiting.peek().next)) {
             ScheduledCheck scheduled = waiting.remove();
-            if (scheduled.slow && slow.size() >= SLOW_MAX) {
+            if (scheduled.slow && runningSlowChecks.size() >= SLOW_MAX) {
                 postponed.add(scheduled);
                 continue;
             }
             if (scheduled.slow) {
-                slow.add(scheduled.check);
+                runningSlowChecks.add(scheduled.check);
             }
             scheduled.running = true;
             Moment next =
@@ -145,14 +147,14 @@ public final class CheckSchedule {
                             scheduled.offset.isZero() ? scheduled.interval : scheduled.offset);
             scheduled.offset = Duration.ZERO;
             // Runs missed during a stall of this host are skipped.
-            scheduled.next = now.reached(next) ? now.plus(scheduled.interval) : next;
+            scheduled.next = now.hasReached(next) ? now.plus(scheduled.interval) : next;
             due.add(scheduled.check);
         }
         return due;
     }
 
-    public void ended(ServerCheck check, CheckResult answer) {
-        if (slow.remove(check) && !postponed.isEmpty()) {
+    public void onCheckFinished(ServerCheck check, CheckResult result) {
+        if (runningSlowChecks.remove(check) && !postponed.isEmpty()) {
             waiting.add(postponed.remove());
         }
         ScheduledCheck scheduled = checks.get(check);
@@ -161,30 +163,30 @@ public final class CheckSchedule {
             if (check instanceof ServerCheck.Alternating alternating) {
                 int left =
                         scheduled.connectsLeft == 0
-                                ? alternating.cheap()
+                                ? alternating.connectCount()
                                 : scheduled.connectsLeft - 1;
-                scheduled.connectsLeft = answer.good() ? left : 0;
+                scheduled.connectsLeft = result.healthy() ? left : 0;
             }
-            scheduled.slow = answer.took().compareTo(SLOW) >= 0;
+            scheduled.slow = result.duration().compareTo(SLOW_THRESHOLD) >= 0;
             waiting.add(scheduled);
         }
     }
 
     /** Records that a result has come. */
-    public void refresh(Moment now, ServerCheck check) {
+    public void recordResultTime(Moment now, ServerCheck check) {
         ScheduledCheck scheduled = checks.get(check);
         if (scheduled != null) {
-            scheduled.fresh = now;
+            scheduled.lastResultAt = now;
         }
     }
 
     /** The checks whose result is overdue. */
-    public Set<ServerCheck> stale(Moment now) {
+    public Set<ServerCheck> staleChecks(Moment now) {
         Set<ServerCheck> stale = new LinkedHashSet<>();
         for (ScheduledCheck scheduled : checks.values()) {
             Duration late =
-                    now.since(scheduled.fresh).minus(scheduled.interval).minus(STALE_MARGIN);
-            if (late.compareTo(scheduled.check.limit()) > 0) {
+                    now.since(scheduled.lastResultAt).minus(scheduled.interval).minus(STALE_MARGIN);
+            if (late.compareTo(scheduled.check.totalTimeout()) > 0) {
                 stale.add(scheduled.check);
             }
         }
@@ -194,7 +196,9 @@ public final class CheckSchedule {
     /** Runs a check early because its server may be down; at most once per interval. */
     public void runEarly(Moment now, ServerCheck check) {
         ScheduledCheck scheduled = checks.get(check);
-        if (scheduled != null && now.reached(scheduled.nextEarlyRun) && waiting.remove(scheduled)) {
+        if (scheduled != null
+                && now.hasReached(scheduled.nextEarlyRun)
+                && waiting.remove(scheduled)) {
             scheduled.nextEarlyRun = now.plus(scheduled.interval);
             scheduled.next = now;
             waiting.add(scheduled);
@@ -203,13 +207,13 @@ public final class CheckSchedule {
 
     /** With {@code checktype = N}, connect checks follow only a full check that has succeeded. */
     public ServerCheck nextVariant(ServerCheck check) {
-        if (!(check instanceof ServerCheck.Alternating(_, var often, var seldom))) {
+        if (!(check instanceof ServerCheck.Alternating(_, var connectCheck, var negotiateCheck))) {
             return check;
         }
-        return checks.get(check).connectsLeft == 0 ? seldom : often;
+        return checks.get(check).connectsLeft == 0 ? negotiateCheck : connectCheck;
     }
 
-    public Moment next() {
+    public Moment nextDueTime() {
         return waiting.isEmpty() ? Moment.NEVER : waiting.peek().next;
     }
 }

@@ -39,7 +39,7 @@ public final class ServerHealthTracker {
     private record ServiceServer(VirtualService service, RealServer server) {}
 
     private DirectorFile file;
-    private final Map<ServerCheck, List<ServiceServer>> places = new HashMap<>();
+    private final Map<ServerCheck, List<ServiceServer>> serversByCheck = new HashMap<>();
 
     /** Keyed by check, because identical checks run only once. */
     private final Map<ServerCheck, Streak> streaks = new HashMap<>();
@@ -50,44 +50,49 @@ public final class ServerHealthTracker {
     private final Map<ServerKey, ServerState> states = new HashMap<>();
 
     /**
-     * Out since their first check, but with fewer failures than {@code failurecount}. They keep the
-     * connections that they got from an earlier daemon.
+     * The servers that have been out since their first check, but have failed fewer times than
+     * {@code failurecount}. They keep the connections that they got from an earlier daemon.
      */
     private final Set<ServerKey> unconfirmed = new HashSet<>();
 
     private final Map<Endpoint, WeightOverride> overrides = new LinkedHashMap<>();
-    private final Set<Endpoint> maintained = new LinkedHashSet<>();
+    private final Set<Endpoint> inMaintenance = new LinkedHashSet<>();
 
     /** Whether each service has quorum. */
     private final Map<ServiceAddress, Boolean> up = new HashMap<>();
 
-    /** Recomputed only for services that change: there may be thousands. */
-    private final Map<ServiceAddress, TrafficDistribution> shares = new HashMap<>();
+    /**
+     * The traffic distribution of each service. It is recomputed only for services that change,
+     * because there may be thousands.
+     */
+    private final Map<ServiceAddress, TrafficDistribution> distributions = new HashMap<>();
 
-    /** The cached list of all shares in file order; empty after a change. */
-    private Optional<List<TrafficDistribution>> allShares = Optional.empty();
+    /** The cached list of all traffic distributions in file order; empty after a change. */
+    private Optional<List<TrafficDistribution>> allDistributions = Optional.empty();
 
     public ServerHealthTracker(DirectorFile file) {
         this.file = file;
         file.services().forEach(this::register);
-        quorums();
+        updateQuorums();
     }
 
     // --- inputs --------------------------------------------------------------------------------
 
-    public List<ServiceEvent> onResult(Moment now, ServerCheck check, CheckResult answer) {
+    public List<ServiceEvent> onResult(Moment now, ServerCheck check, CheckResult result) {
         if (check instanceof ServerCheck.Agent agent) {
-            return onAgentReport(agent, answer);
+            return onAgentReport(agent, result);
         }
         return evaluateCheck(
                 check,
                 streaks.merge(
-                        check, Streak.first(answer, now), (before, _) -> before.then(answer, now)));
+                        check,
+                        Streak.first(result, now),
+                        (before, _) -> before.withResult(result, now)));
     }
 
     /** Takes a server out after a passive health check failure, without waiting for its check. */
-    public List<ServiceEvent> onPassiveFailure(Moment now, ServerCheck check, CheckResult answer) {
-        Streak streak = new Streak(answer, Streak.COUNT_MAX, now);
+    public List<ServiceEvent> onPassiveFailure(Moment now, ServerCheck check, CheckResult result) {
+        Streak streak = new Streak(result, Streak.COUNT_MAX, now);
         streaks.put(check, streak);
         return evaluateCheck(check, streak);
     }
@@ -95,57 +100,60 @@ public final class ServerHealthTracker {
     private List<ServiceEvent> evaluateCheck(ServerCheck check, Streak streak) {
         List<ServiceEvent> events = new ArrayList<>();
         Map<ServiceAddress, VirtualService> changed = new LinkedHashMap<>();
-        for (ServiceServer place : places.getOrDefault(check, List.of())) {
-            boolean confirmed = confirm(place, streak);
-            Optional<ServiceEvent> verdict =
-                    evaluateServer(place.service(), place.server(), streak);
-            verdict.ifPresent(events::add);
-            if (confirmed || verdict.isPresent()) {
-                changed.put(place.service().virtual(), place.service());
+        for (ServiceServer serviceServer : serversByCheck.getOrDefault(check, List.of())) {
+            boolean confirmed = updateConfirmation(serviceServer, streak);
+            Optional<ServiceEvent> event =
+                    evaluateServer(serviceServer.service(), serviceServer.server(), streak);
+            event.ifPresent(events::add);
+            if (confirmed || event.isPresent()) {
+                changed.put(serviceServer.service().virtual(), serviceServer.service());
             }
         }
-        events.addAll(quorums(List.copyOf(changed.values())));
+        events.addAll(updateQuorums(List.copyOf(changed.values())));
         return events;
     }
 
     /** Returns whether the state of an {@link #unconfirmed} server is now certain. */
-    private boolean confirm(ServiceServer place, Streak streak) {
-        ServerKey key = new ServerKey(place.service().virtual(), place.server().endpoint());
-        boolean good = streak.last().good();
-        if (streak.count() >= (good ? place.server().rise() : place.server().fall())) {
+    private boolean updateConfirmation(ServiceServer serviceServer, Streak streak) {
+        ServerKey key =
+                new ServerKey(serviceServer.service().virtual(), serviceServer.server().endpoint());
+        boolean healthy = streak.last().healthy();
+        if (streak.count()
+                >= (healthy ? serviceServer.server().rise() : serviceServer.server().fall())) {
             return unconfirmed.remove(key);
         }
-        if (!good && states.get(key) == ServerState.UNKNOWN) {
+        if (!healthy && states.get(key) == ServerState.UNKNOWN) {
             unconfirmed.add(key);
         }
         return false;
     }
 
-    private List<ServiceEvent> onAgentReport(ServerCheck.Agent agent, CheckResult answer) {
+    private List<ServiceEvent> onAgentReport(ServerCheck.Agent agent, CheckResult result) {
         AgentReport before = agents.getOrDefault(agent, AgentReport.NONE);
-        AgentReport after = before.after(answer);
+        AgentReport after = before.after(result);
         agents.put(agent, after);
-        if (after.sameEffect(before)) {
+        if (after.hasSameEffect(before)) {
             return List.of();
         }
         List<ServiceEvent> events = new ArrayList<>();
-        for (ServiceServer place : places.getOrDefault(agent, List.of())) {
+        for (ServiceServer serviceServer : serversByCheck.getOrDefault(agent, List.of())) {
             String text =
                     "real server %s of %s: agent reports \"%s\""
                             .formatted(
-                                    place.server().endpoint(),
-                                    place.service().virtual(),
-                                    answer.text());
+                                    serviceServer.server().endpoint(),
+                                    serviceServer.service().virtual(),
+                                    result.text());
             events.add(
                     new ServiceEvent(
-                            place.service(), ServiceEvent.Kind.SERVER, after.down(), text));
+                            serviceServer.service(), ServiceEvent.Kind.SERVER, after.down(), text));
         }
-        events.addAll(quorums(events.stream().map(ServiceEvent::service).distinct().toList()));
+        events.addAll(
+                updateQuorums(events.stream().map(ServiceEvent::service).distinct().toList()));
         return events;
     }
 
     /** The state reported by the server's agent. */
-    public AgentReport agent(RealServer server) {
+    public AgentReport agentReport(RealServer server) {
         return server.agent()
                 .map(agent -> agents.getOrDefault(agent, AgentReport.NONE))
                 .orElse(AgentReport.NONE);
@@ -174,7 +182,7 @@ public final class ServerHealthTracker {
 
     /** Describes a result, such as "HTTP 500 after 12 ms, 2 of 2 failures". */
     public static String reason(Streak streak, RealServer server) {
-        int needed = streak.last().good() ? server.rise() : server.fall();
+        int needed = streak.last().healthy() ? server.rise() : server.fall();
         String count =
                 needed == 1
                         ? ""
@@ -182,61 +190,61 @@ public final class ServerHealthTracker {
                                 .formatted(
                                         Math.min(streak.count(), needed),
                                         needed,
-                                        streak.last().good() ? "successes" : "failures");
+                                        streak.last().healthy() ? "successes" : "failures");
         return streak.last() + count;
     }
 
     /** Replaces the weight overrides. */
-    public List<ServiceEvent> setOverrides(Map<Endpoint, WeightOverride> now) {
-        if (now.equals(overrides)) {
+    public List<ServiceEvent> setOverrides(Map<Endpoint, WeightOverride> newOverrides) {
+        if (newOverrides.equals(overrides)) {
             return List.of();
         }
         overrides.clear();
-        overrides.putAll(now);
-        return quorums();
+        overrides.putAll(newOverrides);
+        return updateQuorums();
     }
 
     /** Replaces the set of servers that have a file in the maintenance directory. */
-    public List<ServiceEvent> maintained(Set<Endpoint> servers) {
-        if (servers.equals(maintained)) {
+    public List<ServiceEvent> setServersInMaintenance(Set<Endpoint> servers) {
+        if (servers.equals(inMaintenance)) {
             return List.of();
         }
-        maintained.clear();
-        maintained.addAll(servers);
-        return quorums();
+        inMaintenance.clear();
+        inMaintenance.addAll(servers);
+        return updateQuorums();
     }
 
     /**
      * Applies a new configuration. Remaining servers keep their state, and unchanged services are
      * not recomputed.
      */
-    public List<ServiceEvent> reloaded(DirectorFile changed) {
-        Map<ServiceAddress, VirtualService> left = new LinkedHashMap<>();
-        file.services().forEach(service -> left.put(service.virtual(), service));
-        List<VirtualService> others = new ArrayList<>();
+    public List<ServiceEvent> reconfigure(DirectorFile changed) {
+        Map<ServiceAddress, VirtualService> obsolete = new LinkedHashMap<>();
+        file.services().forEach(service -> obsolete.put(service.virtual(), service));
+        List<VirtualService> addedOrChanged = new ArrayList<>();
         for (VirtualService service : changed.services()) {
-            if (!left.remove(service.virtual(), service)) {
-                others.add(service);
+            if (!obsolete.remove(service.virtual(), service)) {
+                addedOrChanged.add(service);
             }
         }
         file = changed;
-        allShares = Optional.empty();
-        Set<ServerKey> empty = new HashSet<>();
-        left.values().forEach(service -> empty.addAll(keys(service)));
-        for (List<ServiceServer> all : places.values()) {
-            all.removeIf(place -> left.containsKey(place.service().virtual()));
+        allDistributions = Optional.empty();
+        Set<ServerKey> removedKeys = new HashSet<>();
+        obsolete.values().forEach(service -> removedKeys.addAll(keys(service)));
+        for (List<ServiceServer> all : serversByCheck.values()) {
+            all.removeIf(serviceServer -> obsolete.containsKey(serviceServer.service().virtual()));
         }
-        others.forEach(this::register);
-        others.forEach(service -> empty.removeAll(keys(service)));
-        places.values().removeIf(List::isEmpty);
-        states.keySet().removeAll(empty);
-        unconfirmed.removeAll(empty);
-        streaks.keySet().retainAll(places.keySet());
-        agents.keySet().retainAll(places.keySet());
-        others.forEach(service -> left.remove(service.virtual()));
-        up.keySet().removeAll(left.keySet());
-        shares.keySet().removeAll(left.keySet());
-        return quorums(others);
+        addedOrChanged.forEach(this::register);
+        addedOrChanged.forEach(service -> removedKeys.removeAll(keys(service)));
+        serversByCheck.values().removeIf(List::isEmpty);
+        states.keySet().removeAll(removedKeys);
+        unconfirmed.removeAll(removedKeys);
+        streaks.keySet().retainAll(serversByCheck.keySet());
+        agents.keySet().retainAll(serversByCheck.keySet());
+        addedOrChanged.forEach(service -> obsolete.remove(service.virtual()));
+        up.keySet().removeAll(obsolete.keySet());
+        distributions.keySet().removeAll(obsolete.keySet());
+        return updateQuorums(addedOrChanged);
     }
 
     private static List<ServerKey> keys(VirtualService service) {
@@ -248,14 +256,20 @@ public final class ServerHealthTracker {
     /** Registers a service's servers. A new server may have results from another service. */
     private void register(VirtualService service) {
         for (RealServer server : service.servers()) {
-            ServiceServer place = new ServiceServer(service, server);
-            places.computeIfAbsent(server.healthCheck(), _ -> new ArrayList<>()).add(place);
+            ServiceServer serviceServer = new ServiceServer(service, server);
+            serversByCheck
+                    .computeIfAbsent(server.healthCheck(), _ -> new ArrayList<>())
+                    .add(serviceServer);
             server.agent()
-                    .ifPresent(a -> places.computeIfAbsent(a, _ -> new ArrayList<>()).add(place));
+                    .ifPresent(
+                            a ->
+                                    serversByCheck
+                                            .computeIfAbsent(a, _ -> new ArrayList<>())
+                                            .add(serviceServer));
             ServerState first =
                     switch (server.healthCheck()) {
-                        case ServerCheck.Fixed(boolean good) ->
-                                good ? ServerState.IN : ServerState.OUT;
+                        case ServerCheck.Fixed(boolean healthy) ->
+                                healthy ? ServerState.IN : ServerState.OUT;
                         default ->
                                 Optional.ofNullable(streaks.get(server.healthCheck()))
                                         .map(known -> ServerState.UNKNOWN.after(known, server))
@@ -273,20 +287,20 @@ public final class ServerHealthTracker {
 
     // --- derived state -------------------------------------------------------------------------
 
-    private List<ServiceEvent> quorums() {
-        return quorums(file.services());
+    private List<ServiceEvent> updateQuorums() {
+        return updateQuorums(file.services());
     }
 
-    private List<ServiceEvent> quorums(List<VirtualService> changed) {
+    private List<ServiceEvent> updateQuorums(List<VirtualService> changed) {
         List<ServiceEvent> events = new ArrayList<>();
         for (VirtualService service : changed) {
             List<TrafficDistribution.Member> members = members(service);
             int weight = members.stream().mapToInt(TrafficDistribution.Member::weight).sum();
             boolean before = up.getOrDefault(service.virtual(), false);
-            boolean after = quorum(service, weight, before);
+            boolean after = hasQuorum(service, weight, before);
             up.put(service.virtual(), after);
-            shares.put(service.virtual(), share(service, members, after));
-            allShares = Optional.empty();
+            distributions.put(service.virtual(), buildDistribution(service, members, after));
+            allDistributions = Optional.empty();
             if (after != before) {
                 events.add(serviceEvent(service, after, weight));
             }
@@ -294,7 +308,7 @@ public final class ServerHealthTracker {
         return events;
     }
 
-    static boolean quorum(VirtualService service, int weight, boolean before) {
+    static boolean hasQuorum(VirtualService service, int weight, boolean before) {
         if (weight == 0) {
             return false;
         }
@@ -304,15 +318,15 @@ public final class ServerHealthTracker {
     }
 
     private static ServiceEvent serviceEvent(VirtualService service, boolean up, int weight) {
-        String left = weight == 0 ? "has no available real server" : "is below its quorum";
-        String resort =
+        String condition = weight == 0 ? "has no available real server" : "is below its quorum";
+        String consequence =
                 service.fallback()
                         .map(fallback -> "new connections go to " + fallback)
                         .orElse(
                                 weight == 0
                                         ? "new connections are refused"
                                         : "the remaining servers stay in use");
-        String text = up ? "is up" : left + "; " + resort;
+        String text = up ? "is up" : condition + "; " + consequence;
         return new ServiceEvent(
                 service,
                 ServiceEvent.Kind.SERVICE,
@@ -321,12 +335,12 @@ public final class ServerHealthTracker {
     }
 
     /** Services with a quorum. */
-    public List<VirtualService> up() {
+    public List<VirtualService> upServices() {
         return file.services().stream().filter(s -> up.getOrDefault(s.virtual(), false)).toList();
     }
 
     /** Services without a quorum, all of whose servers have been checked. */
-    public List<VirtualService> down() {
+    public List<VirtualService> downServices() {
         return file.services().stream()
                 .filter(s -> !up.getOrDefault(s.virtual(), false))
                 .filter(
@@ -337,16 +351,18 @@ public final class ServerHealthTracker {
     }
 
     /** The traffic distribution of each service, in file order. */
-    public List<TrafficDistribution> shares() {
-        if (allShares.isEmpty()) {
-            allShares =
+    public List<TrafficDistribution> distributions() {
+        if (allDistributions.isEmpty()) {
+            allDistributions =
                     Optional.of(
-                            file.services().stream().map(s -> shares.get(s.virtual())).toList());
+                            file.services().stream()
+                                    .map(s -> distributions.get(s.virtual()))
+                                    .toList());
         }
-        return allShares.get();
+        return allDistributions.get();
     }
 
-    private static TrafficDistribution share(
+    private static TrafficDistribution buildDistribution(
             VirtualService service, List<TrafficDistribution.Member> members, boolean up) {
         if (up || service.fallback().isEmpty()) {
             return new TrafficDistribution(service, members, Optional.empty());
@@ -376,23 +392,25 @@ public final class ServerHealthTracker {
     }
 
     private int weight(RealServer server) {
-        if (maintained.contains(server.endpoint())) {
+        if (inMaintenance.contains(server.endpoint())) {
             return 0;
         }
         WeightOverride override = overrides.get(server.endpoint());
-        return override == null ? agent(server).scale(server.weight()) : override.weight();
+        return override == null ? agentReport(server).scale(server.weight()) : override.weight();
     }
 
     /** The server's state as shown in the status output. */
-    public String state(VirtualService service, RealServer server) {
+    public String displayState(VirtualService service, RealServer server) {
         return switch (serverState(service, server)) {
             case UNKNOWN -> "unknown";
             case OUT -> "out";
             case IN -> {
                 WeightOverride override = overrides.get(server.endpoint());
-                yield maintained.contains(server.endpoint())
+                yield inMaintenance.contains(server.endpoint())
                         ? "maintenance"
-                        : (override == null ? agent(server).drains() : override.drains())
+                        : (override == null
+                                        ? agentReport(server).draining()
+                                        : override.isDraining())
                                 ? "drained"
                                 : "in";
             }
@@ -400,13 +418,13 @@ public final class ServerHealthTracker {
     }
 
     /** Whether any server has no health check result yet. */
-    public boolean incomplete() {
+    public boolean hasUncheckedServers() {
         return states.containsValue(ServerState.UNKNOWN);
     }
 
     public ServerState serverState(VirtualService service, RealServer server) {
         ServerState serverState = states.get(new ServerKey(service.virtual(), server.endpoint()));
-        return serverState == ServerState.IN && agent(server).down()
+        return serverState == ServerState.IN && agentReport(server).down()
                 ? ServerState.OUT
                 : serverState;
     }
@@ -414,8 +432,8 @@ public final class ServerHealthTracker {
     /** The servers that depend on these checks. */
     public List<Endpoint> servers(Set<ServerCheck> checks) {
         return checks.stream()
-                .flatMap(check -> places.getOrDefault(check, List.of()).stream())
-                .map(place -> place.server().endpoint())
+                .flatMap(check -> serversByCheck.getOrDefault(check, List.of()).stream())
+                .map(serviceServer -> serviceServer.server().endpoint())
                 .distinct()
                 .toList();
     }

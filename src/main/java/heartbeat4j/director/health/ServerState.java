@@ -11,7 +11,7 @@ public enum ServerState {
 
     /** The first result decides; a later change needs {@code rise} or {@code fall} in a row. */
     ServerState after(Streak streak, RealServer server) {
-        if (streak.last().good()) {
+        if (streak.last().healthy()) {
             return this == UNKNOWN || streak.count() >= server.rise() ? IN : this;
         }
         return this == UNKNOWN || streak.count() >= server.fall() ? OUT : this;

@@ -13,13 +13,13 @@ public record Streak(CheckResult last, int count, Moment at) {
     /** The count saturates here, far above any practical rise or fall threshold. */
     static final int COUNT_MAX = 1_000_000;
 
-    static Streak first(CheckResult answer, Moment at) {
-        return new Streak(answer, 1, at);
+    static Streak first(CheckResult result, Moment at) {
+        return new Streak(result, 1, at);
     }
 
-    Streak then(CheckResult answer, Moment now) {
-        return answer.good() == last.good()
-                ? new Streak(answer, Math.min(count + 1, COUNT_MAX), now)
-                : first(answer, now);
+    Streak withResult(CheckResult result, Moment now) {
+        return result.healthy() == last.healthy()
+                ? new Streak(result, Math.min(count + 1, COUNT_MAX), now)
+                : first(result, now);
     }
 }

@@ -17,7 +17,7 @@ public record WeightOverride(int weight, Moment until) {
         check(weight >= 0 && weight <= RealServer.WEIGHT_MAX, "weight %d", weight);
     }
 
-    public boolean drains() {
+    public boolean isDraining() {
         return weight == 0;
     }
 }

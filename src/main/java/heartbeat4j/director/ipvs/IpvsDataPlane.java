@@ -49,15 +49,15 @@ public final class IpvsDataPlane implements DataPlane {
 
     private final DirectorContext context;
     private final IpvsKernel kernel;
-    private final OwnedNames owned;
+    private final OwnedNames ownedServices;
     private final IpvsHostSetup setup;
 
     private Map<String, DirectorFile> files = Map.of();
     private final Set<String> active = new HashSet<>();
-    private final Map<ServiceAddress, ConnectionLimits> full = new HashMap<>();
+    private final Map<ServiceAddress, ConnectionLimits> connectionLimits = new HashMap<>();
 
     /** Absent before the first {@link #apply}: until then the kernel is left as it is. */
-    private Optional<List<TrafficDistribution>> shares = Optional.empty();
+    private Optional<List<TrafficDistribution>> distributions = Optional.empty();
 
     /** The services that the kernel had at the end of the last successful update. */
     private Map<String, IpvsService> verified = Map.of();
@@ -77,14 +77,14 @@ public final class IpvsDataPlane implements DataPlane {
     private List<String> logged = List.of();
 
     public IpvsDataPlane(DirectorContext context) {
-        this(context, new LinuxIpvs(), ForwardingSysctls.KERNEL);
+        this(context, new LinuxIpvs(), ForwardingSysctls.PROC_SYS);
     }
 
     IpvsDataPlane(DirectorContext context, IpvsKernel kernel, Path sysctls) {
         Path state = context.sysctlFile().resolveSibling("director.ipvs");
         this.context = context;
         this.kernel = kernel;
-        this.owned = new OwnedNames(state);
+        this.ownedServices = new OwnedNames(state);
         this.setup = new IpvsHostSetup(kernel, state, sysctls, context.log()::info);
     }
 
@@ -92,13 +92,13 @@ public final class IpvsDataPlane implements DataPlane {
     public void configure(Map<String, DirectorFile> next) {
         files = next;
         active.retainAll(next.keySet());
-        full.clear();
+        connectionLimits.clear();
         reconfigured = true;
     }
 
     @Override
     public void adopt(String file) {
-        changeRole(active.add(file));
+        updateIfRoleChanged(active.add(file));
     }
 
     @Override
@@ -109,19 +109,19 @@ public final class IpvsDataPlane implements DataPlane {
 
     @Override
     public void deactivate(String file) {
-        changeRole(active.remove(file));
+        updateIfRoleChanged(active.remove(file));
     }
 
-    private void changeRole(boolean changed) {
-        if (changed && shares.isPresent()) {
+    private void updateIfRoleChanged(boolean changed) {
+        if (changed && distributions.isPresent()) {
             update(false);
         }
     }
 
     @Override
     public void apply(List<TrafficDistribution> next) {
-        boolean changed = reconfigured || activating || !shares.equals(Optional.of(next));
-        shares = Optional.of(next);
+        boolean changed = reconfigured || activating || !distributions.equals(Optional.of(next));
+        distributions = Optional.of(next);
         if (changed) {
             setup.configure(next.stream().map(TrafficDistribution::service).toList());
             update(false);
@@ -131,16 +131,16 @@ public final class IpvsDataPlane implements DataPlane {
     @Override
     public void reconcile() {
         Moment now = context.clock().get();
-        if (nextAudit.equals(Moment.NEVER) || !now.reached(nextPoll)) {
+        if (nextAudit.equals(Moment.NEVER) || !now.hasReached(nextPoll)) {
             return;
         }
         nextPoll = now.plus(POLL_INTERVAL);
-        if (now.reached(nextAudit) || (failingSince.isEmpty() && !unchanged())) {
+        if (now.hasReached(nextAudit) || (failingSince.isEmpty() && !isKernelUnchanged())) {
             update(true);
         }
     }
 
-    private boolean unchanged() {
+    private boolean isKernelUnchanged() {
         try {
             setup.ensureForwarding();
             return verifiedChecksum.equals(OptionalLong.of(kernel.checksum()));
@@ -151,58 +151,61 @@ public final class IpvsDataPlane implements DataPlane {
     }
 
     /**
+     * Brings the kernel's services up to date and records the outcome.
+     *
      * @param audit no change was requested, so any difference was caused by another program
      */
     private void update(boolean audit) {
-        List<TrafficDistribution> wanted = shares.orElseThrow();
+        List<TrafficDistribution> wanted = distributions.orElseThrow();
         try {
-            if (wanted.isEmpty() && owned.all().isEmpty()) {
+            if (wanted.isEmpty() && ownedServices.all().isEmpty()) {
                 nextAudit = Moment.NEVER;
             } else {
-                program(wanted, audit && failingSince.isEmpty());
-                Duration interval = frequent(wanted) ? FREQUENT_AUDIT_INTERVAL : AUDIT_INTERVAL;
+                programKernel(wanted, audit && failingSince.isEmpty());
+                Duration interval =
+                        needsFrequentAudit(wanted) ? FREQUENT_AUDIT_INTERVAL : AUDIT_INTERVAL;
                 nextAudit = context.clock().get().plus(interval);
             }
-            succeeded();
+            recordSuccess();
         } catch (IOException e) {
-            failed(e.getMessage());
+            recordFailure(e.getMessage());
         }
         reconfigured = false;
         activating = false;
     }
 
-    private static boolean frequent(List<TrafficDistribution> wanted) {
+    private static boolean needsFrequentAudit(List<TrafficDistribution> wanted) {
         return wanted.stream()
                 .map(TrafficDistribution::service)
                 .anyMatch(it -> ConnectionLimits.appliesTo(it) || it.schedulerFlags().isPresent());
     }
 
-    private void program(List<TrafficDistribution> wanted, boolean audit) throws IOException {
+    private void programKernel(List<TrafficDistribution> wanted, boolean audit) throws IOException {
         List<IpvsKernel.Address> addresses = kernel.addresses();
-        Map<String, IpvsService> services = services(wanted, addresses);
+        Map<String, IpvsService> services = desiredServices(wanted, addresses);
         claim(services.keySet());
         IpvsListing listing = converge(services, audit && services.equals(verified));
         verified = services;
         setup.ensure(
                 services.isEmpty() ? IpvsSync.NONE : IpvsSync.plan(files.values(), addresses),
                 listing.daemons());
-        owned.retain(services.keySet());
+        ownedServices.retain(services.keySet());
         logChanges();
-        count(wanted, listing);
+        updateConnectionLimits(wanted, listing);
         setup.ensureForwarding();
     }
 
     private void claim(Set<String> keys) throws IOException {
-        if (owned.all().containsAll(keys)) {
+        if (ownedServices.all().containsAll(keys)) {
             return;
         }
         IpvsListing listing = list();
         for (String key : keys) {
-            if (!owned.all().contains(key) && listing.service(key).isPresent()) {
+            if (!ownedServices.all().contains(key) && listing.service(key).isPresent()) {
                 context.log().warn("taking over the existing IPVS service " + key);
             }
         }
-        owned.add(keys);
+        ownedServices.add(keys);
     }
 
     /** Tries twice: ipvsadm fails if another program deletes a service while it is listed. */
@@ -216,27 +219,27 @@ public final class IpvsDataPlane implements DataPlane {
 
     private IpvsListing listOnce() throws IOException {
         IpvsListing listing = new IpvsListing();
-        kernel.ipvsadm(IpvsListing.COMMANDS, listing::add);
+        kernel.ipvsadm(IpvsListing.COMMANDS, listing::parseLine);
         return listing;
     }
 
-    private Map<String, IpvsService> services(
+    private Map<String, IpvsService> desiredServices(
             List<TrafficDistribution> wanted, List<IpvsKernel.Address> addresses) {
         Set<InetAddress> local =
                 addresses.stream().map(IpvsKernel.Address::address).collect(Collectors.toSet());
-        Set<ServiceAddress> here =
+        Set<ServiceAddress> activeServices =
                 active.stream()
                         .flatMap(name -> files.get(name).services().stream())
                         .map(VirtualService::virtual)
                         .collect(Collectors.toSet());
         Map<String, IpvsService> services = new LinkedHashMap<>();
-        for (TrafficDistribution share : wanted) {
-            ServiceAddress virtual = share.service().virtual();
+        for (TrafficDistribution distribution : wanted) {
+            ServiceAddress virtual = distribution.service().virtual();
             services.put(
                     IpvsService.key(virtual),
-                    here.contains(virtual)
-                            ? IpvsService.of(share)
-                            : IpvsService.onStandby(share, local));
+                    activeServices.contains(virtual)
+                            ? IpvsService.of(distribution)
+                            : IpvsService.forStandby(distribution, local));
         }
         return services;
     }
@@ -249,7 +252,7 @@ public final class IpvsDataPlane implements DataPlane {
             // The checksum comes first: a change after it is found by the next poll.
             long checksum = kernel.checksum();
             IpvsListing listing = list();
-            List<String> commands = changes(services, listing);
+            List<String> commands = updateCommands(services, listing);
             if (commands.isEmpty()) {
                 verifiedChecksum = OptionalLong.of(checksum);
                 return listing;
@@ -270,11 +273,12 @@ public final class IpvsDataPlane implements DataPlane {
         }
     }
 
-    private List<String> changes(Map<String, IpvsService> services, IpvsListing listing)
+    private List<String> updateCommands(Map<String, IpvsService> services, IpvsListing listing)
             throws IOException {
         List<String> commands = new ArrayList<>();
-        services.forEach((key, it) -> commands.addAll(it.changes(key, listing.service(key))));
-        for (String key : owned.all()) {
+        services.forEach(
+                (key, it) -> commands.addAll(it.updateCommands(key, listing.service(key))));
+        for (String key : ownedServices.all()) {
             if (!services.containsKey(key) && listing.service(key).isPresent()) {
                 commands.add("-D " + key);
             }
@@ -283,30 +287,31 @@ public final class IpvsDataPlane implements DataPlane {
     }
 
     private void logChanges() {
-        List<String> news = new ArrayList<>(setup.warnings());
-        news.addAll(setup.notes());
-        news.stream()
+        List<String> messages = new ArrayList<>(setup.warnings());
+        messages.addAll(setup.notes());
+        messages.stream()
                 .filter(line -> !logged.contains(line))
                 .forEach(line -> context.log().log(levelOf(line), line));
-        logged = news;
+        logged = messages;
     }
 
     private Notice.Level levelOf(String line) {
         return setup.warnings().contains(line) ? Notice.Level.WARN : Notice.Level.INFO;
     }
 
-    private void count(List<TrafficDistribution> wanted, IpvsListing listing) {
-        for (TrafficDistribution share : wanted) {
-            VirtualService service = share.service();
+    private void updateConnectionLimits(List<TrafficDistribution> wanted, IpvsListing listing) {
+        for (TrafficDistribution distribution : wanted) {
+            VirtualService service = distribution.service();
             if (ConnectionLimits.appliesTo(service)) {
                 String key = IpvsService.key(service.virtual());
-                full.computeIfAbsent(service.virtual(), _ -> new ConnectionLimits())
-                        .count(service, server -> listing.connections(key, server));
+                connectionLimits
+                        .computeIfAbsent(service.virtual(), _ -> new ConnectionLimits())
+                        .update(service, server -> listing.connections(key, server));
             }
         }
     }
 
-    private void succeeded() {
+    private void recordSuccess() {
         if (failingSince.isPresent()) {
             context.log().info("IPVS services are up to date again");
         }
@@ -314,7 +319,7 @@ public final class IpvsDataPlane implements DataPlane {
         error = Optional.empty();
     }
 
-    private void failed(String cause) {
+    private void recordFailure(String cause) {
         Moment now = context.clock().get();
         String message = "IPVS services cannot be updated: " + cause;
         if (failingSince.isEmpty()) {
@@ -323,7 +328,7 @@ public final class IpvsDataPlane implements DataPlane {
         }
         if (activating
                 || error.isPresent()
-                || now.reached(failingSince.get().plus(FAILURE_GRACE))) {
+                || now.hasReached(failingSince.get().plus(FAILURE_GRACE))) {
             error = Optional.of(message);
         }
         nextAudit = now.plus(FREQUENT_AUDIT_INTERVAL);
@@ -332,8 +337,9 @@ public final class IpvsDataPlane implements DataPlane {
     @Override
     public Status status() {
         Set<Server> servers = new HashSet<>();
-        full.forEach(
-                (service, its) -> its.all().forEach(it -> servers.add(new Server(service, it))));
+        connectionLimits.forEach(
+                (service, limits) ->
+                        limits.fullServers().forEach(it -> servers.add(new Server(service, it))));
         return new Status(error, setup.warnings(), setup.notes(), servers);
     }
 
@@ -346,13 +352,16 @@ public final class IpvsDataPlane implements DataPlane {
                         .flatMap(file -> file.services().stream())
                         .filter(service -> !service.cleanStop())
                         .toList();
-        if (shares.isEmpty() && !kept.isEmpty()) {
+        if (distributions.isEmpty() && !kept.isEmpty()) {
             // No health check result is known yet, so the kernel's servers are the best there is.
             removeAllBut(kept);
             return;
         }
         reconfigured = true;
-        apply(shares.orElse(List.of()).stream().filter(it -> !it.service().cleanStop()).toList());
+        apply(
+                distributions.orElse(List.of()).stream()
+                        .filter(it -> !it.service().cleanStop())
+                        .toList());
         if (kept.isEmpty()) {
             setup.restoreForwarding();
         }
@@ -367,9 +376,9 @@ public final class IpvsDataPlane implements DataPlane {
                 listing.service(key).ifPresent(it -> services.put(key, it));
             }
             var _ = converge(services, false);
-            owned.retain(services.keySet());
+            ownedServices.retain(services.keySet());
         } catch (IOException e) {
-            failed(e.getMessage());
+            recordFailure(e.getMessage());
         }
     }
 

@@ -43,7 +43,7 @@ public final class IpvsHostSetup {
 
     private Map<String, String> wantedForwarding = Map.of();
     private boolean used;
-    private boolean ftp;
+    private boolean ftpHelperNeeded;
     private List<String> warnings = List.of();
     private List<String> notes = List.of();
 
@@ -51,6 +51,8 @@ public final class IpvsHostSetup {
     private int syncIndex;
 
     /**
+     * Creates the setup without changing the host.
+     *
      * @param state the prefix of the files that outlive the daemon
      * @param sysctls normally /proc/sys
      */
@@ -63,12 +65,12 @@ public final class IpvsHostSetup {
 
     void configure(Collection<VirtualService> services) {
         used = !services.isEmpty();
-        ftp = services.stream().anyMatch(IpvsHostSetup::needsFtpHelper);
+        ftpHelperNeeded = services.stream().anyMatch(IpvsHostSetup::needsFtpHelper);
         wantedForwarding = new TreeMap<>();
         for (VirtualService service : services) {
             // Only the replies of masq servers pass the forwarding path.
             if (service.uses(ForwardingMethod.MASQ)) {
-                wantedForwarding.put(ForwardingSysctls.forwarding(service.virtual()), "1");
+                wantedForwarding.put(ForwardingSysctls.forwardingSysctl(service.virtual()), "1");
             }
         }
     }
@@ -78,11 +80,14 @@ public final class IpvsHostSetup {
         return service.uses(ForwardingMethod.MASQ)
                 && service.virtual() instanceof ServiceAddress.Address(var protocol, var endpoint)
                 && protocol == ServiceAddress.Protocol.TCP
-                && !endpoint.v6()
+                && !endpoint.isIpv6()
                 && endpoint.port() == ServiceKind.FTP.port();
     }
 
-    /** Cheap when nothing has changed. */
+    /**
+     * Enables IP forwarding where masq servers need it. If it is enabled already, nothing is
+     * written.
+     */
     void ensureForwarding() throws IOException {
         List<String> failures = forwarding.enforce(wantedForwarding);
         if (!failures.isEmpty()) {
@@ -90,7 +95,10 @@ public final class IpvsHostSetup {
         }
     }
 
-    /** Failures are warnings: the services forward without these things. */
+    /**
+     * Sets up the IPVS sysctls, the synchronisation daemons and the FTP helper. Failures are only
+     * warnings, because the services forward without them.
+     */
     void ensure(IpvsSync sync, Map<String, IpvsSync.Channel> running) {
         List<String> problems = new ArrayList<>(sync.warnings());
         if (used) {
@@ -105,7 +113,7 @@ public final class IpvsHostSetup {
             problems.add("IPVS connection synchronisation failed: " + e.getMessage());
         }
         try {
-            if (ftp) {
+            if (ftpHelperNeeded) {
                 kernel.loadFtpHelper();
             }
         } catch (IOException e) {
@@ -117,17 +125,17 @@ public final class IpvsHostSetup {
     private void synchronise(
             IpvsSync sync, Map<String, IpvsSync.Channel> running, List<String> problems)
             throws IOException {
-        Optional<IpvsSync.Channel> foreign = IpvsSync.foreign(running, channels.all());
+        Optional<IpvsSync.Channel> foreign = IpvsSync.foreignChannel(running, channels.all());
         int index =
                 sync.channel().isPresent()
                         ? kernel.interfaceIndex(sync.channel().get().device())
                         : 0;
         boolean rebind = syncIndex != 0 && index != syncIndex;
-        List<String> commands = sync.changes(running, channels.all(), rebind);
-        Optional<String> own = sync.channel().map(IpvsSync.Channel::toString);
-        if (own.isPresent() && foreign.isEmpty()) {
+        List<String> commands = sync.updateCommands(running, channels.all(), rebind);
+        Optional<String> ownChannel = sync.channel().map(IpvsSync.Channel::toString);
+        if (ownChannel.isPresent() && foreign.isEmpty()) {
             problems.addAll(ipvsSysctls.enforce(SYNC));
-            channels.add(List.of(own.get()));
+            channels.add(List.of(ownChannel.get()));
         }
         if (!commands.isEmpty()) {
             kernel.ipvsadm(commands, _ -> {});
@@ -135,11 +143,11 @@ public final class IpvsHostSetup {
         if (index != 0) {
             syncIndex = index;
         }
-        channels.retain(own.map(Set::of).orElse(Set.of()));
+        channels.retain(ownChannel.map(Set::of).orElse(Set.of()));
         if (foreign.isPresent() && used) {
             notes = List.of("another program synchronises IPVS connections on " + foreign.get());
-        } else if (own.isPresent()) {
-            notes = List.of("IPVS connections are synchronised on " + own.get());
+        } else if (ownChannel.isPresent()) {
+            notes = List.of("IPVS connections are synchronised on " + ownChannel.get());
         } else if (used) {
             notes = List.of("IPVS connections are not synchronised");
         }

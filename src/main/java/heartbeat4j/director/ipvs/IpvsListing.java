@@ -44,17 +44,17 @@ final class IpvsListing {
      *
      * @throws IllegalArgumentException if an address or a number is malformed
      */
-    void add(String output) {
+    void parseLine(String output) {
         String line = output.stripTrailing();
         Matcher match = SERVER.matcher(line);
         if (match.matches()) {
-            server(match);
+            parseServer(match);
         } else if (match.usePattern(COUNTS).matches()) {
-            current.ifPresent(service -> counts(service, match));
+            current.ifPresent(service -> parseCounts(service, match));
         } else if (match.usePattern(SERVICE).matches()) {
             service(match);
         } else if (match.usePattern(HEADING).matches()) {
-            heading(match);
+            parseHeading(match);
         } else if (match.usePattern(DAEMON).matches()) {
             daemons.put(
                     match.group(1),
@@ -67,21 +67,22 @@ final class IpvsListing {
                 match.group(4) == null ? "" : IpvsService.flags(match.group(3), match.group(4));
         String options = match.group(2) + (flags.isEmpty() ? "" : " -b " + flags);
         services.put(
-                key(match.group(1)), new Listed(options, new LinkedHashMap<>(), new HashMap<>()));
+                canonicalKey(match.group(1)),
+                new Listed(options, new LinkedHashMap<>(), new HashMap<>()));
     }
 
-    private void server(Matcher match) {
-        Listed service = services.get(key(match.group(1)));
+    private void parseServer(Matcher match) {
+        Listed service = services.get(canonicalKey(match.group(1)));
         if (service != null) {
             String method = match.group(3) + match.group(5).replace(" --tun-type ipip", "");
             service.servers()
                     .put(
-                            endpoint(match.group(2)),
+                            parseEndpoint(match.group(2)),
                             new IpvsService.Server(method, Integer.parseInt(match.group(4)), 0, 0));
         }
     }
 
-    private void heading(Matcher match) {
+    private void parseHeading(Matcher match) {
         Optional<String> written =
                 switch (match.group(1)) {
                     case "TCP" -> Optional.of("-t " + match.group(2));
@@ -91,11 +92,11 @@ final class IpvsListing {
                                     "-f " + match.group(2) + (match.group(3) == null ? "" : " -6"));
                     default -> Optional.empty();
                 };
-        current = written.map(IpvsListing::key).map(services::get);
+        current = written.map(IpvsListing::canonicalKey).map(services::get);
     }
 
-    private static void counts(Listed service, Matcher match) {
-        Endpoint server = endpoint(match.group(1));
+    private static void parseCounts(Listed service, Matcher match) {
+        Endpoint server = parseEndpoint(match.group(1));
         int upper = Integer.parseUnsignedInt(match.group(2));
         int lower = Integer.parseUnsignedInt(match.group(3));
         service.servers().computeIfPresent(server, (_, it) -> it.withThresholds(upper, lower));
@@ -106,16 +107,16 @@ final class IpvsListing {
     }
 
     /** The form of {@link IpvsService#key}. ipvsadm prints marks as signed numbers. */
-    private static String key(String printed) {
+    private static String canonicalKey(String printed) {
         String[] parts = printed.split(" ", 3);
         if (!parts[0].equals("-f")) {
-            return parts[0] + " " + endpoint(parts[1]);
+            return parts[0] + " " + parseEndpoint(parts[1]);
         }
         long mark = Long.parseLong(parts[1]) & ServiceAddress.Mark.NUMBER_MAX;
         return "-f " + mark + (parts.length == 3 ? " -6" : "");
     }
 
-    private static Endpoint endpoint(String printed) {
+    private static Endpoint parseEndpoint(String printed) {
         int colon = printed.lastIndexOf(':');
         return new Endpoint(
                 InetAddress.ofLiteral(printed.substring(0, Math.max(colon, 0))),

@@ -73,15 +73,16 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
     }
 
     /**
-     * The service that forwards according to a share. Values that IPVS would reject are left out or
-     * capped, as {@code DataPlaneLimits} reports, so that {@code auto} accepts a file on any host.
+     * The service that forwards according to a traffic distribution. Values that IPVS would reject
+     * are left out or capped, as {@code DataPlaneLimits} reports, so that {@code auto} accepts a
+     * file on any host.
      */
-    static IpvsService of(TrafficDistribution share) {
-        VirtualService service = share.service();
+    static IpvsService of(TrafficDistribution distribution) {
+        VirtualService service = distribution.service();
         Map<Endpoint, RealServer> configured = new HashMap<>();
         service.servers().forEach(server -> configured.put(server.endpoint(), server));
         Map<Endpoint, Server> servers = new LinkedHashMap<>();
-        for (TrafficDistribution.Member member : share.members()) {
+        for (TrafficDistribution.Member member : distribution.members()) {
             RealServer server = configured.get(member.endpoint());
             int upper = server.upperThreshold().orElse(0);
             int lower = server.lowerThreshold().orElse(0);
@@ -90,7 +91,8 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
                     server(member.forward(), member.undecided() ? UNCHANGED : member.weight())
                             .withThresholds(upper, lower > upper ? 0 : lower));
         }
-        share.fallback()
+        distribution
+                .fallback()
                 .ifPresent(it -> servers.put(destination(service, it), server(it.forward(), 1)));
         String written = flags(service.scheduler(), service.schedulerFlags().orElse(""));
         String flags =
@@ -111,23 +113,25 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
      *
      * @param local the addresses of this node, without loopback addresses
      */
-    static IpvsService onStandby(TrafficDistribution share, Set<InetAddress> local) {
-        VirtualService service = share.service();
-        Map<Endpoint, ForwardingMethod> own = new LinkedHashMap<>();
-        service.servers().forEach(server -> own.put(server.endpoint(), server.forward()));
-        service.fallback().ifPresent(it -> own.put(destination(service, it), it.forward()));
-        own.entrySet()
+    static IpvsService forStandby(TrafficDistribution distribution, Set<InetAddress> local) {
+        VirtualService service = distribution.service();
+        Map<Endpoint, ForwardingMethod> localServers = new LinkedHashMap<>();
+        service.servers().forEach(server -> localServers.put(server.endpoint(), server.forward()));
+        service.fallback()
+                .ifPresent(it -> localServers.put(destination(service, it), it.forward()));
+        localServers
+                .entrySet()
                 .removeIf(
                         it ->
                                 it.getValue() == ForwardingMethod.MASQ
                                         || !local.contains(it.getKey().address()));
-        IpvsService active = of(share);
-        if (own.isEmpty()) {
+        IpvsService active = of(distribution);
+        if (localServers.isEmpty()) {
             return active;
         }
         Map<Endpoint, Server> servers = new LinkedHashMap<>(active.servers());
         servers.replaceAll((_, it) -> new Server(it.method(), 0, it.upper(), it.lower()));
-        own.forEach((endpoint, forward) -> servers.put(endpoint, server(forward, 1)));
+        localServers.forEach((endpoint, forward) -> servers.put(endpoint, server(forward, 1)));
         // A hash scheduler would refuse the clients that it maps to a server with weight 0.
         return new IpvsService(options(service, "rr", ""), servers);
     }
@@ -199,32 +203,38 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
     }
 
     /** The ipvsadm commands that turn the kernel's version of this service into this one. */
-    List<String> changes(String key, Optional<IpvsService> kernel) {
+    List<String> updateCommands(String key, Optional<IpvsService> kernel) {
         List<String> commands = new ArrayList<>();
         if (kernel.filter(it -> it.options().equals(options)).isEmpty()) {
             commands.add((kernel.isPresent() ? "-E " : "-A ") + key + " " + options);
         }
         Map<Endpoint, Server> present = kernel.map(IpvsService::servers).orElse(Map.of());
-        List<String> last = new ArrayList<>();
+        List<String> drainCommands = new ArrayList<>();
         servers.forEach(
                 (endpoint, wanted) -> {
                     Server server = wanted.resolve(Optional.ofNullable(present.get(endpoint)));
                     if (!server.equals(present.get(endpoint))) {
                         String verb = present.containsKey(endpoint) ? "-e " : "-a ";
-                        // A batch is not atomic: servers go last, so that one is always available.
+                        // A batch is not atomic. Servers are drained and removed last, so that one
+                        // is always available.
                         boolean drains = server.weight() == 0 && present.containsKey(endpoint);
-                        (drains ? last : commands)
-                                .add(verb + key + option(endpoint) + " " + server.arguments());
+                        (drains ? drainCommands : commands)
+                                .add(
+                                        verb
+                                                + key
+                                                + serverOption(endpoint)
+                                                + " "
+                                                + server.arguments());
                     }
                 });
-        commands.addAll(last);
+        commands.addAll(drainCommands);
         present.keySet().stream()
                 .filter(endpoint -> !servers.containsKey(endpoint))
-                .forEach(endpoint -> commands.add("-d " + key + option(endpoint)));
+                .forEach(endpoint -> commands.add("-d " + key + serverOption(endpoint)));
         return commands;
     }
 
-    private static String option(Endpoint server) {
-        return " -r " + Endpoint.shown(server.address()) + ":" + server.port();
+    private static String serverOption(Endpoint server) {
+        return " -r " + Endpoint.formatAddress(server.address()) + ":" + server.port();
     }
 }

@@ -51,27 +51,27 @@ record IpvsSync(Optional<Channel> channel, boolean ipv6, List<String> warnings) 
         List<Integer> ids =
                 files.stream().flatMap(f -> f.sync().id().stream().boxed()).distinct().toList();
         List<String> warnings = new ArrayList<>();
-        conflict("ipvs_sync", devices).ifPresent(warnings::add);
-        conflict("ipvs_syncid", ids).ifPresent(warnings::add);
+        conflictWarning("ipvs_sync", devices).ifPresent(warnings::add);
+        conflictWarning("ipvs_syncid", ids).ifPresent(warnings::add);
         Optional<String> chosen = devices.stream().findFirst();
         if (services.isEmpty() || chosen.equals(Optional.of(SyncSettings.OFF))) {
             return new IpvsSync(Optional.empty(), false, warnings);
         }
         Optional<String> device = chosen.or(() -> defaultDevice(services, addresses));
-        List<Address> its =
+        List<Address> deviceAddresses =
                 addresses.stream().filter(it -> device.equals(Optional.of(it.device()))).toList();
-        if (its.isEmpty()) {
-            warnings.add(noInterface(device));
+        if (deviceAddresses.isEmpty()) {
+            warnings.add(noInterfaceWarning(device));
             return new IpvsSync(Optional.empty(), false, warnings);
         }
         int id = ids.isEmpty() ? defaultId(services) : ids.getFirst();
         return new IpvsSync(
                 device.map(name -> new Channel(name, id)),
-                its.stream().noneMatch(it -> it.address() instanceof Inet4Address),
+                deviceAddresses.stream().noneMatch(it -> it.address() instanceof Inet4Address),
                 warnings);
     }
 
-    private static String noInterface(Optional<String> device) {
+    private static String noInterfaceWarning(Optional<String> device) {
         String cause =
                 device.map(name -> "there is no interface " + name + " with an address")
                         .orElse("no interface is on the network of a real server or virtual IP");
@@ -80,7 +80,7 @@ record IpvsSync(Optional<Channel> channel, boolean ipv6, List<String> warnings) 
                 + "; set ipvs_sync to an interface that reaches the other node, or to no";
     }
 
-    private static Optional<String> conflict(String directive, List<?> values) {
+    private static Optional<String> conflictWarning(String directive, List<?> values) {
         return values.size() < 2
                 ? Optional.empty()
                 : Optional.of(
@@ -122,7 +122,7 @@ record IpvsSync(Optional<Channel> channel, boolean ipv6, List<String> warnings) 
         String first =
                 switch (services.getFirst().virtual()) {
                     case ServiceAddress.Address address ->
-                            Endpoint.shown(address.endpoint().address());
+                            Endpoint.formatAddress(address.endpoint().address());
                     case ServiceAddress.Mark mark -> IpvsService.key(mark);
                 };
         return 1 + Math.floorMod(first.hashCode(), SyncSettings.ID_MAX);
@@ -135,29 +135,35 @@ record IpvsSync(Optional<Channel> channel, boolean ipv6, List<String> warnings) 
      * @param owned the channels of daemons that were started here
      * @param rebind the interface was recreated, and the kernel binds daemons to its index
      */
-    List<String> changes(Map<String, Channel> running, Collection<String> owned, boolean rebind) {
-        boolean foreign = foreign(running, owned).isPresent();
+    List<String> updateCommands(
+            Map<String, Channel> running, Collection<String> owned, boolean rebind) {
+        boolean foreign = foreignChannel(running, owned).isPresent();
         List<String> commands = new ArrayList<>();
         for (String role : ROLES) {
-            Optional<Channel> now = Optional.ofNullable(running.get(role));
-            if (now.equals(channel) && !rebind) {
+            Optional<Channel> current = Optional.ofNullable(running.get(role));
+            if (current.equals(channel) && !rebind) {
                 continue;
             }
-            if (now.filter(it -> owned.contains(it.toString())).isPresent()) {
+            if (current.filter(it -> owned.contains(it.toString())).isPresent()) {
                 commands.add("--stop-daemon " + role);
             }
-            channel.filter(_ -> !foreign).ifPresent(it -> commands.add(start(role, it)));
+            channel.filter(_ -> !foreign).ifPresent(it -> commands.add(startCommand(role, it)));
         }
         return commands;
     }
 
-    private String start(String role, Channel on) {
+    private String startCommand(String role, Channel syncChannel) {
         return "--start-daemon %s --mcast-interface %s --syncid %d%s"
-                .formatted(role, on.device(), on.id(), ipv6 ? " --mcast-group " + IPV6_GROUP : "");
+                .formatted(
+                        role,
+                        syncChannel.device(),
+                        syncChannel.id(),
+                        ipv6 ? " --mcast-group " + IPV6_GROUP : "");
     }
 
     /** The channel of a daemon that another program has started. */
-    static Optional<Channel> foreign(Map<String, Channel> running, Collection<String> owned) {
+    static Optional<Channel> foreignChannel(
+            Map<String, Channel> running, Collection<String> owned) {
         return running.values().stream().filter(it -> !owned.contains(it.toString())).findFirst();
     }
 }

@@ -51,7 +51,7 @@ public final class LinuxIpvs implements IpvsKernel {
     }
 
     /** The places where a program is looked for; the daemon's PATH may lack sbin. */
-    public static Stream<String> paths(String program) {
+    public static Stream<String> candidatePaths(String program) {
         return PROGRAM_DIRECTORIES.stream().map(directory -> "/" + directory + "/" + program);
     }
 
@@ -129,7 +129,11 @@ public final class LinuxIpvs implements IpvsKernel {
                     List.of(
                             start(() -> write(process, input)),
                             start(() -> read(process.inputReader(), output)),
-                            start(() -> read(process.errorReader(), line -> keep(errors, line))));
+                            start(
+                                    () ->
+                                            read(
+                                                    process.errorReader(),
+                                                    line -> addErrorLine(errors, line))));
             for (FutureTask<Void> pipe : pipes) {
                 pipe.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             }
@@ -189,7 +193,7 @@ public final class LinuxIpvs implements IpvsKernel {
         }
     }
 
-    private static void keep(List<String> errors, String line) {
+    private static void addErrorLine(List<String> errors, String line) {
         if (errors.size() < ERROR_LINES_MAX && !line.isBlank() && !errors.contains(line)) {
             errors.add(line);
         }

@@ -45,10 +45,10 @@ final class OwnedNames {
     }
 
     /** Call this after deleting the other objects. */
-    void retain(Set<String> left) throws IOException {
-        if (!left.containsAll(all())) {
+    void retain(Set<String> remaining) throws IOException {
+        if (!remaining.containsAll(all())) {
             Set<String> common = new TreeSet<>(names);
-            common.retainAll(left);
+            common.retainAll(remaining);
             replace(common);
         }
     }
@@ -57,9 +57,9 @@ final class OwnedNames {
         if (next.isEmpty()) {
             Files.deleteIfExists(file);
         } else {
-            Path draft = file.resolveSibling(file.getFileName() + ".new");
-            Files.write(draft, next);
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            Path temporary = file.resolveSibling(file.getFileName() + ".new");
+            Files.write(temporary, next);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         }
         names = Collections.unmodifiableSet(next);
     }

@@ -21,7 +21,7 @@ public record AlertSettings(
         when = List.copyOf(when);
     }
 
-    public boolean wantedIn(State state) {
+    public boolean isEnabledIn(State state) {
         return !to.isEmpty() && when.contains(state);
     }
 

@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
  * The result of one health check of a real server.
  *
  * @param text the observed outcome, such as "HTTP 500" or "connection refused"
- * @param took the check's duration; zero for a passive check of client connections
+ * @param duration the check's duration; zero for a passive check of client connections
  */
-public record CheckResult(boolean good, String text, Duration took) {
+public record CheckResult(boolean healthy, String text, Duration duration) {
     /** Longer text is truncated: the daemon keeps one for each of thousands of servers. */
     private static final int TEXT_CHARS_MAX = 500;
 
@@ -17,13 +17,13 @@ public record CheckResult(boolean good, String text, Duration took) {
             Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
 
     public CheckResult {
-        text = shown(text);
+        text = sanitize(text);
     }
 
     /**
      * Returns a server's text as one short line, safe for a terminal, the log and a mail header.
      */
-    public static String shown(String text) {
+    public static String sanitize(String text) {
         if (text.length() <= TEXT_CHARS_MAX) {
             return invisiblesToSpaces(text);
         }
@@ -39,6 +39,6 @@ public record CheckResult(boolean good, String text, Duration took) {
 
     @Override
     public String toString() {
-        return took.isZero() ? text : text + " after " + took.toMillis() + " ms";
+        return duration.isZero() ? text : text + " after " + duration.toMillis() + " ms";
     }
 }

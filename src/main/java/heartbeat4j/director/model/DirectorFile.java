@@ -36,7 +36,7 @@ public record DirectorFile(
     }
 
     /** Merges several files, which must have no service in common. */
-    public static DirectorFile merged(Collection<DirectorFile> files) {
+    public static DirectorFile merge(Collection<DirectorFile> files) {
         return files.size() == 1
                 ? files.iterator().next()
                 : new DirectorFile(
@@ -53,19 +53,19 @@ public record DirectorFile(
     }
 
     /** Returns a service that both files define, if any. */
-    public Optional<ServiceAddress> common(DirectorFile other) {
+    public Optional<ServiceAddress> findCommonService(DirectorFile other) {
         Set<ServiceAddress> known =
                 other.services().stream().map(VirtualService::virtual).collect(Collectors.toSet());
         return services.stream().map(VirtualService::virtual).filter(known::contains).findFirst();
     }
 
     /** The number of real servers in all services. */
-    public int servers() {
+    public int serverCount() {
         return services.stream().mapToInt(service -> service.servers().size()).sum();
     }
 
     /** Whether the built-in load balancer can run this file on this host. */
-    public boolean supported() {
+    public boolean isSupported() {
         return limits.stream().noneMatch(limit -> limit.severity() == Severity.ERROR);
     }
 

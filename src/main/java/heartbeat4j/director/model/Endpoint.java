@@ -23,7 +23,7 @@ public record Endpoint(InetAddress address, int port) {
         check(port >= 0 && port <= PORT_MAX, "port %d", port);
     }
 
-    public boolean v6() {
+    public boolean isIpv6() {
         return address instanceof Inet6Address;
     }
 
@@ -32,14 +32,14 @@ public record Endpoint(InetAddress address, int port) {
     }
 
     /** Formats an address as in ldirectord.cf, with brackets around IPv6. */
-    public static String shown(InetAddress address) {
+    public static String formatAddress(InetAddress address) {
         return address instanceof Inet6Address
-                ? "[" + compressed(address.getHostAddress()) + "]"
+                ? "[" + compressZeros(address.getHostAddress()) + "]"
                 : address.getHostAddress();
     }
 
     /** Replaces the first longest run of zeros with "::". */
-    private static String compressed(String address) {
+    private static String compressZeros(String address) {
         Matcher zeros = ZEROS.matcher(address);
         String longest = "";
         int at = 0;
@@ -59,11 +59,11 @@ public record Endpoint(InetAddress address, int port) {
 
     @Override
     public String toString() {
-        return shown(address) + (port == 0 ? "" : ":" + port);
+        return formatAddress(address) + (port == 0 ? "" : ":" + port);
     }
 
     /** Parses an address literal without a DNS lookup; brackets around IPv6 are optional. */
-    public static Optional<InetAddress> literal(String text, boolean v6) {
+    public static Optional<InetAddress> parseLiteral(String text, boolean v6) {
         String host = text.startsWith("[") ? text.substring(1, text.length() - 1) : text;
         try {
             return Optional.of(InetAddress.ofLiteral(host))

@@ -8,7 +8,7 @@ public final class FileText {
     private FileText() {}
 
     /** As UTF-8 if it is valid in that encoding, otherwise as Latin-1. */
-    public static String decoded(String bytes) {
+    public static String decode(String bytes) {
         String text = new String(bytes.getBytes(ISO_8859_1), UTF_8);
         return new String(text.getBytes(UTF_8), ISO_8859_1).equals(bytes) ? text : bytes;
     }

@@ -24,7 +24,7 @@ public enum ForwardingMethod {
         return WORDS;
     }
 
-    public static ForwardingMethod named(String word) {
+    public static ForwardingMethod parse(String word) {
         return valueOf(word.toUpperCase(Locale.ROOT));
     }
 }

@@ -21,7 +21,7 @@ import java.util.regex.PatternSyntaxException;
  * interrupted.
  */
 public final class ReceivePattern {
-    /** The number of start positions that one call of {@link #begins} covers. */
+    /** The number of start positions that one call of {@link #findInBlock} covers. */
     public static final int BLOCK_BYTES = 16 << 10;
 
     /** Text is a copy of the response, so only this much of it is decoded. */
@@ -85,9 +85,9 @@ public final class ReceivePattern {
                         ? Optional.of(Pattern.compile(plain.group(), Pattern.LITERAL))
                         : Optional.empty();
         List<PatternSyntaxException> errors = new ArrayList<>();
-        add(receive, false, errors);
+        addReading(receive, false, errors);
         if (!literal || receive.chars().anyMatch(c -> c > '~')) {
-            add(receive, true, errors);
+            addReading(receive, true, errors);
         }
         if (readings.isEmpty()) {
             throw errors.getFirst();
@@ -98,7 +98,7 @@ public final class ReceivePattern {
                         && !receive.matches(".*\\[[^\\]]*\\[.*");
     }
 
-    private void add(String source, boolean text, List<PatternSyntaxException> errors) {
+    private void addReading(String source, boolean text, List<PatternSyntaxException> errors) {
         try {
             readings.add(Reading.of(source, text));
         } catch (PatternSyntaxException e) {
@@ -136,7 +136,7 @@ public final class ReceivePattern {
      */
     public boolean find(byte[] bytes, int from, int length) {
         for (Reading reading : readings) {
-            if (!differs(reading, bytes, length)) {
+            if (!needsSearch(reading, bytes, length)) {
                 continue;
             }
             Matcher matcher = matcher(reading, false, bytes, from, length, () -> {});
@@ -148,8 +148,8 @@ public final class ReceivePattern {
         return false;
     }
 
-    /** A cheap {@link #begins}, which leaves the answer open unless plain text decides it. */
-    public Start beginsPlainly(byte[] bytes, int from, int length) {
+    /** A cheap {@link #findInBlock}, which leaves the answer open unless plain text decides it. */
+    public Start findLiteralInBlock(byte[] bytes, int from, int length) {
         if (literal) {
             return find(bytes, from, length) ? Start.YES : Start.NO;
         }
@@ -161,15 +161,15 @@ public final class ReceivePattern {
     /**
      * Whether a match begins in the block at {@code from} of a response that goes on.
      *
-     * @param pause is run at intervals during a long search
+     * @param yieldCpu is run at intervals during a long search
      */
-    public Start begins(byte[] bytes, int from, int length, Runnable pause) {
+    public Start findInBlock(byte[] bytes, int from, int length, Runnable yieldCpu) {
         Start start = Start.NO;
         for (Reading reading : readings) {
-            if (!differs(reading, bytes, length)) {
+            if (!needsSearch(reading, bytes, length)) {
                 continue;
             }
-            Matcher matcher = matcher(reading, true, bytes, from, length, pause);
+            Matcher matcher = matcher(reading, true, bytes, from, length, yieldCpu);
             try {
                 boolean found = matcher.lookingAt();
                 if (matcher.hitEnd()) {
@@ -184,7 +184,7 @@ public final class ReceivePattern {
         return start;
     }
 
-    private boolean differs(Reading reading, byte[] bytes, int length) {
+    private boolean needsSearch(Reading reading, byte[] bytes, int length) {
         if (!reading.text() || !uniform) {
             return true;
         }
@@ -197,12 +197,17 @@ public final class ReceivePattern {
     }
 
     private static Matcher matcher(
-            Reading reading, boolean partial, byte[] bytes, int from, int length, Runnable pause) {
-        Subject subject = new Subject(bytes, "", length, partial, pause);
+            Reading reading,
+            boolean partial,
+            byte[] bytes,
+            int from,
+            int length,
+            Runnable yieldCpu) {
+        Subject subject = new Subject(bytes, "", length, partial, yieldCpu);
         int start = from;
         if (reading.text()) {
             String text = new String(bytes, 0, Math.min(length, TEXT_BYTES_MAX), UTF_8);
-            subject = new Subject(new byte[0], text, text.length(), partial, pause);
+            subject = new Subject(new byte[0], text, text.length(), partial, yieldCpu);
             start = new String(bytes, 0, from, UTF_8).length();
         }
         return (partial ? reading.inBlock() : reading.anywhere())
@@ -227,11 +232,11 @@ public final class ReceivePattern {
         private final String text;
         private final int length;
         private final int edge;
-        private final Runnable pause;
+        private final Runnable yieldCpu;
         private int reads;
 
-        Subject(byte[] bytes, String text, int length, boolean partial, Runnable pause) {
-            this.pause = pause;
+        Subject(byte[] bytes, String text, int length, boolean partial, Runnable yieldCpu) {
+            this.yieldCpu = yieldCpu;
             this.bytes = bytes;
             this.text = text;
             this.length = length;
@@ -244,7 +249,7 @@ public final class ReceivePattern {
                 throw new EdgeReached();
             }
             if (++reads % SLICE_READS == 0) {
-                pause.run();
+                yieldCpu.run();
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new CancellationException("the health check has timed out");

@@ -11,7 +11,10 @@ final class ReceiveSyntax {
             "(?:[^\\\\()\\[\\]|*+?{}^$]|\\\\[sSdDwWhntrf\\p{Punct}]|\\\\x\\p{XDigit}{2}"
                     + "|\\[\\^?+(?:[^\\\\\\[\\]]|\\\\[^Qc])++])";
 
-    /** Escapes and quantifiers, which stay as they are, and whatever needs attention. */
+    /**
+     * Matches the constructs that may need translation, and also escapes and quantifiers, so that
+     * their characters are not mistaken for such constructs.
+     */
     private static final Pattern TOKEN =
             Pattern.compile(
                     "(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\[pPxN]\\{[^}]*}|\\\\.|\\{\\d+(?:,\\d*)?}"
@@ -27,7 +30,7 @@ final class ReceiveSyntax {
 
     private static final Pattern BACK_REFERENCE = Pattern.compile("\\\\[1-9k]");
 
-    /** With this flag a space is no character. */
+    /** Matches the flag x, with which a space in the expression does not match a character. */
     private static final Pattern FREE_SPACING = Pattern.compile("\\(\\?[a-zA-Z]*x");
 
     private final String source;
@@ -58,10 +61,13 @@ final class ReceiveSyntax {
             java.append(source, at, token.start());
             Matcher choice = CHOICE.matcher(source).region(token.start(), source.length());
             if (classStart < 0 && choice.lookingAt() && !FREE_SPACING.matcher(source).find()) {
-                java.append(iterative(choice));
+                java.append(toIterativeForm(choice));
                 at = choice.end();
             } else {
-                java.append(classStart < 0 ? outsideClass(token) : insideClass(token));
+                java.append(
+                        classStart < 0
+                                ? translateOutsideClass(token)
+                                : translateInsideClass(token));
                 at = token.end();
             }
         }
@@ -69,7 +75,7 @@ final class ReceiveSyntax {
     }
 
     /** Java recurses for each repetition of a choice, but loops over a group of fixed length. */
-    private String iterative(Matcher choice) {
+    private String toIterativeForm(Matcher choice) {
         String atoms = choice.group("atoms");
         boolean any =
                 List.of(".|\\n", "\\n|.", ".|\\s", "\\s|.", "\\s|\\S", "\\S|\\s").contains(atoms);
@@ -79,7 +85,7 @@ final class ReceiveSyntax {
         return choice.group("open") + "(?=" + atoms + ")[\\s\\S])";
     }
 
-    private String outsideClass(Matcher token) {
+    private String translateOutsideClass(Matcher token) {
         String text = token.group();
         if (text.equals("[")) {
             classStart = token.end() + (source.startsWith("^", token.end()) ? 1 : 0);
@@ -92,7 +98,7 @@ final class ReceiveSyntax {
         };
     }
 
-    private String insideClass(Matcher token) {
+    private String translateInsideClass(Matcher token) {
         String text = token.group();
         if (token.group("posix") != null) {
             return posixClass(token.group("posix"), !token.group("negated").isEmpty());

@@ -16,21 +16,25 @@ import java.util.Optional;
  */
 public sealed interface ServerCheck {
     /** The time after which the check has failed. */
-    default Duration limit() {
+    default Duration totalTimeout() {
         return switch (this) {
             case Fixed _ -> Duration.ofSeconds(1);
-            case Ping p -> Durations.times(p.timeout(), p.attempts());
+            case Ping p -> Durations.multiply(p.timeout(), p.attempts());
             case Connect c -> c.timeout();
             case Program p -> p.timeout();
             case Http p -> p.timeout();
             case Exchange t -> t.timeout();
             case Agent a -> a.timeout();
-            case Alternating a -> Collections.max(List.of(a.often().limit(), a.seldom().limit()));
+            case Alternating a ->
+                    Collections.max(
+                            List.of(
+                                    a.connectCheck().totalTimeout(),
+                                    a.negotiateCheck().totalTimeout()));
         };
     }
 
     /** No check: the server is always healthy or always unhealthy. */
-    record Fixed(boolean good) implements ServerCheck {}
+    record Fixed(boolean healthy) implements ServerCheck {}
 
     /**
      * Succeeds if the host answers one of several pings.
@@ -71,7 +75,7 @@ public sealed interface ServerCheck {
             String request,
             String host,
             Optional<String> receive,
-            StatusCodes good,
+            StatusCodes healthyCodes,
             TlsTrust trust,
             Duration timeout)
             implements ServerCheck {}
@@ -95,7 +99,7 @@ public sealed interface ServerCheck {
             boolean udp,
             String request,
             Optional<String> receive,
-            Credentials account,
+            Credentials credentials,
             TlsTrust trust,
             Duration timeout)
             implements ServerCheck {}
@@ -105,9 +109,9 @@ public sealed interface ServerCheck {
         static final Credentials NONE = new Credentials("", "", "", "");
 
         /** Masks the password and the secret in a text. */
-        public String hidden(String text) {
-            String hidden = password.isEmpty() ? text : text.replace(password, "***");
-            return secret.isEmpty() ? hidden : hidden.replace(secret, "***");
+        public String maskSecrets(String text) {
+            String masked = password.isEmpty() ? text : text.replace(password, "***");
+            return secret.isEmpty() ? masked : masked.replace(secret, "***");
         }
 
         /** Shows only the login, to keep secrets out of logs. */
@@ -120,10 +124,11 @@ public sealed interface ServerCheck {
     /** Polls an agent on the server for its desired weight; not a health check itself. */
     record Agent(Endpoint server, Duration timeout) implements ServerCheck {}
 
-    /** Runs a number of cheap checks, then one thorough check. */
-    record Alternating(int cheap, ServerCheck often, ServerCheck seldom) implements ServerCheck {
+    /** Runs a number of connect checks, then one negotiate check. */
+    record Alternating(int connectCount, ServerCheck connectCheck, ServerCheck negotiateCheck)
+            implements ServerCheck {
         public Alternating {
-            check(cheap > 0, "%d cheap checks", cheap);
+            check(connectCount > 0, "%d cheap checks", connectCount);
         }
     }
 }

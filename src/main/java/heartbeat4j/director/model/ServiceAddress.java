@@ -21,7 +21,7 @@ public sealed interface ServiceAddress {
 
         @Override
         public boolean v6() {
-            return endpoint.v6();
+            return endpoint.isIpv6();
         }
 
         @Override

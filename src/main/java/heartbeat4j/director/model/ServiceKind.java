@@ -46,7 +46,7 @@ public enum ServiceKind {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    public static Optional<ServiceKind> named(String word) {
+    public static Optional<ServiceKind> parse(String word) {
         return Arrays.stream(values()).filter(kind -> kind.word().equals(word)).findFirst();
     }
 
@@ -54,7 +54,7 @@ public enum ServiceKind {
      * Returns the protocol that ldirectord assumes for a port, or NONE. Redis is excluded because
      * ldirectord does not know it.
      */
-    public static ServiceKind at(int port) {
+    public static ServiceKind forPort(int port) {
         return Arrays.stream(values())
                 .filter(kind -> kind.port == port && port > 0 && kind != REDIS)
                 .findFirst()

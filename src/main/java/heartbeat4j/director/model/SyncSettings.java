@@ -14,7 +14,7 @@ public record SyncSettings(Optional<String> device, OptionalInt id) {
     public static final int ID_MAX = 255;
     static final SyncSettings DEFAULT = new SyncSettings(Optional.empty(), OptionalInt.empty());
 
-    public boolean off() {
+    public boolean isOff() {
         return device.equals(Optional.of(OFF));
     }
 }

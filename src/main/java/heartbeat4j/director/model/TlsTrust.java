@@ -26,13 +26,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Which certificates a TLS health check accepts.
  *
  * @param name the server name for SNI and host name verification; empty for none
- * @param authorities the CA file; without one any certificate is accepted, because a health check
- *     tests availability, not identity
+ * @param caFile the CA file; without one any certificate is accepted, because a health check tests
+ *     availability, not identity
  */
-public record TlsTrust(String name, Optional<String> authorities) {
+public record TlsTrust(String name, Optional<String> caFile) {
     public SSLParameters parameters() {
         SSLParameters parameters = new SSLParameters();
-        if (named()) {
+        if (isHostName()) {
             parameters.setServerNames(List.of(new SNIHostName(name)));
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
         }
@@ -40,7 +40,7 @@ public record TlsTrust(String name, Optional<String> authorities) {
     }
 
     /** Whether the name is a host name rather than an IP address. */
-    private boolean named() {
+    private boolean isHostName() {
         return name.matches("(?=.*[A-Za-z])[A-Za-z0-9.-]+");
     }
 
@@ -48,25 +48,25 @@ public record TlsTrust(String name, Optional<String> authorities) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             Optional<X509ExtendedTrustManager> verifier =
-                    authorities.isEmpty() ? Optional.empty() : Optional.of(verifier());
+                    caFile.isEmpty() ? Optional.empty() : Optional.of(verifier());
             context.init(
                     null,
-                    new TrustManager[] {new CheckTrustManager(verifier, named() ? name : "")},
+                    new TrustManager[] {new CheckTrustManager(verifier, isHostName() ? name : "")},
                     null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IOException(authorities.orElse("TLS") + ": " + e.getMessage(), e);
+            throw new IOException(caFile.orElse("TLS") + ": " + e.getMessage(), e);
         }
     }
 
     private X509ExtendedTrustManager verifier() throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        try (InputStream file = Files.newInputStream(Path.of(authorities.orElseThrow()))) {
+        try (InputStream file = Files.newInputStream(Path.of(caFile.orElseThrow()))) {
             int count = 0;
-            for (Certificate one :
+            for (Certificate certificate :
                     CertificateFactory.getInstance("X.509").generateCertificates(file)) {
-                store.setCertificateEntry("" + count++, one);
+                store.setCertificateEntry("" + count++, certificate);
             }
         }
         TrustManagerFactory factory =

@@ -33,12 +33,12 @@ public record TrafficDistribution(
     }
 
     /** Whether real servers, rather than the fallback, get new connections. */
-    public boolean served() {
-        return !refuses() && fallback.isEmpty();
+    public boolean isServed() {
+        return !refusesConnections() && fallback.isEmpty();
     }
 
     /** Whether no server accepts new connections. */
-    public boolean refuses() {
+    public boolean refusesConnections() {
         return fallback.isEmpty() && members.stream().allMatch(member -> member.weight() == 0);
     }
 }

@@ -49,9 +49,10 @@ public record VirtualService(
     /**
      * The commands that run when the service gains or loses quorum.
      *
-     * @param atEnd whether stopping the daemon counts as a loss of quorum (omega)
+     * @param downOnShutdown whether stopping the daemon counts as a loss of quorum (omega)
      */
-    public record QuorumCommands(Optional<String> up, Optional<String> down, boolean atEnd) {}
+    public record QuorumCommands(
+            Optional<String> up, Optional<String> down, boolean downOnShutdown) {}
 
     /** The server of last resort. */
     public record Fallback(Endpoint endpoint, ForwardingMethod forward) {

@@ -22,20 +22,20 @@ final class ConnectionWeights {
     /**
      * The state of one service.
      *
-     * @param wanted by health checks and operators
-     * @param given to the kernel
+     * @param wanted the distribution according to health checks and operators
+     * @param applied the adjusted distribution that was last passed to the kernel
      */
     private record State(
-            LeastConnections rule,
-            ConnectionLimits full,
+            LeastConnections leastConnections,
+            ConnectionLimits limits,
             TrafficDistribution wanted,
-            TrafficDistribution given) {}
+            TrafficDistribution applied) {}
 
     private final Map<ServiceAddress, State> states = new HashMap<>();
-    private Set<ServiceAddress> counted = Set.of();
+    private Set<ServiceAddress> countedServices = Set.of();
 
     void configure(DirectorFile file) {
-        counted =
+        countedServices =
                 file.services().stream()
                         .filter(
                                 it ->
@@ -43,46 +43,53 @@ final class ConnectionWeights {
                                                 || ConnectionLimits.appliesTo(it))
                         .map(VirtualService::virtual)
                         .collect(Collectors.toSet());
-        states.keySet().retainAll(counted);
+        states.keySet().retainAll(countedServices);
     }
 
     boolean needsCounts() {
-        return !counted.isEmpty();
+        return !countedServices.isEmpty();
     }
 
-    /** The shares for the kernel, without new counts. */
-    List<TrafficDistribution> adjust(List<TrafficDistribution> shares) {
-        return adjust(shares, false, (_, _) -> 0);
+    /** Returns the traffic distributions for the kernel, without new connection counts. */
+    List<TrafficDistribution> adjust(List<TrafficDistribution> distributions) {
+        return adjust(distributions, false, (_, _) -> 0);
     }
 
-    /** The shares for the kernel, given the open connections of each server. */
+    /**
+     * Returns the traffic distributions for the kernel, given the open connections of each server.
+     */
     List<TrafficDistribution> adjust(
-            List<TrafficDistribution> shares, ToIntBiFunction<VirtualService, Endpoint> open) {
-        return adjust(shares, true, open);
+            List<TrafficDistribution> distributions,
+            ToIntBiFunction<VirtualService, Endpoint> openConnections) {
+        return adjust(distributions, true, openConnections);
     }
 
     private List<TrafficDistribution> adjust(
-            List<TrafficDistribution> shares,
-            boolean fresh,
-            ToIntBiFunction<VirtualService, Endpoint> open) {
-        if (counted.isEmpty()) {
-            return shares;
+            List<TrafficDistribution> distributions,
+            boolean hasNewCounts,
+            ToIntBiFunction<VirtualService, Endpoint> openConnections) {
+        if (countedServices.isEmpty()) {
+            return distributions;
         }
-        return shares.stream()
+        return distributions.stream()
                 .map(
-                        share ->
-                                counted.contains(share.service().virtual())
+                        distribution ->
+                                countedServices.contains(distribution.service().virtual())
                                         ? adjust(
-                                                share,
-                                                fresh,
-                                                it -> open.applyAsInt(share.service(), it))
-                                        : share)
+                                                distribution,
+                                                hasNewCounts,
+                                                it ->
+                                                        openConnections.applyAsInt(
+                                                                distribution.service(), it))
+                                        : distribution)
                 .toList();
     }
 
     private TrafficDistribution adjust(
-            TrafficDistribution share, boolean fresh, ToIntFunction<Endpoint> open) {
-        VirtualService service = share.service();
+            TrafficDistribution distribution,
+            boolean hasNewCounts,
+            ToIntFunction<Endpoint> openConnections) {
+        VirtualService service = distribution.service();
         State before =
                 states.computeIfAbsent(
                         service.virtual(),
@@ -90,28 +97,32 @@ final class ConnectionWeights {
                                 new State(
                                         new LeastConnections(),
                                         new ConnectionLimits(),
-                                        share,
-                                        share));
-        if (!fresh && before.wanted().equals(share)) {
-            return before.given();
+                                        distribution,
+                                        distribution));
+        if (!hasNewCounts && before.wanted().equals(distribution)) {
+            return before.applied();
         }
-        if (fresh) {
-            before.full().count(service, open);
+        if (hasNewCounts) {
+            before.limits().update(service, openConnections);
         }
-        TrafficDistribution left = before.full().without(share);
-        TrafficDistribution given =
-                LeastConnections.appliesTo(service) ? before.rule().step(left, open) : left;
-        states.put(service.virtual(), new State(before.rule(), before.full(), share, given));
-        return given;
+        TrafficDistribution withoutFull = before.limits().withoutFullServers(distribution);
+        TrafficDistribution applied =
+                LeastConnections.appliesTo(service)
+                        ? before.leastConnections().adjust(withoutFull, openConnections)
+                        : withoutFull;
+        states.put(
+                service.virtual(),
+                new State(before.leastConnections(), before.limits(), distribution, applied));
+        return applied;
     }
 
     /** The servers at their connection limit. */
-    Set<DataPlane.Server> full() {
+    Set<DataPlane.Server> fullServers() {
         Set<DataPlane.Server> full = new HashSet<>();
         states.forEach(
                 (service, state) ->
-                        state.full()
-                                .all()
+                        state.limits()
+                                .fullServers()
                                 .forEach(it -> full.add(new DataPlane.Server(service, it))));
         return full;
     }

@@ -17,10 +17,16 @@ import java.util.stream.Collectors;
  * others: when the addresses return, a new connection could match a stale entry.
  */
 final class FileOwnership {
-    /** Most neighbours learn of a move at once. */
+    /**
+     * The delay before the first flush. It is short, because most neighbours learn of a move at
+     * once.
+     */
     private static final Duration FIRST_FLUSH = Duration.ofSeconds(1);
 
-    /** Packets keep arriving until all neighbours have learned of it. */
+    /**
+     * The delay before the final flush, which is needed because packets keep arriving until all
+     * neighbours have learned of the move.
+     */
     private static final Duration LAST_FLUSH = Duration.ofSeconds(5);
 
     /** The virtual IPs of one file, which move together. */
@@ -49,9 +55,9 @@ final class FileOwnership {
         files.keySet().retainAll(next.keySet());
         next.forEach(
                 (name, file) -> {
-                    Addresses its =
+                    Addresses addresses =
                             files.computeIfAbsent(name, _ -> new Addresses(now.plus(FIRST_FLUSH)));
-                    its.services =
+                    addresses.services =
                             file.services().stream()
                                     .map(VirtualService::virtual)
                                     .collect(Collectors.toSet());
@@ -62,14 +68,14 @@ final class FileOwnership {
         return files.values().stream().anyMatch(it -> it.active && it.services.contains(service));
     }
 
-    boolean anyActive() {
+    boolean isAnyActive() {
         return files.values().stream().anyMatch(it -> it.active);
     }
 
-    void timePassed(Moment now) {
-        for (Addresses its : files.values()) {
-            if (!its.active && now.reached(its.nextFlush)) {
-                flush(now, its);
+    void flushIfDue(Moment now) {
+        for (Addresses addresses : files.values()) {
+            if (!addresses.active && now.hasReached(addresses.nextFlush)) {
+                flush(now, addresses);
             }
         }
     }
@@ -82,34 +88,34 @@ final class FileOwnership {
 
     /** Flushes now, since after the move a flush would hit connections that have just begun. */
     void prepare(Moment now) {
-        for (Addresses its : files.values()) {
-            if (!its.active && !its.nextFlush.equals(Moment.NEVER)) {
-                if (!its.flushed) {
-                    flush(now, its);
+        for (Addresses addresses : files.values()) {
+            if (!addresses.active && !addresses.nextFlush.equals(Moment.NEVER)) {
+                if (!addresses.flushed) {
+                    flush(now, addresses);
                 }
-                its.nextFlush = now.plus(LAST_FLUSH);
+                addresses.nextFlush = now.plus(LAST_FLUSH);
             }
         }
     }
 
     void activate(Moment now, String file) {
-        Addresses its = files.get(file);
-        if (!its.flushed && !its.nextFlush.equals(Moment.NEVER)) {
-            flush(now, its);
+        Addresses addresses = files.get(file);
+        if (!addresses.flushed && !addresses.nextFlush.equals(Moment.NEVER)) {
+            flush(now, addresses);
         }
         adopt(file);
     }
 
     void deactivate(Moment now, String file) {
-        Addresses its = files.get(file);
-        its.active = false;
-        its.flushed = false;
-        its.nextFlush = now.plus(FIRST_FLUSH);
+        Addresses addresses = files.get(file);
+        addresses.active = false;
+        addresses.flushed = false;
+        addresses.nextFlush = now.plus(FIRST_FLUSH);
     }
 
-    private void flush(Moment now, Addresses its) {
-        its.nextFlush = its.flushed ? Moment.NEVER : now.plus(LAST_FLUSH);
-        its.flushed = true;
-        flush.accept(its.services);
+    private void flush(Moment now, Addresses addresses) {
+        addresses.nextFlush = addresses.flushed ? Moment.NEVER : now.plus(LAST_FLUSH);
+        addresses.flushed = true;
+        flush.accept(addresses.services);
     }
 }

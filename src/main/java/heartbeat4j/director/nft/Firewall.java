@@ -76,7 +76,7 @@ public final class Firewall {
                     .forEach(
                             (name, chain) -> {
                                 if (affects(chain.hook, services)) {
-                                    describe(table, name, blocks, notes);
+                                    inspectChain(table, name, blocks, notes);
                                 }
                             });
         }
@@ -102,7 +102,7 @@ public final class Firewall {
                                         && !it.endpoint().address().isLoopbackAddress());
     }
 
-    private static void describe(
+    private static void inspectChain(
             Table table, String name, List<String> blocks, List<String> notes) {
         Chain chain = table.chains().get(name);
         Outcomes outcomes = new Outcomes();

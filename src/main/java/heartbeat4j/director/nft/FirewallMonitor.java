@@ -11,10 +11,13 @@ import java.util.Optional;
  * Keeps a {@link Firewall.Report} current. Listing a large ruleset is slow, so a thread does it.
  */
 final class FirewallMonitor {
-    /** Some programs change their rules continuously. */
+    /**
+     * The minimum time between two inspections, because some programs change their rules
+     * continuously.
+     */
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(3);
 
-    /** Legacy iptables sends no notifications. */
+    /** The polling interval for legacy iptables, which sends no change notifications. */
     private static final Duration LEGACY_INTERVAL = Duration.ofSeconds(30);
 
     private volatile Firewall.Report report = new Firewall.Report(List.of(), List.of());
@@ -41,7 +44,7 @@ final class FirewallMonitor {
     }
 
     private boolean hasPassed(Moment now, Duration interval) {
-        return lastRead.map(it -> now.reached(it.plus(interval))).orElse(true);
+        return lastRead.map(it -> now.hasReached(it.plus(interval))).orElse(true);
     }
 
     Firewall.Report report() {

@@ -78,14 +78,17 @@ final class FirewallRules {
         for (String table : foreignTables()) {
             String[] name = table.split(" ");
             List<String> lines =
-                    output(_ -> true, "nft", "-s", "-t", "list", "table", name[0], name[1]);
+                    readCommandOutput(
+                            _ -> true, "nft", "-s", "-t", "list", "table", name[0], name[1]);
             tables.add(parseNft(name[0], name[1], lines));
         }
         for (String family : List.of("ip", "ip6")) {
             if (hasLegacyTable(family)) {
                 tables.add(
                         parseIptables(
-                                family, output(_ -> true, family + "tables-legacy", "-w", "-S")));
+                                family,
+                                readCommandOutput(
+                                        _ -> true, family + "tables-legacy", "-w", "-S")));
             }
         }
         return tables;
@@ -94,7 +97,7 @@ final class FirewallRules {
     private static Set<String> foreignTables() {
         Set<String> tables = new LinkedHashSet<>();
         // "list tables" would make nft 1.0.6 fetch the elements of all sets.
-        for (String line : output(TABLE.asMatchPredicate(), "nft", "list", "chains")) {
+        for (String line : readCommandOutput(TABLE.asMatchPredicate(), "nft", "list", "chains")) {
             Matcher table = TABLE.matcher(line);
             if (table.matches() && !table.group(2).equals(NftTable.NAME)) {
                 tables.add(table.group(1) + " " + table.group(2));
@@ -197,7 +200,7 @@ final class FirewallRules {
     }
 
     /** Empty if the command cannot be run, or its output is too long to draw conclusions from. */
-    private static List<String> output(Predicate<String> wanted, String... command) {
+    private static List<String> readCommandOutput(Predicate<String> wanted, String... command) {
         try {
             Process process =
                     new ProcessBuilder(command)

@@ -27,7 +27,7 @@ final class LeastConnections {
     /** The kernel is updated only if a weight changes by more than this fraction. */
     private static final double STEP_MIN = 0.1;
 
-    private final Map<Endpoint, Double> parts = new HashMap<>();
+    private final Map<Endpoint, Double> fractions = new HashMap<>();
     private Optional<TrafficDistribution> last = Optional.empty();
 
     static boolean appliesTo(VirtualService service) {
@@ -37,41 +37,43 @@ final class LeastConnections {
     /**
      * Computes the next weights.
      *
-     * @param open gives a server's current number of connections
+     * @param openConnections gives a server's current number of connections
      */
-    TrafficDistribution step(TrafficDistribution share, ToIntFunction<Endpoint> open) {
-        List<Member> candidates = share.members().stream().filter(m -> m.weight() > 0).toList();
-        parts.keySet().retainAll(candidates.stream().map(Member::endpoint).toList());
-        if (candidates.size() < 2 || share.fallback().isPresent()) {
-            return share;
+    TrafficDistribution adjust(
+            TrafficDistribution distribution, ToIntFunction<Endpoint> openConnections) {
+        List<Member> candidates =
+                distribution.members().stream().filter(m -> m.weight() > 0).toList();
+        fractions.keySet().retainAll(candidates.stream().map(Member::endpoint).toList());
+        if (candidates.size() < 2 || distribution.fallback().isPresent()) {
+            return distribution;
         }
-        boolean weighted = !share.service().scheduler().equals("lc");
+        boolean weighted = !distribution.service().scheduler().equals("lc");
         double mean =
-                candidates.stream().mapToDouble(m -> load(m, open, weighted)).sum()
+                candidates.stream().mapToDouble(m -> load(m, openConnections, weighted)).sum()
                         / candidates.size();
         double weights = candidates.stream().mapToDouble(m -> weight(m, weighted)).sum();
         double sum = 0;
         for (Member candidate : candidates) {
             double equal = weight(candidate, weighted) / weights;
-            double before = parts.getOrDefault(candidate.endpoint(), equal);
-            double next = before * Math.sqrt(mean / load(candidate, open, weighted));
-            parts.put(candidate.endpoint(), next);
+            double before = fractions.getOrDefault(candidate.endpoint(), equal);
+            double next = before * Math.sqrt(mean / load(candidate, openConnections, weighted));
+            fractions.put(candidate.endpoint(), next);
             sum += next;
         }
-        double least = SHARE_MIN / candidates.size();
+        double minFraction = SHARE_MIN / candidates.size();
         List<Member> members = new ArrayList<>();
-        for (Member member : share.members()) {
+        for (Member member : distribution.members()) {
             if (member.weight() > 0) {
-                double part = Math.max(least, parts.get(member.endpoint()) / sum);
-                parts.put(member.endpoint(), part);
-                int weight = (int) Math.max(1, Math.round(part * WEIGHT_SUM));
+                double fraction = Math.max(minFraction, fractions.get(member.endpoint()) / sum);
+                fractions.put(member.endpoint(), fraction);
+                int weight = (int) Math.max(1, Math.round(fraction * WEIGHT_SUM));
                 members.add(new Member(member.endpoint(), member.forward(), weight));
             } else {
                 members.add(member);
             }
         }
         TrafficDistribution next =
-                new TrafficDistribution(share.service(), members, share.fallback());
+                new TrafficDistribution(distribution.service(), members, distribution.fallback());
         last = last.filter(before -> isNear(before, next)).or(() -> Optional.of(next));
         return last.get();
     }
@@ -93,8 +95,9 @@ final class LeastConnections {
     }
 
     /** Counts the next connection too, so that the load is never 0. */
-    private static double load(Member member, ToIntFunction<Endpoint> open, boolean weighted) {
-        return (open.applyAsInt(member.endpoint()) + 1) / weight(member, weighted);
+    private static double load(
+            Member member, ToIntFunction<Endpoint> openConnections, boolean weighted) {
+        return (openConnections.applyAsInt(member.endpoint()) + 1) / weight(member, weighted);
     }
 
     private static double weight(Member member, boolean weighted) {

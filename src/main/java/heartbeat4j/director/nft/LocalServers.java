@@ -32,7 +32,7 @@ record LocalServers(Set<InetAddress> addresses, Set<ServiceAddress> bypassed) {
         Set<InetAddress> addresses = new HashSet<>();
         Set<ServiceAddress> bypassed = new HashSet<>();
         for (VirtualService service : file.services()) {
-            for (Endpoint server : gates(service).toList()) {
+            for (Endpoint server : gateServers(service).toList()) {
                 if (host.contains(server.address()) && !server.address().isLoopbackAddress()) {
                     addresses.add(server.address());
                     if (!active.test(service.virtual())) {
@@ -45,7 +45,7 @@ record LocalServers(Set<InetAddress> addresses, Set<ServiceAddress> bypassed) {
     }
 
     /** The real servers and the fallback that a service reaches by direct routing. */
-    static Stream<Endpoint> gates(VirtualService service) {
+    static Stream<Endpoint> gateServers(VirtualService service) {
         return Stream.concat(
                 service.servers().stream()
                         .filter(server -> server.forward() == ForwardingMethod.GATE)

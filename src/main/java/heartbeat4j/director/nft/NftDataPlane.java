@@ -35,7 +35,7 @@ public final class NftDataPlane implements DataPlane {
     private static final String GRACE = "30s";
 
     /** The interval of retries, connection counts, and checks of sysctls and local addresses. */
-    private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final Duration HOUSEKEEPING_INTERVAL = Duration.ofSeconds(1);
 
     /** A program that keeps changing the tables must not flood the log. */
     private static final Duration ALTERATION_LOG_INTERVAL = Duration.ofSeconds(5);
@@ -47,14 +47,15 @@ public final class NftDataPlane implements DataPlane {
      *
      * @param ownership the commands that set the state of the virtual IPs
      */
-    private record Applied(NftTable table, List<TrafficDistribution> shares, String ownership) {}
+    private record Applied(
+            NftTable table, List<TrafficDistribution> distributions, String ownership) {}
 
     private final DirectorContext context;
     private final Netfilter netfilter;
     private final NftRuleset ruleset;
     private final BiConsumer<NftTable.ServiceServer, String> passiveFailure;
     private final Path marksFile;
-    private final ForwardingSysctls settings;
+    private final ForwardingSysctls sysctls;
     private final FileOwnership ownership = new FileOwnership(this::flush);
     private final ConnectionWeights weights = new ConnectionWeights();
     private final FirewallMonitor firewall = new FirewallMonitor();
@@ -63,7 +64,7 @@ public final class NftDataPlane implements DataPlane {
     /** The services of the queued sweep; empty if none is queued. */
     private final AtomicReference<Set<Endpoint>> udpToSweep = new AtomicReference<>(Set.of());
 
-    private DirectorFile file = DirectorFile.merged(List.of());
+    private DirectorFile file = DirectorFile.merge(List.of());
     private boolean hasGates;
     private Set<InetAddress> hostAddresses = Set.of();
     private boolean ipvsLoaded = Files.exists(IPVS);
@@ -73,7 +74,7 @@ public final class NftDataPlane implements DataPlane {
     private volatile NftTable table;
 
     /** Absent until the first {@link #apply}, and from a reload until the next. */
-    private Optional<List<TrafficDistribution>> shares = Optional.empty();
+    private Optional<List<TrafficDistribution>> distributions = Optional.empty();
 
     /** Absent while the kernel's state is unknown. */
     private Optional<Applied> applied = Optional.empty();
@@ -90,10 +91,10 @@ public final class NftDataPlane implements DataPlane {
     private volatile Set<Integer> deadMarks = Set.of();
 
     /** Stops the conntrack events for passive health checks. */
-    private Optional<Runnable> listener = Optional.empty();
+    private Optional<Runnable> stopListener = Optional.empty();
 
-    private final List<String> settingsLog = new ArrayList<>();
-    private Moment nextRound;
+    private final List<String> sysctlLog = new ArrayList<>();
+    private Moment nextHousekeeping;
     private Moment nextAlterationLog;
 
     /**
@@ -110,11 +111,11 @@ public final class NftDataPlane implements DataPlane {
         this.ruleset = new NftRuleset(nft, netfilter);
         this.passiveFailure = passiveFailure;
         this.marksFile = context.sysctlFile().resolveSibling("director.marks");
-        this.settings = new ForwardingSysctls(context.sysctlFile(), settingsLog::add);
+        this.sysctls = new ForwardingSysctls(context.sysctlFile(), sysctlLog::add);
         this.committedMarks = readMarks();
         this.table = new NftTable(file, local, ipvsLoaded, committedMarks);
-        this.nextRound = now();
-        this.nextAlterationLog = nextRound;
+        this.nextHousekeeping = now();
+        this.nextAlterationLog = nextHousekeeping;
     }
 
     private Moment now() {
@@ -134,9 +135,10 @@ public final class NftDataPlane implements DataPlane {
 
     @Override
     public void configure(Map<String, DirectorFile> files) {
-        file = DirectorFile.merged(files.values());
-        hasGates = file.services().stream().flatMap(LocalServers::gates).findAny().isPresent();
-        shares = Optional.empty();
+        file = DirectorFile.merge(files.values());
+        hasGates =
+                file.services().stream().flatMap(LocalServers::gateServers).findAny().isPresent();
+        distributions = Optional.empty();
         ownership.configure(now(), files);
         weights.configure(file);
         firewall.invalidate();
@@ -162,7 +164,7 @@ public final class NftDataPlane implements DataPlane {
         return !hostAddresses.equals(before);
     }
 
-    private void ownershipChanged() {
+    private void onOwnershipChanged() {
         LocalServers next = LocalServers.of(file, hostAddresses, ownership::isActive);
         if (!next.equals(local)) {
             local = next;
@@ -173,8 +175,8 @@ public final class NftDataPlane implements DataPlane {
 
     @Override
     public void apply(List<TrafficDistribution> wanted) {
-        shares = Optional.of(wanted);
-        program(weights.adjust(wanted));
+        distributions = Optional.of(wanted);
+        programKernel(weights.adjust(wanted));
     }
 
     @Override
@@ -183,18 +185,18 @@ public final class NftDataPlane implements DataPlane {
         if (ruleset.takeForeignChange()) {
             firewall.invalidate();
         }
-        ownership.timePassed(now());
-        if (now().reached(nextRound)) {
-            nextRound = now().plus(ROUND);
-            shares.ifPresent(this::round);
+        ownership.flushIfDue(now());
+        if (now().hasReached(nextHousekeeping)) {
+            nextHousekeeping = now().plus(HOUSEKEEPING_INTERVAL);
+            distributions.ifPresent(this::runHousekeeping);
             firewall.refresh(now(), file);
         }
     }
 
     private void restore(NftRuleset.Alteration alteration) {
         applied = Optional.empty();
-        shares.ifPresent(this::apply);
-        if (now().reached(nextAlterationLog)) {
+        distributions.ifPresent(this::apply);
+        if (now().hasReached(nextAlterationLog)) {
             nextAlterationLog = now().plus(ALTERATION_LOG_INTERVAL);
             String outcome = applied.isPresent() ? "restored" : "not restored";
             String what =
@@ -206,32 +208,32 @@ public final class NftDataPlane implements DataPlane {
         }
     }
 
-    private void round(List<TrafficDistribution> wanted) {
+    private void runHousekeeping(List<TrafficDistribution> wanted) {
         if (!ipvsLoaded && Files.exists(IPVS)) {
             ipvsLoaded = true;
             table = new NftTable(file, local, ipvsLoaded, table.marks());
         }
         if (readHostAddresses()) {
-            ownershipChanged();
+            onOwnershipChanged();
         }
         Map<Integer, Integer> open =
                 weights.needsCounts()
-                        ? netfilter.count(ServerMarks.FIRST, ServerMarks.MASK)
+                        ? netfilter.countConnections(ServerMarks.FIRST, ServerMarks.MASK)
                         : Map.of();
-        program(
+        programKernel(
                 weights.adjust(
                         wanted, (service, it) -> open.getOrDefault(table.mark(service, it), 0)));
         if (applied.isPresent()) {
-            applySettings();
+            applySysctls();
         }
-        listen();
+        updatePassiveMonitoring();
     }
 
     // --- rules ---------------------------------------------------------------------------------
 
-    private void program(List<TrafficDistribution> wanted) {
+    private void programKernel(List<TrafficDistribution> wanted) {
         if (ownershipCommands.isEmpty()) {
-            ownershipCommands = Optional.of(table.grace(ownership::isActive, GRACE));
+            ownershipCommands = Optional.of(table.ownershipCommands(ownership::isActive, GRACE));
         }
         Applied next = new Applied(table, wanted, ownershipCommands.get());
         if (applied.equals(Optional.of(next))) {
@@ -239,24 +241,27 @@ public final class NftDataPlane implements DataPlane {
         }
         Optional<Applied> before = applied.filter(it -> table.canUpdateFrom(it.table()));
         Optional<String> failure =
-                before.isPresent() && change(before.get(), next) ? Optional.empty() : rewrite(next);
-        report(failure);
+                before.isPresent() && tryIncrementalUpdate(before.get(), next)
+                        ? Optional.empty()
+                        : rewriteTables(next);
+        recordOutcome(failure);
         applied = failure.isEmpty() ? Optional.of(next) : Optional.empty();
         if (failure.isPresent()) {
             return;
         }
         if (before.isEmpty() || before.get().table() != table) {
-            applySettings();
+            applySysctls();
         }
-        forgetDead(wanted);
+        deleteDeadConnections(wanted);
         if (before.filter(it -> it.ownership().equals(next.ownership())).isEmpty()) {
-            forgetUnbalancedUdp();
+            deleteUnbalancedUdpFlows();
         }
     }
 
     /** Returns whether the kernel has accepted the difference. */
-    private boolean change(Applied before, Applied next) {
-        String commands = table.change(before.table(), before.shares(), next.shares());
+    private boolean tryIncrementalUpdate(Applied before, Applied next) {
+        String commands =
+                table.updateCommands(before.table(), before.distributions(), next.distributions());
         if (!next.ownership().equals(before.ownership())) {
             commands += next.ownership();
         }
@@ -264,10 +269,10 @@ public final class NftDataPlane implements DataPlane {
     }
 
     /** Flows and persistent clients are lost only if the existing tables cannot be reused. */
-    private Optional<String> rewrite(Applied next) {
-        String rules = table.fullRules(next.shares()) + next.ownership();
+    private Optional<String> rewriteTables(Applied next) {
+        String rules = table.fullRules(next.distributions()) + next.ownership();
         Optional<String> failure = ruleset.commit(rules).flatMap(_ -> ruleset.commit(rules));
-        if (failure.isEmpty() || ruleset.commit(NftTable.remove() + rules).isPresent()) {
+        if (failure.isEmpty() || ruleset.commit(NftTable.removalCommands() + rules).isPresent()) {
             return failure;
         }
         String line = "replaced the nftables tables and lost their flows and persistent clients: ";
@@ -275,7 +280,7 @@ public final class NftDataPlane implements DataPlane {
         return Optional.empty();
     }
 
-    private void report(Optional<String> failure) {
+    private void recordOutcome(Optional<String> failure) {
         if (failure.isPresent() && error.isEmpty()) {
             context.log().warn("cannot update the nftables rules: " + failure.get());
         } else if (failure.isEmpty() && error.isPresent()) {
@@ -285,31 +290,31 @@ public final class NftDataPlane implements DataPlane {
     }
 
     /** Logs only what differs from the previous call. */
-    private void applySettings() {
-        List<String> before = List.copyOf(settingsLog);
-        settingsLog.clear();
-        settings.set(ForwardingSysctls.wanted(file));
-        settingsLog.stream().filter(line -> !before.contains(line)).forEach(context.log()::info);
+    private void applySysctls() {
+        List<String> before = List.copyOf(sysctlLog);
+        sysctlLog.clear();
+        sysctls.set(ForwardingSysctls.requiredValues(file));
+        sysctlLog.stream().filter(line -> !before.contains(line)).forEach(context.log()::info);
     }
 
     // --- connections ---------------------------------------------------------------------------
 
     /** A TCP server that was only removed from the file may finish its connections. */
-    private void forgetDead(List<TrafficDistribution> wanted) {
+    private void deleteDeadConnections(List<TrafficDistribution> wanted) {
         Set<Integer> dead = table.deadMarks(wanted);
-        Set<Integer> newly = new HashSet<>(dead);
-        newly.removeAll(deadMarks);
+        Set<Integer> newlyDead = new HashSet<>(dead);
+        newlyDead.removeAll(deadMarks);
         deadMarks = dead;
-        if (!newly.isEmpty()) {
+        if (!newlyDead.isEmpty()) {
             // A server may have recovered before its mark is processed.
-            inBackground(
+            runInBackground(
                     () ->
-                            newly.stream()
+                            newlyDead.stream()
                                     .filter(it -> deadMarks.contains(it))
-                                    .forEach(it -> netfilter.forget(it, -1)));
+                                    .forEach(it -> netfilter.deleteConnections(it, -1)));
         }
         if (committedMarks != table.marks()) {
-            forget(committedMarks.removedUdp(table.marks()), -1);
+            deleteConnections(committedMarks.removedUdpMarks(table.marks()), -1);
             committedMarks = table.marks();
             writeMarks();
         }
@@ -325,7 +330,7 @@ public final class NftDataPlane implements DataPlane {
     }
 
     /** A UDP flow that began before the rules existed would bypass them for as long as it lasts. */
-    private void forgetUnbalancedUdp() {
+    private void deleteUnbalancedUdpFlows() {
         Set<Endpoint> services =
                 file.services().stream()
                         .map(VirtualService::virtual)
@@ -335,7 +340,7 @@ public final class NftDataPlane implements DataPlane {
         if (!services.isEmpty() && udpToSweep.getAndSet(services).isEmpty()) {
             udpSweeper.execute(
                     () ->
-                            netfilter.forgetUnmarked(
+                            netfilter.deleteUnmarkedUdpFlows(
                                     udpToSweep.getAndSet(Set.of()),
                                     ServerMarks.FIRST,
                                     ServerMarks.MASK));
@@ -343,50 +348,50 @@ public final class NftDataPlane implements DataPlane {
     }
 
     private void flush(Set<ServiceAddress> services) {
-        if (ownership.anyActive()) {
-            forget(table.rows(services::contains), ServerMarks.ROW_MASK);
+        if (ownership.isAnyActive()) {
+            deleteConnections(table.markRows(services::contains), ServerMarks.ROW_MASK);
         } else {
-            forget(List.of(ServerMarks.FIRST), ServerMarks.MASK);
+            deleteConnections(List.of(ServerMarks.FIRST), ServerMarks.MASK);
         }
     }
 
-    private void forget(Collection<Integer> marks, int mask) {
+    private void deleteConnections(Collection<Integer> marks, int mask) {
         if (!marks.isEmpty()) {
-            inBackground(() -> marks.forEach(mark -> netfilter.forget(mark, mask)));
+            runInBackground(() -> marks.forEach(mark -> netfilter.deleteConnections(mark, mask)));
         }
     }
 
     /** Walking a large conntrack table takes seconds. */
-    private static void inBackground(Runnable work) {
+    private static void runInBackground(Runnable work) {
         Thread.ofPlatform().daemon().name("director-conntrack").start(work);
     }
 
-    private void listen() {
+    private void updatePassiveMonitoring() {
         if (file.services().stream().noneMatch(VirtualService::passive)) {
             stopListening();
-        } else if (listener.isEmpty()) {
-            PassiveHealthCheck traffic = new PassiveHealthCheck(this::failedClients);
+        } else if (stopListener.isEmpty()) {
+            PassiveHealthCheck passiveCheck = new PassiveHealthCheck(this::onPassiveFailure);
             Optional<Runnable> started =
                     netfilter.listen(
                             ServerMarks.FIRST,
                             ServerMarks.MASK,
-                            (mark, id, answered, over) ->
-                                    traffic.onEvent(now(), mark, id, answered, over),
-                            () -> traffic.timePassed(now()));
+                            (mark, id, answered, destroyed) ->
+                                    passiveCheck.onEvent(now(), mark, id, answered, destroyed),
+                            () -> passiveCheck.checkTimeouts(now()));
             // A failure has been logged, and is not retried.
-            listener = Optional.of(started.orElse(() -> {}));
+            stopListener = Optional.of(started.orElse(() -> {}));
         }
     }
 
-    private void failedClients(int mark, String why) {
-        table.place(mark)
-                .filter(place -> place.service().passive())
-                .ifPresent(place -> passiveFailure.accept(place, why));
+    private void onPassiveFailure(int mark, String reason) {
+        table.serverWithMark(mark)
+                .filter(serviceServer -> serviceServer.service().passive())
+                .ifPresent(serviceServer -> passiveFailure.accept(serviceServer, reason));
     }
 
     private void stopListening() {
-        listener.ifPresent(Runnable::run);
-        listener = Optional.empty();
+        stopListener.ifPresent(Runnable::run);
+        stopListener = Optional.empty();
     }
 
     // --- virtual IPs ---------------------------------------------------------------------------
@@ -394,8 +399,8 @@ public final class NftDataPlane implements DataPlane {
     @Override
     public void adopt(String name) {
         ownership.adopt(name);
-        ownershipChanged();
-        shares.ifPresent(this::apply);
+        onOwnershipChanged();
+        distributions.ifPresent(this::apply);
     }
 
     @Override
@@ -406,14 +411,14 @@ public final class NftDataPlane implements DataPlane {
     @Override
     public void activate(String name) {
         ownership.activate(now(), name);
-        ownershipChanged();
+        onOwnershipChanged();
     }
 
     @Override
     public void deactivate(String name) {
         ownership.deactivate(now(), name);
-        ownershipChanged();
-        shares.ifPresent(this::apply);
+        onOwnershipChanged();
+        distributions.ifPresent(this::apply);
     }
 
     @Override
@@ -422,17 +427,17 @@ public final class NftDataPlane implements DataPlane {
         List<String> warnings = new ArrayList<>(report.blocks());
         ruleset.monitorError()
                 .ifPresent(it -> warnings.add("changes to the nftables rules go unnoticed: " + it));
-        return new Status(error, warnings, report.notes(), weights.full());
+        return new Status(error, warnings, report.notes(), weights.fullServers());
     }
 
     @Override
     public void remove() {
-        var _ = ruleset.commit(NftTable.remove());
+        var _ = ruleset.commit(NftTable.removalCommands());
         applied = Optional.empty();
-        shares = Optional.empty();
-        settingsLog.clear();
-        settings.restore();
-        settingsLog.forEach(context.log()::info);
+        distributions = Optional.empty();
+        sysctlLog.clear();
+        sysctls.restore();
+        sysctlLog.forEach(context.log()::info);
         try {
             Files.deleteIfExists(marksFile);
         } catch (IOException e) {

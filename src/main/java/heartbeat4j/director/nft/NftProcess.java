@@ -24,9 +24,9 @@ public final class NftProcess implements AutoCloseable {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
     /** A sentinel command: its output shows that all earlier commands have finished. */
-    private static final String MARKER = "describe ct mark";
+    private static final String SENTINEL_COMMAND = "describe ct mark";
 
-    private static final String MARKED = "ct expression, datatype mark";
+    private static final String SENTINEL_OUTPUT = "ct expression, datatype mark";
 
     /** The first lines of an error give the cause; the rest only mark the position. */
     private static final int ERROR_LINES_MAX = 3;
@@ -35,9 +35,9 @@ public final class NftProcess implements AutoCloseable {
     private static final int LINE_MAX = 10_000;
 
     private final List<String> command;
-    private Optional<Open> open = Optional.empty();
+    private Optional<NftSession> session = Optional.empty();
 
-    private record Open(Process process, Writer in, BlockingQueue<String> out) {}
+    private record NftSession(Process process, Writer in, BlockingQueue<String> out) {}
 
     public NftProcess() {
         this(List.of("nft", "-i"));
@@ -52,16 +52,16 @@ public final class NftProcess implements AutoCloseable {
      *
      * @return the error, or empty on success
      */
-    Optional<String> transaction(String text) {
+    Optional<String> runTransaction(String text) {
         if (text.length() <= LINE_MAX) {
-            return line(text.strip().replace("\n", ";"));
+            return sendLine(text.strip().replace("\n", ";"));
         }
         try {
             // Only its owner may read or write it.
             Path file = Files.createTempFile("heartbeat-director", ".nft");
             try {
                 Files.writeString(file, text);
-                return line("include \"" + file + "\"");
+                return sendLine("include \"" + file + "\"");
             } finally {
                 Files.delete(file);
             }
@@ -70,15 +70,15 @@ public final class NftProcess implements AutoCloseable {
         }
     }
 
-    private Optional<String> line(String line) {
+    private Optional<String> sendLine(String line) {
         try {
-            if (open.isEmpty() || !open.get().process().isAlive()) {
-                open = Optional.of(start());
+            if (session.isEmpty() || !session.get().process().isAlive()) {
+                session = Optional.of(start());
             }
-            Open nft = open.get();
-            nft.in().write(line + "\n" + MARKER + "\n");
+            NftSession nft = session.get();
+            nft.in().write(line + "\n" + SENTINEL_COMMAND + "\n");
             nft.in().flush();
-            return answer(nft.out());
+            return awaitReply(nft.out());
         } catch (IOException e) {
             close();
             return Optional.of("cannot run nft: " + e.getMessage());
@@ -88,11 +88,11 @@ public final class NftProcess implements AutoCloseable {
         }
     }
 
-    private Open start() throws IOException {
+    private NftSession start() throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         BlockingQueue<String> out = new LinkedBlockingQueue<>();
         Thread.ofPlatform().daemon().name("nft").start(() -> read(process, out));
-        return new Open(process, process.outputWriter(StandardCharsets.UTF_8), out);
+        return new NftSession(process, process.outputWriter(StandardCharsets.UTF_8), out);
     }
 
     private static void read(Process process, BlockingQueue<String> out) {
@@ -104,10 +104,10 @@ public final class NftProcess implements AutoCloseable {
             // The process has exited, which is reported below.
         }
         out.add("nft exited");
-        out.add(MARKED);
+        out.add(SENTINEL_OUTPUT);
     }
 
-    private Optional<String> answer(BlockingQueue<String> out) throws InterruptedException {
+    private Optional<String> awaitReply(BlockingQueue<String> out) throws InterruptedException {
         List<String> errors = new ArrayList<>();
         while (true) {
             String line = out.poll(REPLY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -115,7 +115,7 @@ public final class NftProcess implements AutoCloseable {
                 close();
                 return Optional.of("nft timed out after " + REPLY_TIMEOUT.toSeconds() + " s");
             }
-            if (line.startsWith(MARKED)) {
+            if (line.startsWith(SENTINEL_OUTPUT)) {
                 return errors.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", errors));
             }
             if (errors.size() < ERROR_LINES_MAX && !line.isBlank()) {
@@ -126,7 +126,7 @@ public final class NftProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        open.ifPresent(nft -> nft.process().destroy());
-        open = Optional.empty();
+        session.ifPresent(nft -> nft.process().destroy());
+        session = Optional.empty();
     }
 }

@@ -30,7 +30,7 @@ final class NftRuleset implements AutoCloseable {
         if (monitor.isEmpty()) {
             startMonitor();
         }
-        Optional<String> error = nft.transaction(commands);
+        Optional<String> error = nft.runTransaction(commands);
         poll(error.isEmpty() ? 1 : 0);
         return error;
     }
@@ -44,17 +44,20 @@ final class NftRuleset implements AutoCloseable {
         }
     }
 
-    /** Counting needs no process IDs, which differ between PID namespaces. */
-    private void poll(int own) {
+    /**
+     * Detects transactions beyond the given number of this daemon's own. They are counted rather
+     * than identified by process ID, because process IDs differ between PID namespaces.
+     */
+    private void poll(int ownTransactions) {
         if (monitor.isEmpty()) {
             return;
         }
         try {
             Netfilter.Transactions seen = monitor.get().poll();
-            foreignChange |= seen.all() > own;
-            if (seen.ofTable() > own) {
+            foreignChange |= seen.all() > ownTransactions;
+            if (seen.ofTable() > ownTransactions) {
                 altered = true;
-                alteredBy = seen.process().filter(_ -> own == 0).or(() -> alteredBy);
+                alteredBy = seen.process().filter(_ -> ownTransactions == 0).or(() -> alteredBy);
             }
         } catch (IOException e) {
             monitorError = Optional.of(e.getMessage());
@@ -70,11 +73,12 @@ final class NftRuleset implements AutoCloseable {
     record Alteration(Optional<String> process) {}
 
     /**
-     * Reports each alteration once. Suspicions are spaced out: a rewrite can cause the next one.
+     * Reports each alteration once. Alterations that are only suspected are rate-limited, because
+     * rewriting the tables can cause notifications to be lost again.
      */
     Optional<Alteration> takeAlteration(Moment now) {
         poll(0);
-        if (!altered || (alteredBy.isEmpty() && !now.reached(nextSuspicion))) {
+        if (!altered || (alteredBy.isEmpty() && !now.hasReached(nextSuspicion))) {
             return Optional.empty();
         }
         nextSuspicion = alteredBy.isEmpty() ? now.plus(SUSPICION_INTERVAL) : nextSuspicion;

@@ -54,14 +54,14 @@ enum NftScheduler {
      *
      * @param slots the server mark of each slot; 0 for none
      */
-    String lookup(boolean v6, int[] slots) {
+    String markExpression(boolean v6, int[] slots) {
         if (this == ROUND_ROBIN && isConsecutive(slots)) {
             // The kernel creates a service without its own map in half the time.
-            return number(v6, slots.length) + " offset " + slots[0];
+            return slotExpression(v6, slots.length) + " offset " + slots[0];
         }
         return "%s map { %s }"
                 .formatted(
-                        number(v6, slots.length),
+                        slotExpression(v6, slots.length),
                         String.join(", ", Slots.elements(slots, this == RANDOM)));
     }
 
@@ -74,12 +74,12 @@ enum NftScheduler {
         return true;
     }
 
-    private String number(boolean v6, int below) {
+    private String slotExpression(boolean v6, int slotCount) {
         String ip = v6 ? "ip6" : "ip";
-        String hash = " mod " + below + " seed " + SEED;
+        String hash = " mod " + slotCount + " seed " + SEED;
         return switch (this) {
-            case ROUND_ROBIN, HIGHEST_WEIGHT -> "numgen inc mod " + below;
-            case RANDOM -> "numgen random mod " + below;
+            case ROUND_ROBIN, HIGHEST_WEIGHT -> "numgen inc mod " + slotCount;
+            case RANDOM -> "numgen random mod " + slotCount;
             case SOURCE_HASH -> "jhash " + ip + " saddr" + hash;
             case SOURCE_PORT_HASH -> "jhash " + ip + " saddr . th sport" + hash;
             case DESTINATION_HASH -> "jhash " + ip + " daddr" + hash;
@@ -90,32 +90,33 @@ enum NftScheduler {
      * Returns the server mark of each slot.
      *
      * @param count the number of slots for hash schedulers, on which both load balancers must agree
-     * @param turn rotates the round-robin sequence, because each update resets the kernel's counter
+     * @param rotation rotates the round-robin sequence, because each update resets the kernel's
+     *     counter
      */
-    int[] slots(List<Slots.Part> parts, int count, int turn) {
+    int[] slots(List<Slots.Part> parts, int count, int rotation) {
         return switch (this) {
             case ROUND_ROBIN ->
-                    rotated(Slots.roundRobin(byMark(parts), ROUND_ROBIN_SLOTS_MAX), turn);
+                    rotate(Slots.roundRobin(sortByMark(parts), ROUND_ROBIN_SLOTS_MAX), rotation);
             case RANDOM -> Slots.blocks(parts, RANDOM_SLOTS_MAX);
             case SOURCE_HASH, SOURCE_PORT_HASH, DESTINATION_HASH -> Slots.rendezvous(parts, count);
             case HIGHEST_WEIGHT -> Slots.blocks(heaviest(parts), 1);
         };
     }
 
-    private static List<Slots.Part> byMark(List<Slots.Part> parts) {
+    private static List<Slots.Part> sortByMark(List<Slots.Part> parts) {
         return parts.stream().sorted(Comparator.comparingInt(Slots.Part::mark)).toList();
     }
 
-    private static int[] rotated(int[] slots, int turn) {
+    private static int[] rotate(int[] slots, int rotation) {
         int[] rotated = new int[slots.length];
         for (int i = 0; i < slots.length; i++) {
-            rotated[i] = slots[(i + turn) % slots.length];
+            rotated[i] = slots[(i + rotation) % slots.length];
         }
         return rotated;
     }
 
     private static List<Slots.Part> heaviest(List<Slots.Part> parts) {
-        int most = parts.stream().mapToInt(Slots.Part::weight).max().orElse(0);
-        return parts.stream().filter(part -> part.weight() == most).limit(1).toList();
+        int maxWeight = parts.stream().mapToInt(Slots.Part::weight).max().orElse(0);
+        return parts.stream().filter(part -> part.weight() == maxWeight).limit(1).toList();
     }
 }

@@ -21,7 +21,7 @@ import java.util.Set;
  * @param shared servers that other services use too, so that a reply does not identify the service
  * @param local direct routing servers that are this node
  * @param clientProbes the shared servers whose connections are recovered by probing the client
- * @param count the number of slots, where both load balancers must choose the same server
+ * @param slotCount the number of slots, where both load balancers must choose the same server
  */
 record NftService(
         int number,
@@ -31,7 +31,7 @@ record NftService(
         Set<Endpoint> shared,
         Set<Endpoint> local,
         Map<Endpoint, ClientProbeStep> clientProbes,
-        int count) {
+        int slotCount) {
     /**
      * This service's position among those that probe the clients of a shared server.
      *
@@ -44,7 +44,7 @@ record NftService(
         return "s" + number;
     }
 
-    boolean v6() {
+    boolean isIpv6() {
         return service.virtual().v6();
     }
 
@@ -54,7 +54,7 @@ record NftService(
 
     /** Whether it has direct routing servers, which are handled in a separate table. */
     boolean hasGates() {
-        return LocalServers.gates(service).findAny().isPresent();
+        return LocalServers.gateServers(service).findAny().isPresent();
     }
 
     static boolean isGate(Fallback fallback) {
@@ -68,7 +68,7 @@ record NftService(
     }
 
     Family family() {
-        return v6() ? Family.IP6 : Family.IP;
+        return isIpv6() ? Family.IP6 : Family.IP;
     }
 
     // --- elements of the shared maps -----------------------------------------------------------
@@ -76,30 +76,43 @@ record NftService(
     /** These depend only on the configuration, not on server health. */
     Set<Element> elements() {
         Set<Element> elements = new LinkedHashSet<>();
-        String v = v6() ? "6" : "4";
+        String ipVersion = isIpv6() ? "6" : "4";
         switch (service.virtual()) {
             case ServiceAddress.Address a -> {
-                addDispatch(elements, "services" + v, "known" + v, key(a));
-                add(elements, "virtual" + v, key(a), "");
+                addDispatch(elements, "services" + ipVersion, "known" + ipVersion, key(a));
+                add(elements, "virtual" + ipVersion, key(a), "");
                 if (hasGates()) {
-                    add(elements, "gated" + v, key(a), "goto " + name() + ServiceRules.LOCAL);
+                    add(
+                            elements,
+                            "gated" + ipVersion,
+                            key(a),
+                            "goto " + name() + ServiceRules.LOCAL);
                 }
             }
             case ServiceAddress.Mark m -> {
-                addDispatch(elements, "marked" + v, "known_marked" + v, "" + m.number());
-                add(elements, "marks" + v, "" + m.number(), "");
+                addDispatch(
+                        elements,
+                        "marked" + ipVersion,
+                        "known_marked" + ipVersion,
+                        "" + m.number());
+                add(elements, "marks" + ipVersion, "" + m.number(), "");
             }
         }
         for (RealServer server : service.servers()) {
             if (server.forward() == ForwardingMethod.MASQ) {
-                server(elements, v, server.endpoint(), !shared.contains(server.endpoint()));
+                addServerElements(
+                        elements,
+                        ipVersion,
+                        server.endpoint(),
+                        !shared.contains(server.endpoint()));
             }
         }
-        service.fallback().ifPresent(fallback -> fallback(elements, v, fallback));
+        service.fallback()
+                .ifPresent(fallback -> addFallbackElements(elements, ipVersion, fallback));
         if (hasGates()) {
-            gates(elements, v);
+            addGateElements(elements, ipVersion);
         }
-        clientProbes.forEach((server, its) -> addClientProbe(elements, server, its));
+        clientProbes.forEach((server, step) -> addClientProbe(elements, server, step));
         return elements;
     }
 
@@ -107,14 +120,16 @@ record NftService(
         elements.add(new Element(Family.INET, map, key, data));
     }
 
-    private void addDispatch(Set<Element> elements, String begins, String known, String key) {
-        add(elements, begins, key, "jump " + name());
+    private void addDispatch(
+            Set<Element> elements, String newConnectionMap, String knownConnectionMap, String key) {
+        add(elements, newConnectionMap, key, "jump " + name());
         if (scheduler.isDeterministic()) {
-            add(elements, known, key, "jump " + name());
+            add(elements, knownConnectionMap, key, "jump " + name());
         }
     }
 
-    private void server(Set<Element> elements, String v, Endpoint server, boolean single) {
+    private void addServerElements(
+            Set<Element> elements, String ipVersion, Endpoint server, boolean unshared) {
         String mark = NftTable.hex(mark(server));
         if (server.address().isLoopbackAddress()) {
             boolean same =
@@ -124,76 +139,82 @@ record NftService(
             return;
         }
         if (server.port() == 0) {
-            add(elements, "host" + v, mark, NftTable.bare(server.address()));
+            add(elements, "host" + ipVersion, mark, NftTable.formatAddress(server.address()));
             return;
         }
-        add(elements, "to" + v, mark, pair(server));
-        if (single
+        add(elements, "to" + ipVersion, mark, addressAndPort(server));
+        if (unshared
                 && service.virtual()
                         instanceof ServiceAddress.Address(var protocol, Endpoint virtual)
                 && protocol == ServiceAddress.Protocol.TCP) {
             String row = NftTable.hex(mark(server) & ServerMarks.ROW_MASK);
-            add(elements, "from" + v, pair(server), mark);
-            add(elements, "origin" + v, row, pair(virtual));
-            add(elements, "address" + v, row, NftTable.bare(virtual.address()));
-            add(elements, "port" + v, row, "" + virtual.port());
+            add(elements, "from" + ipVersion, addressAndPort(server), mark);
+            add(elements, "origin" + ipVersion, row, addressAndPort(virtual));
+            add(elements, "address" + ipVersion, row, NftTable.formatAddress(virtual.address()));
+            add(elements, "port" + ipVersion, row, "" + virtual.port());
         }
     }
 
-    private void addClientProbe(Set<Element> elements, Endpoint server, ClientProbeStep its) {
+    private void addClientProbe(Set<Element> elements, Endpoint server, ClientProbeStep step) {
         if (service.virtual() instanceof ServiceAddress.Address(_, Endpoint virtual)) {
             String mark = NftTable.hex(mark(server));
             String row = NftTable.hex(mark(server) & ServerMarks.ROW_MASK);
-            if (its.first()) {
-                elements.add(new Element(family(), "shared", pair(server), mark));
+            if (step.first()) {
+                elements.add(new Element(family(), "shared", addressAndPort(server), mark));
             }
-            if (its.next() != 0) {
-                elements.add(new Element(family(), "next", mark, NftTable.hex(its.next())));
+            if (step.next() != 0) {
+                elements.add(new Element(family(), "next", mark, NftTable.hex(step.next())));
             }
-            String address = NftTable.bare(virtual.address());
+            String address = NftTable.formatAddress(virtual.address());
             elements.add(new Element(family(), "address", row, address));
             elements.add(new Element(family(), "port", row, "" + virtual.port()));
         }
     }
 
-    private void fallback(Set<Element> elements, String v, Fallback fallback) {
+    private void addFallbackElements(Set<Element> elements, String ipVersion, Fallback fallback) {
         Endpoint endpoint = fallback.endpoint();
         if (!isGate(fallback)
                 && service.servers().stream().noneMatch(s -> s.endpoint().equals(endpoint))) {
-            server(elements, v, endpoint, false);
+            addServerElements(elements, ipVersion, endpoint, false);
         }
     }
 
-    private void gates(Set<Element> elements, String v) {
-        LocalServers.gates(service).forEach(server -> gate(elements, v, server));
-        String here = "goto " + name();
+    private void addGateElements(Set<Element> elements, String ipVersion) {
+        LocalServers.gateServers(service)
+                .forEach(server -> addGateServer(elements, ipVersion, server));
+        String verdict = "goto " + name();
         elements.add(
                 switch (service.virtual()) {
                     case ServiceAddress.Address a ->
-                            new Element(family(), "services", key(a), here);
+                            new Element(family(), "services", key(a), verdict);
                     case ServiceAddress.Mark m ->
-                            new Element(family(), "marked", "" + m.number(), here);
+                            new Element(family(), "marked", "" + m.number(), verdict);
                 });
     }
 
-    private void gate(Set<Element> elements, String v, Endpoint server) {
+    private void addGateServer(Set<Element> elements, String ipVersion, Endpoint server) {
         String mark = NftTable.hex(mark(server));
         if (local.contains(server)) {
             elements.add(new Element(family(), "local", mark, ""));
             add(elements, "accepted", mark, "");
         } else {
-            elements.add(new Element(family(), "gates", mark, NftTable.bare(server.address())));
+            elements.add(
+                    new Element(family(), "gates", mark, NftTable.formatAddress(server.address())));
             // For clients on this node.
-            server(elements, v, server, false);
+            addServerElements(elements, ipVersion, server, false);
         }
     }
 
     private static String key(ServiceAddress.Address address) {
-        Endpoint at = address.endpoint();
-        return NftTable.bare(at.address()) + " . " + address.protocol().word() + " . " + at.port();
+        Endpoint endpoint = address.endpoint();
+        return NftTable.formatAddress(endpoint.address())
+                + " . "
+                + address.protocol().word()
+                + " . "
+                + endpoint.port();
     }
 
-    private static String pair(Endpoint endpoint) {
-        return NftTable.bare(endpoint.address()) + " . " + endpoint.port();
+    private static String addressAndPort(Endpoint endpoint) {
+        return NftTable.formatAddress(endpoint.address()) + " . " + endpoint.port();
     }
 }

@@ -59,7 +59,7 @@ public final class NftTable {
     private final Set<ServiceAddress> bypassed;
 
     /** Counts the updates; see {@link NftScheduler#slots}. */
-    private int turn;
+    private int updateCount;
 
     /**
      * Services and servers that have numbers in {@code former} keep them.
@@ -68,51 +68,56 @@ public final class NftTable {
      */
     NftTable(DirectorFile file, LocalServers local, boolean afterIpvs, ServerMarks former) {
         this.afterIpvs = afterIpvs;
-        marks = former.next(file.services());
+        marks = former.assign(file.services());
         bypassed = local.bypassed();
         SharedServers shared = new SharedServers(file);
         for (VirtualService service : file.services()) {
             if (!bypassed.contains(service.virtual())) {
-                services.put(service.virtual(), service(service, local, shared, file));
+                services.put(service.virtual(), buildService(service, local, shared, file));
             }
         }
     }
 
-    private NftService service(
+    private NftService buildService(
             VirtualService service, LocalServers local, SharedServers shared, DirectorFile file) {
-        Set<Endpoint> own = new HashSet<>();
+        Set<Endpoint> sharedEndpoints = new HashSet<>();
         Map<Endpoint, NftService.ClientProbeStep> clientProbes = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
             Endpoint endpoint = server.endpoint();
             if (server.forward() == ForwardingMethod.MASQ && shared.contains(endpoint)) {
-                own.add(endpoint);
+                sharedEndpoints.add(endpoint);
                 shared.position(service.virtual(), endpoint)
                         .ifPresent(
-                                turn -> clientProbes.put(endpoint, clientProbes(turn, endpoint)));
+                                position ->
+                                        clientProbes.put(
+                                                endpoint, clientProbeStep(position, endpoint)));
             }
         }
-        NftScheduler choice = NftScheduler.of(service).orElse(NftScheduler.RANDOM);
-        int few =
+        NftScheduler scheduler = NftScheduler.of(service).orElse(NftScheduler.RANDOM);
+        int baseSlotCount =
                 SLOTS.stream()
                         .filter(slots -> slots * file.services().size() <= TOTAL_SLOTS_MAX)
                         .findFirst()
                         .orElse(SLOTS.getLast());
-        int count = Math.max(few, SLOTS_PER_SERVER_MIN * service.servers().size());
+        int count = Math.max(baseSlotCount, SLOTS_PER_SERVER_MIN * service.servers().size());
         return new NftService(
                 marks.number(service.virtual()),
                 service,
-                choice,
-                marks.of(service.virtual()),
-                own,
-                LocalServers.gates(service).filter(local::contains).collect(Collectors.toSet()),
+                scheduler,
+                marks.marksOf(service.virtual()),
+                sharedEndpoints,
+                LocalServers.gateServers(service)
+                        .filter(local::contains)
+                        .collect(Collectors.toSet()),
                 clientProbes,
-                choice.isDeterministic() ? count : 0);
+                scheduler.isDeterministic() ? count : 0);
     }
 
-    private NftService.ClientProbeStep clientProbes(
-            SharedServers.ProbePosition turn, Endpoint server) {
+    private NftService.ClientProbeStep clientProbeStep(
+            SharedServers.ProbePosition position, Endpoint server) {
         return new NftService.ClientProbeStep(
-                turn.first(), turn.next().map(next -> marks.of(next).get(server)).orElse(0));
+                position.first(),
+                position.next().map(next -> marks.marksOf(next).get(server)).orElse(0));
     }
 
     ServerMarks marks() {
@@ -120,14 +125,14 @@ public final class NftTable {
     }
 
     int mark(VirtualService service, Endpoint endpoint) {
-        return marks.of(service.virtual()).get(endpoint);
+        return marks.marksOf(service.virtual()).get(endpoint);
     }
 
     /** A real server within a virtual service. */
     public record ServiceServer(VirtualService service, RealServer server) {}
 
     /** The server with this mark; empty for a fallback or a server no longer configured. */
-    Optional<ServiceServer> place(int mark) {
+    Optional<ServiceServer> serverWithMark(int mark) {
         return services.values().stream()
                 .map(NftService::service)
                 .flatMap(
@@ -143,51 +148,56 @@ public final class NftTable {
      * Replaces all rules and static elements, whatever state the tables are in. The maps that
      * packets fill are kept, and with them the flows and persistent clients.
      */
-    String fullRules(List<TrafficDistribution> shares) {
-        StringBuilder text = new StringBuilder(SharedChains.inet(afterIpvs));
+    String fullRules(List<TrafficDistribution> distributions) {
+        StringBuilder text = new StringBuilder(SharedChains.inetTable(afterIpvs));
         Set<Family> families = families();
         for (Family family : List.of(Family.IP, Family.IP6)) {
             text.append(
                     families.contains(family)
                             ? SharedChains.familyTable(family, afterIpvs)
-                            : remove(family));
+                            : removalCommands(family));
         }
-        NftTransaction change = new NftTransaction(text.toString());
-        for (TrafficDistribution share : served(shares)) {
-            NftService service = services.get(share.service().virtual());
-            service.elements().forEach(change::add);
-            rules(service).forEach(rules -> declare(rules, Map.of(), change));
-            rules(service).forEach(rules -> rules.write(change, share, 0));
+        NftTransaction transaction = new NftTransaction(text.toString());
+        for (TrafficDistribution distribution : withoutBypassed(distributions)) {
+            NftService service = services.get(distribution.service().virtual());
+            service.elements().forEach(transaction::add);
+            rules(service).forEach(rules -> declareMaps(rules, Map.of(), transaction));
+            rules(service).forEach(rules -> rules.write(transaction, distribution, 0));
         }
-        families.forEach(family -> change.chain(family, TOO_BIG, tooBig(family)));
-        return change.text();
+        families.forEach(family -> transaction.replaceChain(family, TOO_BIG, pathMtuRules(family)));
+        return transaction.text();
     }
 
-    private List<TrafficDistribution> served(List<TrafficDistribution> shares) {
+    private List<TrafficDistribution> withoutBypassed(List<TrafficDistribution> distributions) {
         return bypassed.isEmpty()
-                ? shares
-                : shares.stream().filter(it -> !bypassed.contains(it.service().virtual())).toList();
+                ? distributions
+                : distributions.stream()
+                        .filter(it -> !bypassed.contains(it.service().virtual()))
+                        .toList();
     }
 
     /**
      * Direct routing tracks no connections, so all servers of a virtual IP get a copy of a path MTU
      * error. Those that do not know the connection ignore it.
      */
-    private String tooBig(Family family) {
+    private String pathMtuRules(Family family) {
         Set<String> rules = new LinkedHashSet<>();
         for (NftService service : services.values()) {
             if (service.family() == family
                     && service.service().virtual()
                             instanceof ServiceAddress.Address(_, Endpoint virtual)) {
-                String match = (service.v6() ? "ip6" : "ip") + " daddr " + bare(virtual.address());
-                LocalServers.gates(service.service())
+                String match =
+                        (service.isIpv6() ? "ip6" : "ip")
+                                + " daddr "
+                                + formatAddress(virtual.address());
+                LocalServers.gateServers(service.service())
                         .filter(server -> !service.local().contains(server))
                         .forEach(
                                 server ->
                                         rules.add(
                                                 match
                                                         + " dup to "
-                                                        + bare(server.address())
+                                                        + formatAddress(server.address())
                                                         + "\n"));
             }
         }
@@ -195,11 +205,13 @@ public final class NftTable {
     }
 
     /** The commands that delete the tables; they also succeed if none exist. */
-    static String remove() {
-        return Arrays.stream(Family.values()).map(NftTable::remove).collect(Collectors.joining());
+    static String removalCommands() {
+        return Arrays.stream(Family.values())
+                .map(NftTable::removalCommands)
+                .collect(Collectors.joining());
     }
 
-    private static String remove(Family family) {
+    private static String removalCommands(Family family) {
         return "table " + family.table + "\ndelete table " + family.table + "\n";
     }
 
@@ -228,92 +240,102 @@ public final class NftTable {
     }
 
     /**
-     * The commands for an incremental update to new shares or a new configuration.
+     * The commands for an incremental update to new traffic distributions or a new configuration.
      *
-     * @param former the tables in the kernel, generated for the shares {@code before}
+     * @param former the tables in the kernel, generated for the distributions {@code before}
      * @return empty when nothing changes
      */
-    String change(
+    String updateCommands(
             NftTable former, List<TrafficDistribution> before, List<TrafficDistribution> after) {
-        turn = former.turn + 1;
-        NftTransaction change = new NftTransaction("");
+        updateCount = former.updateCount + 1;
+        NftTransaction transaction = new NftTransaction("");
         Map<ServiceAddress, TrafficDistribution> old = byService(before);
         if (former != this) {
             for (Family family : families()) {
-                String rules = tooBig(family);
-                if (!rules.equals(former.tooBig(family))) {
-                    change.chain(family, TOO_BIG, rules);
+                String rules = pathMtuRules(family);
+                if (!rules.equals(former.pathMtuRules(family))) {
+                    transaction.replaceChain(family, TOO_BIG, rules);
                 }
             }
             for (NftService gone : former.services.values()) {
                 if (!services.containsKey(gone.service().virtual())) {
-                    replace(gone, Optional.empty(), change);
+                    replace(gone, Optional.empty(), transaction);
                 }
             }
         }
-        for (TrafficDistribution share : served(after)) {
-            ServiceAddress virtual = share.service().virtual();
+        for (TrafficDistribution distribution : withoutBypassed(after)) {
+            ServiceAddress virtual = distribution.service().virtual();
             NftService service = services.get(virtual);
             NftService earlier = former.services.get(virtual);
             if (earlier == null) {
-                service.elements().forEach(change::add);
-                rules(service).forEach(rules -> declare(rules, Map.of(), change));
+                service.elements().forEach(transaction::add);
+                rules(service).forEach(rules -> declareMaps(rules, Map.of(), transaction));
             } else if (former != this && !service.equals(earlier)) {
-                replace(earlier, Optional.of(service), change);
-            } else if (share.equals(old.get(virtual))) {
+                replace(earlier, Optional.of(service), transaction);
+            } else if (distribution.equals(old.get(virtual))) {
                 continue;
             }
-            rules(service).forEach(it -> it.write(change, share, earlier == null ? 0 : turn));
+            rules(service)
+                    .forEach(
+                            it ->
+                                    it.write(
+                                            transaction,
+                                            distribution,
+                                            earlier == null ? 0 : updateCount));
         }
-        return change.text();
+        return transaction.text();
     }
 
     private static Map<ServiceAddress, TrafficDistribution> byService(
-            List<TrafficDistribution> shares) {
+            List<TrafficDistribution> distributions) {
         Map<ServiceAddress, TrafficDistribution> all = new HashMap<>();
-        shares.forEach(share -> all.put(share.service().virtual(), share));
+        distributions.forEach(
+                distribution -> all.put(distribution.service().virtual(), distribution));
         return all;
     }
 
-    private void replace(NftService earlier, Optional<NftService> now, NftTransaction change) {
+    private void replace(
+            NftService earlier, Optional<NftService> replacement, NftTransaction transaction) {
         Set<Element> before = earlier.elements();
-        Set<Element> after = now.map(NftService::elements).orElse(Set.of());
-        before.stream().filter(Predicate.not(after::contains)).forEach(change::remove);
-        after.stream().filter(Predicate.not(before::contains)).forEach(change::add);
-        Map<Family, Map<String, String>> left = new HashMap<>();
+        Set<Element> after = replacement.map(NftService::elements).orElse(Set.of());
+        before.stream().filter(Predicate.not(after::contains)).forEach(transaction::remove);
+        after.stream().filter(Predicate.not(before::contains)).forEach(transaction::add);
+        Map<Family, Map<String, String>> obsoleteMaps = new HashMap<>();
         for (ServiceRules old : rules(earlier)) {
-            old.names().forEach(name -> change.empty(old.family(), name));
-            left.put(old.family(), old.maps());
+            old.chainNames().forEach(name -> transaction.flushChain(old.family(), name));
+            obsoleteMaps.put(old.family(), old.maps());
         }
-        for (ServiceRules own : now.map(NftTable::rules).orElse(List.of())) {
-            Map<String, String> there = left.getOrDefault(own.family(), new HashMap<>());
-            declare(own, there, change);
-            there.entrySet().removeAll(own.maps().entrySet());
+        for (ServiceRules newRules : replacement.map(NftTable::rules).orElse(List.of())) {
+            Map<String, String> existingMaps =
+                    obsoleteMaps.getOrDefault(newRules.family(), new HashMap<>());
+            declareMaps(newRules, existingMaps, transaction);
+            existingMaps.entrySet().removeAll(newRules.maps().entrySet());
         }
-        left.forEach((family, maps) -> maps.keySet().forEach(m -> change.dropMap(family, m)));
+        obsoleteMaps.forEach(
+                (family, maps) -> maps.keySet().forEach(m -> transaction.dropMap(family, m)));
     }
 
-    private static void declare(
-            ServiceRules rules, Map<String, String> there, NftTransaction change) {
+    private static void declareMaps(
+            ServiceRules rules, Map<String, String> existingMaps, NftTransaction transaction) {
         rules.maps()
                 .forEach(
                         (name, declaration) -> {
-                            if (!declaration.equals(there.get(name))) {
-                                change.map(rules.family(), name, declaration);
+                            if (!declaration.equals(existingMaps.get(name))) {
+                                transaction.declareMap(rules.family(), name, declaration);
                             }
                         });
     }
 
     /** Marks that must have no connections: servers that are out, and an unused UDP fallback. */
-    Set<Integer> deadMarks(List<TrafficDistribution> shares) {
+    Set<Integer> deadMarks(List<TrafficDistribution> distributions) {
         Set<Integer> dead = new HashSet<>();
-        for (TrafficDistribution share : shares) {
-            VirtualService service = share.service();
+        for (TrafficDistribution distribution : distributions) {
+            VirtualService service = distribution.service();
             boolean udp = service.virtual().isUdp();
-            if (udp || share.members().size() < service.servers().size()) {
-                Map<Endpoint, Integer> out = new HashMap<>(marks.of(service.virtual()));
-                share.members().forEach(member -> out.remove(member.endpoint()));
-                (udp ? share.fallback() : service.fallback())
+            if (udp || distribution.members().size() < service.servers().size()) {
+                Map<Endpoint, Integer> out = new HashMap<>(marks.marksOf(service.virtual()));
+                distribution.members().forEach(member -> out.remove(member.endpoint()));
+                (udp ? distribution.fallback() : service.fallback())
                         .ifPresent(fallback -> out.remove(fallback.endpoint()));
                 dead.addAll(out.values());
             }
@@ -329,24 +351,24 @@ public final class NftTable {
      * the given time. No connection may begin while a virtual IP is moving: the server's reply
      * could go to the other load balancer, and the client's retry to another server.
      */
-    String grace(Predicate<ServiceAddress> here, String time) {
+    String ownershipCommands(Predicate<ServiceAddress> isLocal, String time) {
         StringBuilder text = new StringBuilder();
         for (boolean v6 : List.of(false, true)) {
-            String v = v6 ? "6" : "4";
-            Set<String> taken = addresses(v6, here);
-            Set<String> away = addresses(v6, here.negate());
-            away.removeAll(taken);
-            text.append("flush set " + INET + " grace" + v + "\n");
-            text.append("flush set " + INET + " away" + v + "\n");
-            add(text, INET + " grace" + v, taken, " timeout " + time);
-            add(text, INET + " grace" + v, away, "");
-            add(text, INET + " away" + v, away, "");
-            text.append("flush set " + INET + " bypassed" + v + "\n");
-            add(text, INET + " bypassed" + v, bypassedTcp(v6), "");
+            String ipVersion = v6 ? "6" : "4";
+            Set<String> localAddresses = addresses(v6, isLocal);
+            Set<String> remoteAddresses = addresses(v6, isLocal.negate());
+            remoteAddresses.removeAll(localAddresses);
+            text.append("flush set " + INET + " grace" + ipVersion + "\n");
+            text.append("flush set " + INET + " away" + ipVersion + "\n");
+            add(text, INET + " grace" + ipVersion, localAddresses, " timeout " + time);
+            add(text, INET + " grace" + ipVersion, remoteAddresses, "");
+            add(text, INET + " away" + ipVersion, remoteAddresses, "");
+            text.append("flush set " + INET + " bypassed" + ipVersion + "\n");
+            add(text, INET + " bypassed" + ipVersion, bypassedTcp(v6), "");
             Family family = v6 ? Family.IP6 : Family.IP;
             if (families().contains(family)) {
                 text.append("flush set " + family.table + " owned\n");
-                add(text, family.table + " owned", taken, "");
+                add(text, family.table + " owned", localAddresses, "");
             }
         }
         return text.toString();
@@ -356,17 +378,17 @@ public final class NftTable {
         Set<String> all = new TreeSet<>();
         for (ServiceAddress virtual : bypassed) {
             if (virtual instanceof ServiceAddress.Address a && a.v6() == v6 && !a.isUdp()) {
-                all.add(bare(a.endpoint().address()) + " . " + a.endpoint().port());
+                all.add(formatAddress(a.endpoint().address()) + " . " + a.endpoint().port());
             }
         }
         return all;
     }
 
-    private Set<String> addresses(boolean v6, Predicate<ServiceAddress> which) {
+    private Set<String> addresses(boolean v6, Predicate<ServiceAddress> filter) {
         Set<String> addresses = new LinkedHashSet<>();
         for (ServiceAddress virtual : services.keySet()) {
-            if (virtual instanceof ServiceAddress.Address a && a.v6() == v6 && which.test(a)) {
-                addresses.add(bare(a.endpoint().address()));
+            if (virtual instanceof ServiceAddress.Address a && a.v6() == v6 && filter.test(a)) {
+                addresses.add(formatAddress(a.endpoint().address()));
             }
         }
         return addresses;
@@ -380,10 +402,10 @@ public final class NftTable {
     }
 
     /** The mark rows of the selected services; see {@link ServerMarks}. */
-    List<Integer> rows(Predicate<ServiceAddress> which) {
+    List<Integer> markRows(Predicate<ServiceAddress> filter) {
         return Stream.concat(services.keySet().stream(), bypassed.stream())
-                .filter(which)
-                .flatMap(service -> marks.of(service).values().stream())
+                .filter(filter)
+                .flatMap(service -> marks.marksOf(service).values().stream())
                 .map(mark -> mark & ServerMarks.ROW_MASK)
                 .distinct()
                 .toList();
@@ -391,7 +413,7 @@ public final class NftTable {
 
     // --- formatting ----------------------------------------------------------------------------
 
-    static String bare(InetAddress address) {
+    static String formatAddress(InetAddress address) {
         return address.getHostAddress();
     }
 

@@ -24,26 +24,26 @@ final class NftTransaction {
      * @param data empty in a set
      */
     record Element(Family family, String map, String key, String data) {
-        private String place() {
+        private String qualifiedMapName() {
             return family.table + " " + map;
         }
     }
 
-    private final String before;
+    private final String preamble;
     private final Map<String, StringJoiner> removed = new LinkedHashMap<>();
     private final Map<String, StringJoiner> added = new LinkedHashMap<>();
-    private final Set<String> emptied = new LinkedHashSet<>();
-    private final Set<String> dropped = new LinkedHashSet<>();
+    private final Set<String> flushedChains = new LinkedHashSet<>();
+    private final Set<String> droppedMaps = new LinkedHashSet<>();
     private final Map<Family, StringBuilder> tables = new LinkedHashMap<>();
 
     /**
      * Starts a transaction.
      *
-     * @param before commands that run first; if not empty, they reset the tables, so no chain is
+     * @param preamble commands that run first; if not empty, they reset the tables, so no chain is
      *     flushed
      */
-    NftTransaction(String before) {
-        this.before = before;
+    NftTransaction(String preamble) {
+        this.preamble = preamble;
     }
 
     void add(Element element) {
@@ -55,28 +55,29 @@ final class NftTransaction {
     }
 
     private static void put(Map<String, StringJoiner> all, Element element, String data) {
-        all.computeIfAbsent(element.place(), _ -> new StringJoiner(", ")).add(element.key() + data);
+        all.computeIfAbsent(element.qualifiedMapName(), _ -> new StringJoiner(", "))
+                .add(element.key() + data);
     }
 
     /** Replaces the rules of a chain. */
-    void chain(Family family, String name, String rules) {
-        empty(family, name);
+    void replaceChain(Family family, String name, String rules) {
+        flushChain(family, name);
         table(family).append("chain " + name + " {\n").append(rules).append("}\n");
     }
 
     /** Flushes a chain. Older kernels cannot delete it together with its last reference. */
-    void empty(Family family, String name) {
-        if (before.isEmpty()) {
-            emptied.add(family.table + " " + name);
+    void flushChain(Family family, String name) {
+        if (preamble.isEmpty()) {
+            flushedChains.add(family.table + " " + name);
         }
     }
 
-    void map(Family family, String name, String declaration) {
+    void declareMap(Family family, String name, String declaration) {
         table(family).append("map " + name + " { " + declaration + " }\n");
     }
 
     void dropMap(Family family, String name) {
-        dropped.add(family.table + " " + name);
+        droppedMaps.add(family.table + " " + name);
     }
 
     private StringBuilder table(Family family) {
@@ -85,12 +86,12 @@ final class NftTransaction {
 
     /** Empty when nothing changes. */
     String text() {
-        StringBuilder text = new StringBuilder(before);
+        StringBuilder text = new StringBuilder(preamble);
         removed.forEach(
                 (map, keys) -> text.append("delete element " + map + " { " + keys + " }\n"));
-        emptied.forEach(
+        flushedChains.forEach(
                 chain -> text.append("add chain " + chain + "\nflush chain " + chain + "\n"));
-        dropped.forEach(map -> text.append("delete map " + map + "\n"));
+        droppedMaps.forEach(map -> text.append("delete map " + map + "\n"));
         tables.forEach(
                 (family, content) ->
                         text.append("table " + family.table + " {\n")

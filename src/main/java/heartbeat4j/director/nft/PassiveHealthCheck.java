@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
  */
 public final class PassiveHealthCheck {
     /** A single failure may only mean a full accept queue. */
-    public static final int FAILURES = 3;
+    public static final int FAILURE_THRESHOLD = 3;
 
     /** The shortest reply timeout, for a local network. */
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(50);
@@ -51,61 +51,62 @@ public final class PassiveHealthCheck {
     }
 
     /** Handles a conntrack event. */
-    void onEvent(Moment now, int mark, int id, boolean answered, boolean over) {
+    void onEvent(Moment now, int mark, int id, boolean answered, boolean destroyed) {
         Server server = servers.computeIfAbsent(mark, _ -> new Server());
         if (answered) {
             // Only the first reply counts: later events may be caused by the client.
             Optional.ofNullable(server.waiting.get(id))
-                    .ifPresent(since -> answered(server, since, now.since(since)));
-        } else if (!over) {
+                    .ifPresent(since -> recordReply(server, since, now.since(since)));
+        } else if (!destroyed) {
             if (server.waiting.size() < WAITING_MAX) {
                 server.waiting.putIfAbsent(id, now);
             }
-        } else if (server.waiting.remove(id) != null && ++server.refused >= FAILURES) {
-            report(mark, FAILURES + " consecutive client connections were refused");
+        } else if (server.waiting.remove(id) != null && ++server.refused >= FAILURE_THRESHOLD) {
+            reportFailure(mark, FAILURE_THRESHOLD + " consecutive client connections were refused");
         }
     }
 
     /** Older connections count as answered too, in case their events were missed. */
-    private static void answered(Server server, Moment since, Duration took) {
-        server.timeout = timeout(took, server.timeout);
-        server.waiting.values().removeIf(since::reached);
+    private static void recordReply(Server server, Moment since, Duration replyTime) {
+        server.timeout = nextTimeout(replyTime, server.timeout);
+        server.waiting.values().removeIf(since::hasReached);
         server.refused = 0;
     }
 
     /** The timeout grows at once after a slow reply and shrinks gradually after fast ones. */
-    private static Duration timeout(Duration took, Duration before) {
-        Duration wanted = Durations.times(took, TIMEOUT_FACTOR);
-        Duration slowly = Durations.part(Durations.times(before, 7), 8);
-        Duration next = wanted.compareTo(slowly) > 0 ? wanted : slowly;
+    private static Duration nextTimeout(Duration replyTime, Duration before) {
+        Duration wanted = Durations.multiply(replyTime, TIMEOUT_FACTOR);
+        Duration decayed = Durations.divide(Durations.multiply(before, 7), 8);
+        Duration next = wanted.compareTo(decayed) > 0 ? wanted : decayed;
         return next.compareTo(TIMEOUT_MIN) < 0
                 ? TIMEOUT_MIN
                 : next.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : next;
     }
 
     /** Called periodically to detect timeouts. */
-    void timePassed(Moment now) {
+    void checkTimeouts(Moment now) {
         servers.entrySet().stream()
-                .filter(server -> timedOut(now, server.getValue()))
+                .filter(server -> hasTimedOut(now, server.getValue()))
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(
                         mark ->
-                                report(
+                                reportFailure(
                                         mark,
-                                        FAILURES + " consecutive client connections timed out"));
+                                        FAILURE_THRESHOLD
+                                                + " consecutive client connections timed out"));
     }
 
-    private static boolean timedOut(Moment now, Server server) {
-        return server.waiting.size() >= FAILURES
+    private static boolean hasTimedOut(Moment now, Server server) {
+        return server.waiting.size() >= FAILURE_THRESHOLD
                 && server.waiting.values().stream()
-                        .skip(FAILURES - 1L)
+                        .skip(FAILURE_THRESHOLD - 1L)
                         .findFirst()
                         .filter(since -> now.since(since).compareTo(server.timeout) >= 0)
                         .isPresent();
     }
 
-    private void report(int mark, String reason) {
+    private void reportFailure(int mark, String reason) {
         servers.remove(mark);
         onFailure.accept(mark, reason);
     }

@@ -64,7 +64,7 @@ final class ServerMarks {
     }
 
     /** The assignments for these services; what is already assigned here stays. */
-    ServerMarks next(List<VirtualService> wanted) {
+    ServerMarks assign(List<VirtualService> wanted) {
         BitSet numbers = new BitSet();
         BitSet rows = new BitSet(ROWS);
         wanted.forEach(it -> find(it.virtual()).ifPresent(old -> numbers.set(old.number())));
@@ -74,13 +74,13 @@ final class ServerMarks {
             int number = old.map(Service::number).orElseGet(() -> numbers.nextClearBit(1));
             numbers.set(number);
             Map<Endpoint, Integer> before = old.map(Service::marks).orElse(Map.of());
-            Map<Endpoint, Integer> own = new LinkedHashMap<>();
-            service.servers().forEach(s -> keep(own, before, s.endpoint(), rows));
-            service.fallback().ifPresent(f -> keep(own, before, f.endpoint(), rows));
+            Map<Endpoint, Integer> serviceMarks = new LinkedHashMap<>();
+            service.servers().forEach(s -> retainMark(serviceMarks, before, s.endpoint(), rows));
+            service.fallback().ifPresent(f -> retainMark(serviceMarks, before, f.endpoint(), rows));
             boolean udp = service.virtual().isUdp();
-            next.put(service.virtual().toString(), new Service(number, udp, own));
+            next.put(service.virtual().toString(), new Service(number, udp, serviceMarks));
         }
-        next.forEach((name, service) -> complete(name, service.marks(), rows));
+        next.forEach((name, service) -> assignMissingMarks(name, service.marks(), rows));
         return new ServerMarks(next);
     }
 
@@ -88,44 +88,45 @@ final class ServerMarks {
         return Optional.ofNullable(services.get(virtual.toString()));
     }
 
-    private static void keep(
-            Map<Endpoint, Integer> own,
+    private static void retainMark(
+            Map<Endpoint, Integer> serviceMarks,
             Map<Endpoint, Integer> before,
             Endpoint server,
             BitSet rows) {
         int mark = before.getOrDefault(server, 0);
-        own.put(server, mark);
+        serviceMarks.put(server, mark);
         if (mark != 0) {
             rows.set((mark - FIRST) / ROW);
         }
     }
 
     /** Gives each new server a mark in the last row of its service, or in a new row. */
-    private static void complete(String service, Map<Endpoint, Integer> own, BitSet rows) {
-        int row = own.values().stream().mapToInt(mark -> mark & ROW_MASK).max().orElse(0);
+    private static void assignMissingMarks(
+            String service, Map<Endpoint, Integer> serviceMarks, BitSet rows) {
+        int row = serviceMarks.values().stream().mapToInt(mark -> mark & ROW_MASK).max().orElse(0);
         int taken = row == 0 ? FULL : 0;
-        for (int mark : own.values()) {
+        for (int mark : serviceMarks.values()) {
             taken |= (mark & ROW_MASK) == row ? 1 << (mark & ~ROW_MASK) : 0;
         }
-        for (var server : own.entrySet()) {
+        for (var server : serviceMarks.entrySet()) {
             if (server.getValue() != 0) {
                 continue;
             }
             if (taken == FULL) {
-                row = free(service, rows);
+                row = allocateRow(service, rows);
                 taken = 0;
             }
             Endpoint endpoint = server.getKey();
-            int place = Arrays.hashCode(endpoint.address().getAddress()) * 31 + endpoint.port();
-            while ((taken >> (place & ~ROW_MASK) & 1) != 0) {
-                place++;
+            int slot = Arrays.hashCode(endpoint.address().getAddress()) * 31 + endpoint.port();
+            while ((taken >> (slot & ~ROW_MASK) & 1) != 0) {
+                slot++;
             }
-            taken |= 1 << (place & ~ROW_MASK);
-            server.setValue(row + (place & ~ROW_MASK));
+            taken |= 1 << (slot & ~ROW_MASK);
+            server.setValue(row + (slot & ~ROW_MASK));
         }
     }
 
-    private static int free(String service, BitSet rows) {
+    private static int allocateRow(String service, BitSet rows) {
         int wanted = Math.floorMod(service.hashCode() * 0x9E3779B9, ROWS);
         int above = rows.nextClearBit(wanted);
         int row = above < ROWS ? above : rows.nextClearBit(0);
@@ -139,12 +140,12 @@ final class ServerMarks {
     }
 
     /** By server, in the order of the file. */
-    Map<Endpoint, Integer> of(ServiceAddress virtual) {
+    Map<Endpoint, Integer> marksOf(ServiceAddress virtual) {
         return Collections.unmodifiableMap(find(virtual).orElseThrow().marks());
     }
 
     /** The marks of UDP servers that are missing from the next assignments. */
-    List<Integer> removedUdp(ServerMarks next) {
+    List<Integer> removedUdpMarks(ServerMarks next) {
         List<Integer> removed = new ArrayList<>();
         services.forEach(
                 (name, service) -> {
@@ -165,9 +166,16 @@ final class ServerMarks {
             for (var service : services.entrySet()) {
                 out.write(service.getValue().number() + " " + service.getKey() + "\n");
                 for (var server : service.getValue().marks().entrySet()) {
-                    Endpoint at = server.getKey();
-                    String address = NftTable.bare(at.address());
-                    out.write("-> " + server.getValue() + " " + address + " " + at.port() + "\n");
+                    Endpoint endpoint = server.getKey();
+                    String address = NftTable.formatAddress(endpoint.address());
+                    out.write(
+                            "-> "
+                                    + server.getValue()
+                                    + " "
+                                    + address
+                                    + " "
+                                    + endpoint.port()
+                                    + "\n");
                 }
             }
         }
@@ -198,7 +206,7 @@ final class ServerMarks {
             String[] fields = line.split(" ");
             int mark = Integer.parseInt(fields[1]);
             int port = Integer.parseInt(fields[3]);
-            var address = Endpoint.literal(fields[2], fields[2].contains(":"));
+            var address = Endpoint.parseLiteral(fields[2], fields[2].contains(":"));
             if ((mark & MASK) == FIRST && port <= Endpoint.PORT_MAX && address.isPresent()) {
                 marks.put(new Endpoint(address.get(), port), mark);
                 return;

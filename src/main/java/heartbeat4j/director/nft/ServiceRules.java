@@ -52,13 +52,16 @@ final class ServiceRules {
         return gate ? service.family() : Family.INET;
     }
 
-    private boolean persistent() {
+    private boolean isPersistent() {
         return service.service().persistentSeconds().isPresent();
     }
 
-    /** The map of a removed service may remain, and its number go to one of the other family. */
+    /**
+     * The name includes the address family, because the map of a removed service may remain while
+     * its number is reused by a service of the other family.
+     */
     private String clientsMap() {
-        return name + (service.v6() ? "_stay6" : "_stay");
+        return name + (service.isIpv6() ? "_stay6" : "_stay");
     }
 
     /** The declarations of the maps that packets fill, by name. */
@@ -73,12 +76,14 @@ final class ServiceRules {
                                         ("type %s : mark; flags dynamic,timeout; timeout %ds;"
                                                         + " size %d;")
                                                 .formatted(
-                                                        service.v6() ? "ipv6_addr" : "ipv4_addr",
+                                                        service.isIpv6()
+                                                                ? "ipv6_addr"
+                                                                : "ipv4_addr",
                                                         seconds,
                                                         CLIENTS_MAX)));
         if (gate) {
             String type =
-                    service.v6()
+                    service.isIpv6()
                             ? "typeof numgen inc mod 65536 : meta mark"
                             : "type ipv4_addr . inet_service : mark";
             maps.put(
@@ -89,9 +94,9 @@ final class ServiceRules {
     }
 
     /** The names of all its chains. */
-    List<String> names() {
+    List<String> chainNames() {
         List<String> names = new ArrayList<>(List.of(name));
-        if (persistent()) {
+        if (isPersistent()) {
             names.add(name + "_stays");
         }
         if (gate) {
@@ -103,39 +108,43 @@ final class ServiceRules {
     }
 
     /**
-     * Writes the chains for a share.
+     * Writes the chains for a traffic distribution.
      *
-     * @param turn see {@link NftScheduler#slots}
+     * @param rotation see {@link NftScheduler#slots}
      */
-    void write(NftTransaction change, TrafficDistribution share, int turn) {
+    void write(NftTransaction transaction, TrafficDistribution distribution, int rotation) {
         List<Slots.Part> candidates = new ArrayList<>();
         Set<Integer> members = new LinkedHashSet<>();
-        Set<Integer> own = new LinkedHashSet<>();
-        for (TrafficDistribution.Member member : destinations(share)) {
+        Set<Integer> ownMarks = new LinkedHashSet<>();
+        for (TrafficDistribution.Member member : destinations(distribution)) {
             int mark = service.mark(member.endpoint());
             members.add(mark);
             if ((member.forward() == ForwardingMethod.GATE) == gate) {
-                own.add(mark);
+                ownMarks.add(mark);
             }
             if (member.weight() > 0) {
                 candidates.add(new Slots.Part(member.endpoint().toString(), mark, member.weight()));
             }
         }
         if (gate) {
-            writeGate(change, candidates, members, own, turn);
+            writeGate(transaction, candidates, members, ownMarks, rotation);
             return;
         }
         if (service.hasGates()) {
-            writeLocal(change, candidates, turn);
+            writeLocal(transaction, candidates, rotation);
         }
-        candidates.removeIf(part -> !own.contains(part.mark()));
-        int[] slots = service.scheduler().slots(candidates, service.count(), turn);
-        change.chain(family(), name, choose(change, "ct", slots, own, "goto server\n"));
+        candidates.removeIf(part -> !ownMarks.contains(part.mark()));
+        int[] slots = service.scheduler().slots(candidates, service.slotCount(), rotation);
+        transaction.replaceChain(
+                family(),
+                name,
+                schedulingRules(transaction, "ct", slots, ownMarks, "goto server\n"));
     }
 
-    private static List<TrafficDistribution.Member> destinations(TrafficDistribution share) {
-        List<TrafficDistribution.Member> all = new ArrayList<>(share.members());
-        share.fallback()
+    private static List<TrafficDistribution.Member> destinations(TrafficDistribution distribution) {
+        List<TrafficDistribution.Member> all = new ArrayList<>(distribution.members());
+        distribution
+                .fallback()
                 .ifPresent(
                         it -> {
                             ForwardingMethod method =
@@ -148,88 +157,93 @@ final class ServiceRules {
     }
 
     /** A server could not reply to this node's virtual IP, so local clients always get NAT. */
-    private void writeLocal(NftTransaction change, List<Slots.Part> candidates, int turn) {
+    private void writeLocal(NftTransaction transaction, List<Slots.Part> candidates, int rotation) {
         int[] slots =
-                persistent()
+                isPersistent()
                         ? Slots.rendezvous(candidates, 1)
-                        : service.scheduler().slots(candidates, service.count(), turn);
-        change.chain(
-                family(), name + LOCAL, lookup("ct", slots, "goto server\n") + "goto refuse\n");
+                        : service.scheduler().slots(candidates, service.slotCount(), rotation);
+        transaction.replaceChain(
+                family(), name + LOCAL, lookupRule("ct", slots, "goto server\n") + "goto refuse\n");
     }
 
     private void writeGate(
-            NftTransaction change,
+            NftTransaction transaction,
             List<Slots.Part> candidates,
             Set<Integer> members,
-            Set<Integer> own,
-            int turn) {
+            Set<Integer> ownMarks,
+            int rotation) {
         // nft 1.0.6 fails on an update keyed by IPv6 address and port; a 32-bit hash is enough.
         String flow =
-                service.v6()
+                service.isIpv6()
                         ? "jhash ip6 saddr . th sport mod 4294967295 seed 0x5eed"
                         : "ip saddr . th sport";
         String element = "@%s_flows { %s : meta mark }\n".formatted(name, flow);
-        change.chain(family(), name + "_gate", "update " + element + "goto route\n");
+        transaction.replaceChain(family(), name + "_gate", "update " + element + "goto route\n");
         String forward = "goto " + name + "_gate\n";
         String known = "meta mark set " + flow + " map @" + name + "_flows meta mark ";
-        Set<Integer> idle = new LinkedHashSet<>(own);
+        Set<Integer> idle = new LinkedHashSet<>(ownMarks);
         candidates.forEach(part -> idle.remove(part.mark()));
-        Set<Integer> busy = new LinkedHashSet<>(own);
+        Set<Integer> busy = new LinkedHashSet<>(ownMarks);
         busy.removeAll(idle);
         // A SYN from a reused port is a new connection, which a drained server must not get.
         String rules =
-                among(known, busy, forward)
-                        + among(NOT_SYN + known, idle, forward)
-                        + among("meta l4proto != tcp " + known, idle, forward);
+                matchMarksRule(known, busy, forward)
+                        + matchMarksRule(NOT_SYN + known, idle, forward)
+                        + matchMarksRule("meta l4proto != tcp " + known, idle, forward);
         if (!service.scheduler().isDeterministic()) {
-            rules += NOT_SYN + back();
+            rules += NOT_SYN + returnRule();
         }
         rules += "delete " + element;
-        int[] slots = service.scheduler().slots(candidates, service.count(), turn);
-        if (persistent()) {
+        int[] slots = service.scheduler().slots(candidates, service.slotCount(), rotation);
+        if (isPersistent()) {
             // Clients of NAT servers are remembered too, or they would be assigned again here.
             rules +=
-                    choose(
-                            change,
+                    schedulingRules(
+                            transaction,
                             "meta",
                             slots,
                             members,
-                            among("meta mark ", own, forward) + back());
+                            matchMarksRule("meta mark ", ownMarks, forward) + returnRule());
         } else {
             rules +=
-                    lookup(
+                    lookupRule(
                             "meta",
-                            IntStream.of(slots).map(it -> own.contains(it) ? it : 0).toArray(),
+                            IntStream.of(slots).map(it -> ownMarks.contains(it) ? it : 0).toArray(),
                             forward);
         }
-        change.chain(family(), name, rules + back());
+        transaction.replaceChain(family(), name, rules + returnRule());
     }
 
     /**
      * The rules that assign a server, and then go on with {@code next}.
      *
-     * @param where "ct" or "meta": which mark is set
+     * @param markKind "ct" or "meta": which mark is set
      * @param members servers that keep their persistent clients
      */
-    private String choose(
-            NftTransaction change, String where, int[] slots, Set<Integer> members, String next) {
-        if (!persistent()) {
-            return lookup(where, slots, next);
+    private String schedulingRules(
+            NftTransaction transaction,
+            String markKind,
+            int[] slots,
+            Set<Integer> members,
+            String next) {
+        if (!isPersistent()) {
+            return lookupRule(markKind, slots, next);
         }
-        String element = "@%s { %s : %s mark }\n".formatted(clientsMap(), client(), where);
-        change.chain(family(), name + "_stays", "update " + element + next);
+        String element = "@%s { %s : %s mark }\n".formatted(clientsMap(), clientKey(), markKind);
+        transaction.replaceChain(family(), name + "_stays", "update " + element + next);
         String remember = "goto " + name + "_stays\n";
         String known =
-                "%1$s mark set %2$s map @%3$s %1$s mark ".formatted(where, client(), clientsMap());
+                "%1$s mark set %2$s map @%3$s %1$s mark "
+                        .formatted(markKind, clientKey(), clientsMap());
         // An update renews the timeout of an element, but never changes its value.
-        return among(known, members, remember)
+        return matchMarksRule(known, members, remember)
                 + "delete "
                 + element
-                + lookup(where, slots, remember);
+                + lookupRule(markKind, slots, remember);
     }
 
     /** A rule that matches these marks; none for no marks. */
-    private static String among(String start, Set<Integer> marks, String end) {
+    private static String matchMarksRule(String start, Set<Integer> marks, String end) {
         return marks.isEmpty()
                 ? ""
                 : marks.stream()
@@ -237,28 +251,28 @@ final class ServiceRules {
                         .collect(Collectors.joining(", ", start + "{ ", " } " + end));
     }
 
-    private String lookup(String where, int[] slots, String end) {
+    private String lookupRule(String markKind, int[] slots, String end) {
         return IntStream.of(slots).allMatch(mark -> mark == 0)
                 ? ""
-                : where
+                : markKind
                         + " mark set "
-                        + service.scheduler().lookup(service.v6(), slots)
+                        + service.scheduler().markExpression(service.isIpv6(), slots)
                         + " "
                         + end;
     }
 
     /** Leaves the table with the packet's own mark, by which the inet table finds the service. */
-    private String back() {
+    private String returnRule() {
         return service.service().virtual() instanceof ServiceAddress.Mark m
                 ? "meta mark set " + m.number() + " return\n"
                 : "return\n";
     }
 
-    private String client() {
-        String address = service.v6() ? "ip6 saddr" : "ip saddr";
+    private String clientKey() {
+        String address = service.isIpv6() ? "ip6 saddr" : "ip saddr";
         return service.service()
                 .netmask()
-                .map(mask -> address + " & " + NftTable.bare(mask))
+                .map(mask -> address + " & " + NftTable.formatAddress(mask))
                 .orElse(address);
     }
 }

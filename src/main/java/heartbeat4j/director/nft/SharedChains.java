@@ -23,7 +23,10 @@ final class SharedChains {
     /** The limit on recorded strays; further connections wait for their server's next packet. */
     private static final int STRAYS_MAX = 65_536;
 
-    /** Per second; further errors are not copied to the servers. */
+    /**
+     * The most path MTU errors per second that are copied to the servers; further ones are not
+     * copied.
+     */
     private static final int PATH_MTU_ERRORS_MAX = 1000;
 
     /** Hashes addresses and ports: nft 1.0.6 cannot update a map keyed by them for IPv6. */
@@ -163,15 +166,15 @@ final class SharedChains {
                             NftTable.hex(ServerMarks.FIRST));
 
     /** Creates the inet table, or resets it to the shared rules. */
-    static String inet(boolean afterIpvs) {
+    static String inetTable(boolean afterIpvs) {
         String sets = "set accepted { type mark; }\nmap here { type mark : inet_service; }\n";
-        return reset(
+        return resetCommands(
                 Family.INET,
                 maps("4", "ipv4_addr") + maps("6", "ipv6_addr") + sets,
-                INET_CHAINS + forward(afterIpvs, 0));
+                INET_CHAINS + forwardChain(afterIpvs, 0));
     }
 
-    private static String forward(boolean afterIpvs, int priority) {
+    private static String forwardChain(boolean afterIpvs, int priority) {
         return """
         chain %s {
         type filter hook forward priority %d; policy accept;
@@ -184,7 +187,7 @@ final class SharedChains {
     }
 
     /** Empties all chains and the given sets; other sets keep their elements. */
-    private static String reset(Family family, String sets, String chains) {
+    private static String resetCommands(Family family, String sets, String chains) {
         String begin = "table " + family.table + " {\n";
         StringBuilder text = new StringBuilder(begin + sets + "}\n");
         text.append("flush table " + family.table + "\n");
@@ -205,7 +208,7 @@ final class SharedChains {
     }
 
     /** The maps and sets that exist once per address family. */
-    private static String maps(String v, String address) {
+    private static String maps(String ipVersion, String address) {
         return """
         map services%1$s { type %2$s . inet_proto . inet_service : verdict; }
         map known%1$s { type %2$s . inet_proto . inet_service : verdict; }
@@ -224,7 +227,7 @@ final class SharedChains {
         set bypassed%1$s { type %2$s . inet_service; }
         set away%1$s { type %2$s; }
         """
-                .formatted(v, address);
+                .formatted(ipVersion, address);
     }
 
     /**
@@ -278,8 +281,8 @@ final class SharedChains {
                                                 ? "icmpv6 type packet-too-big"
                                                 : "icmp type destination-unreachable icmp code 4",
                                         PATH_MTU_ERRORS_MAX));
-        for (int turn = SharedServers.SERVICES_MAX; turn > 0; turn--) {
-            text.append(clientProbeChain(turn, ip));
+        for (int position = SharedServers.SERVICES_MAX; position > 0; position--) {
+            text.append(clientProbeChain(position, ip));
         }
         text.append(
                 """
@@ -289,11 +292,11 @@ final class SharedChains {
                         }
                         """
                         .formatted(ip));
-        return reset(family, sets, text + forward(afterIpvs, -10));
+        return resetCommands(family, sets, text + forwardChain(afterIpvs, -10));
     }
 
-    private static String clientProbeChain(int turn, String ip) {
-        String next = "meta mark set meta mark map @next goto ask" + (turn + 1) + "\n";
+    private static String clientProbeChain(int position, String ip) {
+        String next = "meta mark set meta mark map @next goto ask" + (position + 1) + "\n";
         return """
         chain ask%1$d {
         %2$s saddr set meta mark & %3$s map @address
@@ -303,10 +306,10 @@ final class SharedChains {
         }
         """
                 .formatted(
-                        turn,
+                        position,
                         ip,
                         NftTable.hex(ServerMarks.ROW_MASK),
-                        turn < SharedServers.SERVICES_MAX ? next : "");
+                        position < SharedServers.SERVICES_MAX ? next : "");
     }
 
     private SharedChains() {}

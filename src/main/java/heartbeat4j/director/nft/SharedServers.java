@@ -45,7 +45,7 @@ public final class SharedServers {
     }
 
     /** The servers whose connections do not survive a takeover. */
-    public List<Endpoint> lost() {
+    public List<Endpoint> unrecoverableServers() {
         return services.keySet().stream().filter(server -> !isProbed(server)).toList();
     }
 
@@ -70,12 +70,12 @@ public final class SharedServers {
             return Optional.empty();
         }
         List<ServiceAddress> all = services.get(server);
-        int place = all.indexOf(service);
+        int index = all.indexOf(service);
         return Optional.of(
                 new ProbePosition(
-                        place == 0,
-                        place + 1 < all.size()
-                                ? Optional.of(all.get(place + 1))
+                        index == 0,
+                        index + 1 < all.size()
+                                ? Optional.of(all.get(index + 1))
                                 : Optional.empty()));
     }
 }

@@ -31,16 +31,16 @@ final class Slots {
     /**
      * Round robin: interleaves the servers as evenly as possible.
      *
-     * @param most beyond this many slots the weights are approximated; each server gets at least
-     *     one
+     * @param slotsMax beyond this many slots the weights are approximated; each server gets at
+     *     least one
      */
-    static int[] roundRobin(List<Part> parts, int most) {
+    static int[] roundRobin(List<Part> parts, int slotsMax) {
         record Turn(int part, int number, double at) {
             Turn next(int weight) {
                 return new Turn(part, number + 1, (number + 1.5) / weight);
             }
         }
-        int[] weights = reduced(parts, most);
+        int[] weights = reduceWeights(parts, slotsMax);
         PriorityQueue<Turn> turns =
                 new PriorityQueue<>(
                         Comparator.comparingDouble(Turn::at).thenComparingInt(Turn::part));
@@ -57,8 +57,8 @@ final class Slots {
     }
 
     /** One contiguous range per server, which is enough for random selection. */
-    static int[] blocks(List<Part> parts, int most) {
-        int[] weights = reduced(parts, most);
+    static int[] blocks(List<Part> parts, int slotsMax) {
+        int[] weights = reduceWeights(parts, slotsMax);
         int[] slots = new int[IntStream.of(weights).sum()];
         int from = 0;
         for (int i = 0; i < weights.length; i++) {
@@ -69,17 +69,17 @@ final class Slots {
     }
 
     /** The smallest weights with the same ratios, approximated if their sum is too large. */
-    private static int[] reduced(List<Part> parts, int most) {
+    private static int[] reduceWeights(List<Part> parts, int slotsMax) {
         long total = parts.stream().mapToLong(Part::weight).sum();
-        long divisor = parts.stream().mapToLong(Part::weight).reduce(0, Slots::divisor);
-        double scale = total > most * divisor ? (double) most / total : 1.0 / divisor;
+        long divisor = parts.stream().mapToLong(Part::weight).reduce(0, Slots::gcd);
+        double scale = total > slotsMax * divisor ? (double) slotsMax / total : 1.0 / divisor;
         return parts.stream()
                 .mapToInt(part -> (int) Math.max(1, Math.round(part.weight() * scale)))
                 .toArray();
     }
 
-    private static long divisor(long one, long other) {
-        return other == 0 ? one : divisor(other, one % other);
+    private static long gcd(long one, long other) {
+        return other == 0 ? one : gcd(other, one % other);
     }
 
     /**
@@ -89,11 +89,11 @@ final class Slots {
     static int[] rendezvous(List<Part> parts, int count) {
         int[] slots = new int[parts.isEmpty() ? 0 : count];
         for (int i = 0; i < slots.length; i++) {
-            double most = -1;
+            double bestScore = -1;
             for (Part part : parts) {
                 double score = -part.weight() / Math.log(unitHash(part.name(), i));
-                if (score > most) {
-                    most = score;
+                if (score > bestScore) {
+                    bestScore = score;
                     slots[i] = part.mark();
                 }
             }

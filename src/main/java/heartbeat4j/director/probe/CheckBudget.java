@@ -33,7 +33,10 @@ final class CheckBudget implements AutoCloseable {
         }
     }
 
-    /** A library keeps what it reads, in objects several times as large. */
+    /**
+     * A check may read this much without a buffer slot. The limit is low, because a protocol
+     * library keeps what it reads in objects several times as large.
+     */
     private static final int PARSED_BYTES_FREE = 48 << 10;
 
     private static final int PARSED_BYTES_MEDIUM = 256 << 10;
@@ -64,7 +67,7 @@ final class CheckBudget implements AutoCloseable {
         }
     }
 
-    private void reserve(Slot slot, boolean overtake) throws InterruptedIOException {
+    private void reserve(Slot slot, boolean skipQueue) throws InterruptedIOException {
         synchronized (this) {
             if (held.contains(slot)) {
                 return;
@@ -73,7 +76,7 @@ final class CheckBudget implements AutoCloseable {
             waitStart = System.nanoTime();
         }
         try {
-            if (!overtake || !slot.free.tryAcquire()) {
+            if (!skipQueue || !slot.free.tryAcquire()) {
                 slot.free.acquire();
             }
         } catch (InterruptedException _) {
@@ -95,7 +98,7 @@ final class CheckBudget implements AutoCloseable {
         }
     }
 
-    synchronized boolean waiting() {
+    synchronized boolean isWaiting() {
         return waiting;
     }
 
@@ -103,8 +106,8 @@ final class CheckBudget implements AutoCloseable {
         return waitedNanos + (waiting ? System.nanoTime() - waitStart : 0);
     }
 
-    /** Charges all that is read from the stream, until {@link #delivered}. */
-    InputStream metered(InputStream stream) {
+    /** Charges all that is read from the stream, until {@link #resetParsedBytes}. */
+    InputStream meter(InputStream stream) {
         return new FilterInputStream(stream) {
             @Override
             public int read() throws IOException {
@@ -140,7 +143,7 @@ final class CheckBudget implements AutoCloseable {
     }
 
     /** The library has passed on what it has read, and does not keep it. */
-    synchronized void delivered() {
+    synchronized void resetParsedBytes() {
         parsedBytes = 0;
     }
 

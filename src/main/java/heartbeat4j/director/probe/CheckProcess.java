@@ -33,10 +33,10 @@ final class CheckProcess {
 
     /** Called on a thread that reads from the process. */
     interface Listener {
-        void answered(long id, CheckResult answer);
+        void onResult(long id, CheckResult result);
 
-        /** The last call. */
-        void ended(String reason, boolean outOfMemory);
+        /** Called when the process has exited; no further calls follow. */
+        void onExit(String reason, boolean outOfMemory);
     }
 
     private final Process process;
@@ -45,7 +45,7 @@ final class CheckProcess {
     private final Thread errorReader;
 
     private volatile String errors = "";
-    private volatile String killedBecause = "";
+    private volatile String killReason = "";
     private volatile boolean ready;
     private volatile boolean active;
 
@@ -123,19 +123,19 @@ final class CheckProcess {
     }
 
     /** Whether the process has started up and can run checks. */
-    boolean ready() {
+    boolean isReady() {
         return ready;
     }
 
     /** Whether it has sent anything since the last call. */
-    boolean active() {
-        boolean was = active;
+    boolean takeActivity() {
+        boolean wasActive = active;
         active = false;
-        return was;
+        return wasActive;
     }
 
     void kill(String reason) {
-        killedBecause = reason;
+        killReason = reason;
         // Process.destroyForcibly would also close the pipes, and wait for a blocked writer.
         process.toHandle().destroyForcibly();
     }
@@ -150,7 +150,7 @@ final class CheckProcess {
                 active = true;
                 long id = in.readLong();
                 if (id != CheckProtocol.ALIVE) {
-                    listener.answered(id, CheckProtocol.readAnswer(in));
+                    listener.onResult(id, CheckProtocol.readResult(in));
                 }
             }
         } catch (EOFException _) {
@@ -165,15 +165,15 @@ final class CheckProcess {
             }
             int code = process.waitFor();
             var _ = errorReader.join(EXIT_MAX);
-            listener.ended(reason(code), code == OUT_OF_MEMORY);
+            listener.onExit(exitReason(code), code == OUT_OF_MEMORY);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private String reason(int code) {
-        if (!killedBecause.isEmpty()) {
-            return killedBecause;
+    private String exitReason(int code) {
+        if (!killReason.isEmpty()) {
+            return killReason;
         }
         if (code == OUT_OF_MEMORY) {
             return "out of memory";
@@ -185,7 +185,8 @@ final class CheckProcess {
 
     private void readErrors() {
         try (InputStream in = process.getErrorStream()) {
-            errors = CheckResult.shown(new String(in.readNBytes(ERROR_BYTES_MAX), UTF_8).strip());
+            errors =
+                    CheckResult.sanitize(new String(in.readNBytes(ERROR_BYTES_MAX), UTF_8).strip());
             in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException _) {
             // The exit code is reported without it.

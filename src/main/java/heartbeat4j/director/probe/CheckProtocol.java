@@ -28,7 +28,10 @@ final class CheckProtocol {
     /** Change it with the format: after an upgrade an old daemon may start a new process. */
     static final int GREETING = 0x48424301;
 
-    /** An id without an answer: the process still enforces its timeouts. */
+    /**
+     * The ID of a keepalive message, which has no result and shows that the process still enforces
+     * its timeouts.
+     */
     static final long ALIVE = 0;
 
     /** A longer string is a protocol error; it is more than a configuration file holds. */
@@ -36,46 +39,51 @@ final class CheckProtocol {
 
     private CheckProtocol() {}
 
-    static void write(DataOutputStream out, CheckResult answer) throws IOException {
-        out.writeBoolean(answer.good());
-        out.writeUTF(answer.text());
-        out.writeLong(answer.took().toNanos());
+    static void write(DataOutputStream out, CheckResult result) throws IOException {
+        out.writeBoolean(result.healthy());
+        out.writeUTF(result.text());
+        out.writeLong(result.duration().toNanos());
     }
 
-    static CheckResult readAnswer(DataInputStream in) throws IOException {
+    static CheckResult readResult(DataInputStream in) throws IOException {
         return new CheckResult(in.readBoolean(), in.readUTF(), Duration.ofNanos(in.readLong()));
     }
 
     static void write(DataOutputStream out, ServerCheck check) throws IOException {
         switch (check) {
             case ServerCheck.Ping ping -> {
-                start(out, 'i', new Endpoint(ping.host(), 0), ping.timeout());
+                writeHeader(out, 'i', new Endpoint(ping.host(), 0), ping.timeout());
                 out.writeInt(ping.attempts());
             }
-            case ServerCheck.Connect it -> start(out, 'c', it.server(), it.timeout());
-            case ServerCheck.Agent it -> start(out, 'a', it.server(), it.timeout());
+            case ServerCheck.Connect it -> writeHeader(out, 'c', it.server(), it.timeout());
+            case ServerCheck.Agent it -> writeHeader(out, 'a', it.server(), it.timeout());
             case ServerCheck.Http it -> {
-                start(out, 'p', it.server(), it.timeout());
-                strings(out, it.scheme().name(), it.method(), it.request(), it.host());
-                strings(out, it.receive().orElse(""), it.good().toString());
-                strings(out, it.trust().name(), it.trust().authorities().orElse(""));
+                writeHeader(out, 'p', it.server(), it.timeout());
+                writeStrings(out, it.scheme().name(), it.method(), it.request(), it.host());
+                writeStrings(out, it.receive().orElse(""), it.healthyCodes().toString());
+                writeStrings(out, it.trust().name(), it.trust().caFile().orElse(""));
             }
             case ServerCheck.Exchange it -> {
-                start(out, 't', it.server(), it.timeout());
-                strings(out, it.kind().name());
+                writeHeader(out, 't', it.server(), it.timeout());
+                writeStrings(out, it.kind().name());
                 out.writeBoolean(it.udp());
-                strings(out, it.request(), it.receive().orElse(""));
-                Credentials user = it.account();
-                strings(out, user.login(), user.password(), user.database(), user.secret());
-                strings(out, it.trust().name(), it.trust().authorities().orElse(""));
+                writeStrings(out, it.request(), it.receive().orElse(""));
+                Credentials credentials = it.credentials();
+                writeStrings(
+                        out,
+                        credentials.login(),
+                        credentials.password(),
+                        credentials.database(),
+                        credentials.secret());
+                writeStrings(out, it.trust().name(), it.trust().caFile().orElse(""));
             }
             case ServerCheck.Fixed _, ServerCheck.Program _, ServerCheck.Alternating _ ->
                     throw new IllegalArgumentException(check + " is not a network check");
         }
     }
 
-    private static void start(DataOutputStream out, char kind, Endpoint server, Duration timeout)
-            throws IOException {
+    private static void writeHeader(
+            DataOutputStream out, char kind, Endpoint server, Duration timeout) throws IOException {
         out.writeChar(kind);
         // Not as text, which would turn an IPv4-mapped address into an IPv4 address.
         byte[] address = server.address().getAddress();
@@ -86,7 +94,7 @@ final class CheckProtocol {
         out.writeLong(timeout.toMillis());
     }
 
-    private static void strings(DataOutputStream out, String... strings) throws IOException {
+    private static void writeStrings(DataOutputStream out, String... strings) throws IOException {
         for (String string : strings) {
             byte[] bytes = string.getBytes(UTF_8);
             out.writeInt(bytes.length);
@@ -96,7 +104,7 @@ final class CheckProtocol {
 
     static ServerCheck readCheck(DataInputStream in) throws IOException {
         char kind = in.readChar();
-        Endpoint server = new Endpoint(address(in), in.readInt());
+        Endpoint server = new Endpoint(readAddress(in), in.readInt());
         Duration timeout = Duration.ofMillis(in.readLong());
         return switch (kind) {
             case 'i' -> new ServerCheck.Ping(server.address(), in.readInt(), timeout);
@@ -105,29 +113,30 @@ final class CheckProtocol {
             case 'p' ->
                     new ServerCheck.Http(
                             server,
-                            Scheme.valueOf(string(in)),
-                            string(in),
-                            string(in),
-                            string(in),
-                            optional(in),
-                            StatusCodes.parse(string(in)).orElseThrow(),
-                            new TlsTrust(string(in), optional(in)),
+                            Scheme.valueOf(readString(in)),
+                            readString(in),
+                            readString(in),
+                            readString(in),
+                            readOptionalString(in),
+                            StatusCodes.parse(readString(in)).orElseThrow(),
+                            new TlsTrust(readString(in), readOptionalString(in)),
                             timeout);
             case 't' ->
                     new ServerCheck.Exchange(
                             server,
-                            ServiceKind.valueOf(string(in)),
+                            ServiceKind.valueOf(readString(in)),
                             in.readBoolean(),
-                            string(in),
-                            optional(in),
-                            new Credentials(string(in), string(in), string(in), string(in)),
-                            new TlsTrust(string(in), optional(in)),
+                            readString(in),
+                            readOptionalString(in),
+                            new Credentials(
+                                    readString(in), readString(in), readString(in), readString(in)),
+                            new TlsTrust(readString(in), readOptionalString(in)),
                             timeout);
             default -> throw new StreamCorruptedException("unknown kind of check " + (int) kind);
         };
     }
 
-    private static InetAddress address(DataInputStream in) throws IOException {
+    private static InetAddress readAddress(DataInputStream in) throws IOException {
         byte[] bytes = in.readNBytes(in.readUnsignedByte());
         int scope = in.readInt();
         return bytes.length == 4
@@ -135,11 +144,11 @@ final class CheckProtocol {
                 : Inet6Address.getByAddress(null, bytes, scope == 0 ? -1 : scope);
     }
 
-    private static Optional<String> optional(DataInputStream in) throws IOException {
-        return Optional.of(string(in)).filter(text -> !text.isEmpty());
+    private static Optional<String> readOptionalString(DataInputStream in) throws IOException {
+        return Optional.of(readString(in)).filter(text -> !text.isEmpty());
     }
 
-    private static String string(DataInputStream in) throws IOException {
+    private static String readString(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > STRING_BYTES_MAX) {
             throw new StreamCorruptedException("string of " + length + " bytes");

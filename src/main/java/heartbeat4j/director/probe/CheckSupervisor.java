@@ -40,7 +40,7 @@ public final class CheckSupervisor implements AutoCloseable {
     /** The first restart is immediate; then the delay doubles up to this. */
     private static final int DELAY_TICKS_MAX = 8;
 
-    /** After running this long, a process has no earlier failures. */
+    /** The failure count is reset when a process has run this long. */
     private static final int STABLE_TICKS = 60;
 
     /** After this many consecutive failures, only every tenth is logged. */
@@ -53,18 +53,18 @@ public final class CheckSupervisor implements AutoCloseable {
     private static final int ISOLATED = 2;
     private static final int ALONE = CONCURRENCY_MAX.size() - 1;
 
-    private record Job(long id, ServerCheck check, Consumer<CheckResult> then, int failures) {}
+    private record Job(long id, ServerCheck check, Consumer<CheckResult> callback, int failures) {}
 
     private final Supplier<List<String>> command;
     private final DirectorLog log;
     private final Duration tick;
 
     /** Owns all state. */
-    private final SerialWorker thread = new SerialWorker("check-supervisor");
+    private final SerialWorker worker = new SerialWorker("check-supervisor");
 
     private final Lane shared = new Lane("health check process");
     private final Lane isolated = new Lane("health check process for suspect servers");
-    private final Set<ServerCheck> culprits = new HashSet<>();
+    private final Set<ServerCheck> outOfMemoryChecks = new HashSet<>();
     private long lastId = CheckProtocol.ALIVE;
     private boolean closed;
 
@@ -81,20 +81,25 @@ public final class CheckSupervisor implements AutoCloseable {
     /**
      * Returns at once. The first check starts the process.
      *
-     * @param then receives one result, on another thread; none while no process can run
+     * @param callback receives one result, on another thread; none while no process can run
      */
-    public void run(ServerCheck check, Consumer<CheckResult> then) {
-        thread.execute(
+    public void run(ServerCheck check, Consumer<CheckResult> callback) {
+        worker.execute(
                 () -> {
                     if (lastId == CheckProtocol.ALIVE) {
-                        thread.repeat(tick, () -> List.of(shared, isolated).forEach(Lane::tick));
+                        worker.repeat(tick, () -> List.of(shared, isolated).forEach(Lane::tick));
                     }
-                    queue(new Job(++lastId, check, then, culprits.contains(check) ? ALONE : 0));
+                    enqueue(
+                            new Job(
+                                    ++lastId,
+                                    check,
+                                    callback,
+                                    outOfMemoryChecks.contains(check) ? ALONE : 0));
                     dispatch();
                 });
     }
 
-    private void queue(Job job) {
+    private void enqueue(Job job) {
         (job.failures() < ISOLATED ? shared : isolated).waiting.add(job);
     }
 
@@ -110,13 +115,13 @@ public final class CheckSupervisor implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.execute(
+        worker.execute(
                 () -> {
                     closed = true;
                     shared.stop();
                     isolated.stop();
                 });
-        thread.shutDown(Duration.ofSeconds(1));
+        worker.shutDown(Duration.ofSeconds(1));
     }
 
     /** One process, and the checks that run in it or wait for it. */
@@ -153,12 +158,12 @@ public final class CheckSupervisor implements AutoCloseable {
                 concurrencyMax = ProbeRunner.THREADS_MAX;
             }
             while (process.isPresent() && !waiting.isEmpty()) {
-                int most =
+                int limit =
                         Math.min(concurrencyMax, CONCURRENCY_MAX.get(waiting.element().failures()));
-                if (running.size() >= most) {
+                if (running.size() >= limit) {
                     return;
                 }
-                concurrencyMax = most;
+                concurrencyMax = limit;
                 Job job = waiting.remove();
                 running.put(job.id(), job);
                 process.get().send(job.id(), job.check());
@@ -171,7 +176,7 @@ public final class CheckSupervisor implements AutoCloseable {
             try {
                 process = Optional.of(new CheckProcess(command.get(), this));
             } catch (IOException e) {
-                failed(ProbeRunner.describe(e));
+                recordFailure(ProbeRunner.describe(e));
             }
         }
 
@@ -182,68 +187,68 @@ public final class CheckSupervisor implements AutoCloseable {
 
         void tick() {
             delayTicks = Math.max(0, delayTicks - 1);
-            process.ifPresent(this::watch);
+            process.ifPresent(this::monitorProcess);
             dispatch();
         }
 
-        private void watch(CheckProcess child) {
-            silentTicks = child.active() ? 0 : silentTicks + 1;
-            int limit = child.ready() ? SILENT_TICKS_MAX : START_TICKS_MAX;
+        private void monitorProcess(CheckProcess child) {
+            silentTicks = child.takeActivity() ? 0 : silentTicks + 1;
+            int limit = child.isReady() ? SILENT_TICKS_MAX : START_TICKS_MAX;
             if (silentTicks >= limit) {
-                child.kill("no response for " + Durations.times(tick, limit).toSeconds() + " s");
+                child.kill("no response for " + Durations.multiply(tick, limit).toSeconds() + " s");
             } else if (this == isolated && running.isEmpty() && waiting.isEmpty()) {
                 failures = 0;
                 stop();
             } else if (++ageTicks == STABLE_TICKS) {
                 failures = 0;
             }
-            if (child.ready() && silentTicks == 0) {
+            if (child.isReady() && silentTicks == 0) {
                 problem = Optional.empty();
             }
         }
 
         @Override
-        public void answered(long id, CheckResult answer) {
-            thread.execute(
+        public void onResult(long id, CheckResult result) {
+            worker.execute(
                     () -> {
                         problem = Optional.empty();
                         Job job = running.remove(id);
                         if (job != null) {
-                            culprits.remove(job.check());
-                            job.then().accept(answer);
+                            outOfMemoryChecks.remove(job.check());
+                            job.callback().accept(result);
                         }
                         dispatch();
                     });
         }
 
         @Override
-        public void ended(String reason, boolean outOfMemory) {
-            thread.execute(
+        public void onExit(String reason, boolean outOfMemory) {
+            worker.execute(
                     () -> {
-                        boolean ran = process.orElseThrow().ready();
+                        boolean wasReady = process.orElseThrow().isReady();
                         process = Optional.empty();
-                        running.values().forEach(job -> interrupted(job, ran, outOfMemory));
+                        running.values().forEach(job -> retryOrFail(job, wasReady, outOfMemory));
                         running.clear();
                         if (!stopping) {
-                            failed(reason);
+                            recordFailure(reason);
                         }
                         stopping = false;
                         CheckSupervisor.this.dispatch();
                     });
         }
 
-        private void interrupted(Job job, boolean ran, boolean outOfMemory) {
-            if (ran && outOfMemory && job.failures() == ALONE) {
-                culprits.add(job.check());
+        private void retryOrFail(Job job, boolean wasReady, boolean outOfMemory) {
+            if (wasReady && outOfMemory && job.failures() == ALONE) {
+                outOfMemoryChecks.add(job.check());
                 String reason = "the response exhausts the memory of the health check process";
-                job.then().accept(new CheckResult(false, reason, Duration.ZERO));
+                job.callback().accept(new CheckResult(false, reason, Duration.ZERO));
             } else {
-                int count = Math.min(ALONE, job.failures() + (ran ? 1 : 0));
-                queue(new Job(++lastId, job.check(), job.then(), count));
+                int count = Math.min(ALONE, job.failures() + (wasReady ? 1 : 0));
+                enqueue(new Job(++lastId, job.check(), job.callback(), count));
             }
         }
 
-        private void failed(String reason) {
+        private void recordFailure(String reason) {
             delayTicks = Math.min(DELAY_TICKS_MAX, (1 << Math.min(failures, 10)) / 2);
             failures++;
             String text =

@@ -34,28 +34,28 @@ final class DnsProbe {
     private DnsProbe() {}
 
     static ProbeOutcome run(Exchange check) throws IOException {
-        long end = System.nanoTime() + check.timeout().toNanos();
+        long deadlineNanos = System.nanoTime() + check.timeout().toNanos();
         List<String> seen = new ArrayList<>();
         for (Record question : questions(check.request())) {
-            Message answer = query(check, question, end);
+            Message answer = query(check, question, deadlineNanos);
             if (answer.getRcode() != Rcode.NOERROR) {
-                return ProbeOutcome.bad("answer " + Rcode.string(answer.getRcode()));
+                return ProbeOutcome.failure("answer " + Rcode.string(answer.getRcode()));
             }
             List<String> records =
                     answer.getSection(Section.ANSWER).stream().map(DnsProbe::text).toList();
-            if (records.stream().anyMatch(text -> wanted(check, text))) {
-                return ProbeOutcome.good("answer " + String.join(", ", records));
+            if (records.stream().anyMatch(text -> matchesReceive(check, text))) {
+                return ProbeOutcome.success("answer " + String.join(", ", records));
             }
             seen.addAll(records);
         }
-        return ProbeOutcome.bad(
+        return ProbeOutcome.failure(
                 seen.isEmpty()
                         ? "the answer has no records"
                         : "answer %s does not match \"%s\""
                                 .formatted(String.join(", ", seen), check.receive().orElse("")));
     }
 
-    private static boolean wanted(Exchange check, String text) {
+    private static boolean matchesReceive(Exchange check, String text) {
         return check.receive().map(r -> ReceivePattern.find(r, text)).orElse(true);
     }
 
@@ -74,13 +74,14 @@ final class DnsProbe {
         return types.stream().map(type -> Record.newRecord(name, type, DClass.IN)).toList();
     }
 
-    private static Message query(Exchange check, Record question, long end) throws IOException {
+    private static Message query(Exchange check, Record question, long deadlineNanos)
+            throws IOException {
         Endpoint server = check.server();
         SimpleResolver resolver =
                 new SimpleResolver(new InetSocketAddress(server.address(), server.port()));
         resolver.setTCP(!check.udp());
         while (true) {
-            Duration left = Duration.ofNanos(end - System.nanoTime());
+            Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
             if (!left.isPositive()) {
                 throw new SocketTimeoutException("no answer");
             }
@@ -101,8 +102,8 @@ final class DnsProbe {
     /** The record's data in its usual text form. */
     private static String text(Record record) {
         return switch (record) {
-            case ARecord a -> Endpoint.shown(a.getAddress());
-            case AAAARecord a -> Endpoint.shown(a.getAddress()).replaceAll("[\\[\\]]", "");
+            case ARecord a -> Endpoint.formatAddress(a.getAddress());
+            case AAAARecord a -> Endpoint.formatAddress(a.getAddress()).replaceAll("[\\[\\]]", "");
             default -> record.rdataToString().replaceFirst("(?<=.)\\.$", "");
         };
     }

@@ -15,36 +15,37 @@ final class FtpProbe {
     private FtpProbe() {}
 
     static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws IOException {
-        FTPClient client = sockets.connected(new FTPClient(), check.server());
+        FTPClient client = sockets.connect(new FTPClient(), check.server());
         try {
-            Credentials account = check.account();
-            if (!client.login(account.login(), account.password())) {
-                return ProbeOutcome.bad(
+            Credentials credentials = check.credentials();
+            if (!client.login(credentials.login(), credentials.password())) {
+                return ProbeOutcome.failure(
                         "login as %s failed: %s"
-                                .formatted(account.login(), client.getReplyString().strip()));
+                                .formatted(credentials.login(), client.getReplyString().strip()));
             }
             return check.request().isEmpty()
-                    ? ProbeOutcome.good("logged in as " + account.login())
-                    : file(check, client, sockets);
+                    ? ProbeOutcome.success("logged in as " + credentials.login())
+                    : fetchFile(check, client, sockets);
         } finally {
             client.disconnect();
         }
     }
 
-    private static ProbeOutcome file(Exchange check, FTPClient client, ProbeSockets sockets)
+    private static ProbeOutcome fetchFile(Exchange check, FTPClient client, ProbeSockets sockets)
             throws IOException {
         client.enterLocalPassiveMode();
         try (InputStream file = client.retrieveFileStream(check.request())) {
             if (file == null) {
-                return ProbeOutcome.bad(check.request() + ": " + client.getReplyString().strip());
+                return ProbeOutcome.failure(
+                        check.request() + ": " + client.getReplyString().strip());
             }
             String wanted = check.receive().orElse("");
             return ReceiveSearch.find(wanted, file, sockets)
-                    ? ProbeOutcome.good(
+                    ? ProbeOutcome.success(
                             check.request() + " exists" + (wanted.isEmpty() ? "" : " and matches"))
-                    : ProbeOutcome.bad(
+                    : ProbeOutcome.failure(
                             "%s does not match \"%s\""
-                                    .formatted(check.request(), FileText.decoded(wanted)));
+                                    .formatted(check.request(), FileText.decode(wanted)));
         }
     }
 }

@@ -23,7 +23,10 @@ public final class HealthCheckMain {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final int TICKS_PER_ALIVE = 4;
 
-    /** Only a full collection returns a heap that large pages have grown to the system. */
+    /**
+     * The interval at which an oversized heap is shrunk. Large responses grow the heap, and only a
+     * full collection returns that memory to the system.
+     */
     private static final int TICKS_PER_SHRINK = 240;
 
     private static final long HEAP_BYTES_IDLE = 64L << 20;
@@ -43,7 +46,7 @@ public final class HealthCheckMain {
                         throw new IllegalArgumentException("only the daemon runs " + line);
                     },
                     ProbeRunner.THREADS_MAX,
-                    this::broken);
+                    this::onLinkageError);
 
     private long lastTick = System.nanoTime();
     private long stalls;
@@ -62,7 +65,7 @@ public final class HealthCheckMain {
     }
 
     /** Exits if an upgrade has replaced libraries, so that no server is taken out because of it. */
-    private void broken(LinkageError error) {
+    private void onLinkageError(LinkageError error) {
         if (!classPathTimes().equals(classPathAtStart)) {
             System.err.println("after an upgrade, run ha restart: " + error);
             Runtime.getRuntime().halt(1);
@@ -88,19 +91,19 @@ public final class HealthCheckMain {
 
     /** A failure during a stall of this process says nothing about the server: it is repeated. */
     private void run(long id, ServerCheck check) {
-        long before = stalls();
+        long before = updateStallCount();
         probes.run(
                 check,
-                answer -> {
-                    if (answer.good() || stalls() == before) {
-                        send(id, answer);
+                result -> {
+                    if (result.healthy() || updateStallCount() == before) {
+                        send(id, result);
                     } else {
                         probes.run(check, second -> send(id, second));
                     }
                 });
     }
 
-    private synchronized long stalls() {
+    private synchronized long updateStallCount() {
         long now = System.nanoTime();
         if (now - lastTick > STALL.toNanos()) {
             stalls++;
@@ -110,7 +113,7 @@ public final class HealthCheckMain {
     }
 
     private void tick() {
-        stalls();
+        updateStallCount();
         if (++ticks % TICKS_PER_ALIVE == 0) {
             send(() -> out.writeLong(CheckProtocol.ALIVE));
         }
@@ -119,11 +122,11 @@ public final class HealthCheckMain {
         }
     }
 
-    private void send(long id, CheckResult answer) {
+    private void send(long id, CheckResult result) {
         send(
                 () -> {
                     out.writeLong(id);
-                    CheckProtocol.write(out, answer);
+                    CheckProtocol.write(out, result);
                 });
     }
 

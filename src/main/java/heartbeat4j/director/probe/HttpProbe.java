@@ -42,7 +42,7 @@ final class HttpProbe {
     private static final int HEADERS_MAX = 256;
 
     /** Small buffers: hundreds of checks run concurrently, and most responses are short. */
-    private static final Http1Config SMALL =
+    private static final Http1Config HTTP_CONFIG =
             Http1Config.custom()
                     .setBufferSize(2048)
                     .setMaxLineLength(LINE_BYTES_MAX)
@@ -56,55 +56,57 @@ final class HttpProbe {
     private static final Pattern ILLEGAL_IN_URI =
             Pattern.compile("[^!-~]+|[\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
 
-    private final Http page;
+    private final Http httpCheck;
     private final ProbeSockets sockets;
-    private final URI first;
+    private final URI initialUri;
 
-    private HttpProbe(Http page, ProbeSockets sockets) {
-        this.page = page;
+    private HttpProbe(Http httpCheck, ProbeSockets sockets) {
+        this.httpCheck = httpCheck;
         this.sockets = sockets;
-        String scheme = page.scheme() == Scheme.HTTPS ? "https" : "http";
-        String origin = page.request().startsWith("/") ? scheme + "://" + page.server() : "";
-        this.first = uri(origin + page.request());
+        String scheme = httpCheck.scheme() == Scheme.HTTPS ? "https" : "http";
+        String origin =
+                httpCheck.request().startsWith("/") ? scheme + "://" + httpCheck.server() : "";
+        this.initialUri = uri(origin + httpCheck.request());
     }
 
-    static ProbeOutcome run(Http page, ProbeSockets sockets) throws IOException, HttpException {
+    static ProbeOutcome run(Http httpCheck, ProbeSockets sockets)
+            throws IOException, HttpException {
         try {
-            return new HttpProbe(page, sockets).run();
+            return new HttpProbe(httpCheck, sockets).run();
         } catch (NoHttpResponseException _) {
-            return ProbeOutcome.bad("the server closed the connection without a response");
+            return ProbeOutcome.failure("the server closed the connection without a response");
         }
     }
 
     private ProbeOutcome run() throws IOException, HttpException {
-        URI uri = first;
+        URI uri = initialUri;
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
             // Close the socket, not the response, which would wait for the rest of the body.
-            try (Socket socket = connected(uri)) {
+            try (Socket socket = connect(uri)) {
                 ClassicHttpResponse response = execute(socket, uri);
                 int code = response.getCode();
-                if (page.good().contains(code)) {
-                    return matched(code, response);
+                if (httpCheck.healthyCodes().contains(code)) {
+                    return matchBody(code, response);
                 }
-                Optional<URI> next = next(uri, response);
+                Optional<URI> next = redirectTarget(uri, response);
                 if (next.isEmpty()) {
-                    return ProbeOutcome.bad("HTTP " + code);
+                    return ProbeOutcome.failure("HTTP " + code);
                 }
                 uri = next.get();
             }
         }
-        return ProbeOutcome.bad("more than " + REDIRECTS_MAX + " redirects");
+        return ProbeOutcome.failure("more than " + REDIRECTS_MAX + " redirects");
     }
 
     private static URI uri(String url) {
         Matcher parts = URL.matcher(url);
         check(parts.matches(), "%s is not a URL", url);
-        String path = escaped(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
-        return URI.create(parts.group(1) + path + escaped(parts.group(3)));
+        String path = escape(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
+        return URI.create(parts.group(1) + path + escape(parts.group(3)));
     }
 
     /** In the file and in a header, each character stands for one byte. */
-    private static String escaped(String text) {
+    private static String escape(String text) {
         HexFormat percent = HexFormat.of().withPrefix("%").withUpperCase();
         return ILLEGAL_IN_URI
                 .matcher(text)
@@ -114,31 +116,32 @@ final class HttpProbe {
                                         match.group().getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    private boolean byProxy(URI uri) {
-        return page.scheme() == Scheme.PROXY && uri.getScheme().equals("http");
+    private boolean usesProxy(URI uri) {
+        return httpCheck.scheme() == Scheme.PROXY && uri.getScheme().equals("http");
     }
 
-    private Socket connected(URI uri) throws IOException {
-        if (uri.getHost() == null && !byProxy(uri)) {
+    private Socket connect(URI uri) throws IOException {
+        if (uri.getHost() == null && !usesProxy(uri)) {
             throw new IOException("no valid host name in the URL or redirect");
         }
-        boolean secured = uri.getScheme().equals("https");
-        int usual = secured ? 443 : 80;
-        Endpoint at =
-                byProxy(uri)
-                        ? page.server()
+        boolean tls = uri.getScheme().equals("https");
+        int defaultPort = tls ? 443 : 80;
+        Endpoint endpoint =
+                usesProxy(uri)
+                        ? httpCheck.server()
                         : new Endpoint(
                                 InetAddress.getByName(uri.getHost()),
-                                uri.getPort() < 0 ? usual : uri.getPort());
-        return (secured ? sockets.secured(page.trust()) : sockets).open(at);
+                                uri.getPort() < 0 ? defaultPort : uri.getPort());
+        return (tls ? sockets.withTls(httpCheck.trust()) : sockets).open(endpoint);
     }
 
     private ClassicHttpResponse execute(Socket socket, URI uri) throws IOException, HttpException {
-        DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(SMALL);
+        DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(HTTP_CONFIG);
         connection.bind(socket);
-        BasicClassicHttpRequest request = new BasicClassicHttpRequest(page.method(), uri);
-        request.setAbsoluteRequestUri(byProxy(uri));
-        request.setHeader(HttpHeaders.HOST, isServer(uri) ? page.host() : uri.getRawAuthority());
+        BasicClassicHttpRequest request = new BasicClassicHttpRequest(httpCheck.method(), uri);
+        request.setAbsoluteRequestUri(usesProxy(uri));
+        request.setHeader(
+                HttpHeaders.HOST, isServer(uri) ? httpCheck.host() : uri.getRawAuthority());
         request.setHeader(HttpHeaders.CONNECTION, "close");
         request.setHeader(HttpHeaders.USER_AGENT, "heartbeat4j");
         if (uri.getUserInfo() != null) {
@@ -151,21 +154,21 @@ final class HttpProbe {
     }
 
     private boolean isServer(URI uri) {
-        return page.scheme() != Scheme.PROXY && first.getHost().equals(uri.getHost());
+        return httpCheck.scheme() != Scheme.PROXY && initialUri.getHost().equals(uri.getHost());
     }
 
     /** The redirect target. One within the virtual host is requested from the same real server. */
-    private Optional<URI> next(URI from, ClassicHttpResponse response) {
+    private Optional<URI> redirectTarget(URI from, ClassicHttpResponse response) {
         Header location = response.getFirstHeader(HttpHeaders.LOCATION);
         if (response.getCode() / 100 != 3 || location == null) {
             return Optional.empty();
         }
         URI to = from.resolve(uri(location.getValue()));
-        boolean within =
-                page.host().replaceFirst(":\\d+$", "").equalsIgnoreCase(to.getHost())
+        boolean sameVirtualHost =
+                httpCheck.host().replaceFirst(":\\d+$", "").equalsIgnoreCase(to.getHost())
                         && isServer(from)
                         && from.getScheme().equals(to.getScheme());
-        return Optional.of(within ? from.resolve(path(to)) : to);
+        return Optional.of(sameVirtualHost ? from.resolve(path(to)) : to);
     }
 
     private static String path(URI uri) {
@@ -173,16 +176,16 @@ final class HttpProbe {
         return uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
     }
 
-    private ProbeOutcome matched(int code, ClassicHttpResponse response) throws IOException {
-        if (page.receive().isEmpty() || page.method().equals("HEAD")) {
-            return ProbeOutcome.good("HTTP " + code);
+    private ProbeOutcome matchBody(int code, ClassicHttpResponse response) throws IOException {
+        if (httpCheck.receive().isEmpty() || httpCheck.method().equals("HEAD")) {
+            return ProbeOutcome.success("HTTP " + code);
         }
-        String wanted = page.receive().get();
+        String wanted = httpCheck.receive().get();
         return ReceiveSearch.find(wanted, body(response), sockets)
-                ? ProbeOutcome.good("HTTP " + code + ", the page matches")
-                : ProbeOutcome.bad(
+                ? ProbeOutcome.success("HTTP " + code + ", the page matches")
+                : ProbeOutcome.failure(
                         "HTTP %d, but the page does not match \"%s\""
-                                .formatted(code, FileText.decoded(wanted)));
+                                .formatted(code, FileText.decode(wanted)));
     }
 
     private static InputStream body(ClassicHttpResponse response) throws IOException {

@@ -29,23 +29,23 @@ final class LdapProbe {
     private static ProbeOutcome run(Exchange check) throws NamingException {
         InitialDirContext context = new InitialDirContext(environment(check));
         try {
-            SearchControls one = new SearchControls();
-            one.setSearchScope(SearchControls.OBJECT_SCOPE);
-            one.setReturningAttributes(new String[] {"1.1"});
+            SearchControls controls = new SearchControls();
+            controls.setSearchScope(SearchControls.OBJECT_SCOPE);
+            controls.setReturningAttributes(new String[] {"1.1"});
             NamingEnumeration<SearchResult> entries =
-                    context.search(new LdapName(check.request()), "(objectClass=*)", one);
+                    context.search(new LdapName(check.request()), "(objectClass=*)", controls);
             if (!entries.hasMore()) {
-                return ProbeOutcome.bad("no entry \"" + check.request() + '"');
+                return ProbeOutcome.failure("no entry \"" + check.request() + '"');
             }
             String name = entries.next().getNameInNamespace();
             String wanted = check.receive().orElse("");
             return ReceivePattern.find(wanted, name)
-                    ? ProbeOutcome.good("entry \"" + name + '"')
-                    : ProbeOutcome.bad(
+                    ? ProbeOutcome.success("entry \"" + name + '"')
+                    : ProbeOutcome.failure(
                             "entry \"%s\" does not match \"%s\""
-                                    .formatted(name, FileText.decoded(wanted)));
+                                    .formatted(name, FileText.decode(wanted)));
         } catch (NameNotFoundException _) {
-            return ProbeOutcome.bad("no entry \"" + check.request() + '"');
+            return ProbeOutcome.failure("no entry \"" + check.request() + '"');
         } finally {
             context.close();
         }
@@ -53,19 +53,19 @@ final class LdapProbe {
 
     @SuppressWarnings("JdkObsolete") // JNDI requires a Hashtable.
     private static Hashtable<String, String> environment(Exchange check) {
-        Credentials account = check.account();
+        Credentials credentials = check.credentials();
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.ldap.LdapCtxFactory");
         environment.put(Context.PROVIDER_URL, "ldap://" + check.server());
         environment.put("java.naming.ldap.factory.socket", CurrentSockets.class.getName());
         // Longer than the check's timeout. Without a value JNDI does not use the socket factory.
         environment.put("com.sun.jndi.ldap.connect.timeout", "" + 2 * check.timeout().toMillis());
-        if (account.login().isEmpty() || account.password().isEmpty()) {
+        if (credentials.login().isEmpty() || credentials.password().isEmpty()) {
             environment.put(Context.SECURITY_AUTHENTICATION, "none");
         } else {
             environment.put(Context.SECURITY_AUTHENTICATION, "simple");
-            environment.put(Context.SECURITY_PRINCIPAL, account.login());
-            environment.put(Context.SECURITY_CREDENTIALS, account.password());
+            environment.put(Context.SECURITY_PRINCIPAL, credentials.login());
+            environment.put(Context.SECURITY_CREDENTIALS, credentials.password());
         }
         return environment;
     }

@@ -13,44 +13,46 @@ import java.io.IOException;
 final class MailProbe {
     private MailProbe() {}
 
-    static ProbeOutcome pop(Exchange check, ProbeSockets sockets) throws IOException {
-        POP3Client client = sockets.connected(new POP3Client(), check.server());
+    static ProbeOutcome checkPop(Exchange check, ProbeSockets sockets) throws IOException {
+        POP3Client client = sockets.connect(new POP3Client(), check.server());
         try {
-            Credentials account = check.account();
-            boolean in = client.login(account.login(), account.password());
-            ProbeOutcome found = found(in, account, client.getReplyString());
+            Credentials credentials = check.credentials();
+            boolean loggedIn = client.login(credentials.login(), credentials.password());
+            ProbeOutcome outcome = loginOutcome(loggedIn, credentials, client.getReplyString());
             client.logout();
-            return found;
+            return outcome;
         } finally {
             client.disconnect();
         }
     }
 
-    static ProbeOutcome imap(Exchange check, ProbeSockets sockets) throws IOException {
-        IMAPClient client = sockets.connected(new IMAPClient(), check.server());
+    static ProbeOutcome checkImap(Exchange check, ProbeSockets sockets) throws IOException {
+        IMAPClient client = sockets.connect(new IMAPClient(), check.server());
         try {
-            Credentials account = check.account();
-            boolean in = client.login(quoted(account.login()), quoted(account.password()));
-            ProbeOutcome found = found(in, account, client.getReplyString());
+            Credentials credentials = check.credentials();
+            boolean loggedIn =
+                    client.login(quote(credentials.login()), quote(credentials.password()));
+            ProbeOutcome outcome = loginOutcome(loggedIn, credentials, client.getReplyString());
             client.logout();
-            return found;
+            return outcome;
         } finally {
             client.disconnect();
         }
     }
 
     /** The library does not quote IMAP arguments. */
-    private static String quoted(String word) {
-        return '"' + word.replaceAll("([\\\\\"])", "\\\\$1") + '"';
+    private static String quote(String argument) {
+        return '"' + argument.replaceAll("([\\\\\"])", "\\\\$1") + '"';
     }
 
-    private static ProbeOutcome found(boolean in, Credentials account, String reply) {
-        return in
-                ? ProbeOutcome.good("logged in as " + account.login())
-                : ProbeOutcome.bad(
+    private static ProbeOutcome loginOutcome(
+            boolean loggedIn, Credentials credentials, String reply) {
+        return loggedIn
+                ? ProbeOutcome.success("logged in as " + credentials.login())
+                : ProbeOutcome.failure(
                         "login as %s failed: %s"
                                 .formatted(
-                                        account.login(),
+                                        credentials.login(),
                                         reply.replaceFirst("^[A-Z]{4} ", "").strip()));
     }
 }

@@ -47,12 +47,12 @@ public final class ProbeRunner implements AutoCloseable {
 
     private final ExecutorService threads;
 
-    private final ScheduledThreadPoolExecutor clock =
+    private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().daemon().name("check-timeouts").factory());
 
     private final ProgramRunner programs;
-    private final Consumer<LinkageError> broken;
+    private final Consumer<LinkageError> onLinkageError;
 
     public ProbeRunner(ProgramRunner programs) {
         this(programs, THREADS_MAX);
@@ -65,12 +65,12 @@ public final class ProbeRunner implements AutoCloseable {
     /**
      * Creates its threads on demand.
      *
-     * @param broken is called before a check fails because a class cannot be loaded
+     * @param onLinkageError is called before a check fails because a class cannot be loaded
      */
-    ProbeRunner(ProgramRunner programs, int threadsMax, Consumer<LinkageError> broken) {
-        this.broken = broken;
+    ProbeRunner(ProgramRunner programs, int threadsMax, Consumer<LinkageError> onLinkageError) {
+        this.onLinkageError = onLinkageError;
         this.programs = programs;
-        this.clock.setRemoveOnCancelPolicy(true);
+        this.timer.setRemoveOnCancelPolicy(true);
         this.threads =
                 new ThreadPoolExecutor(
                         0,
@@ -82,12 +82,12 @@ public final class ProbeRunner implements AutoCloseable {
     }
 
     /** The result of a check, with the server's text unmodified. */
-    record ProbeOutcome(boolean good, String text) {
-        static ProbeOutcome good(String text) {
+    record ProbeOutcome(boolean healthy, String text) {
+        static ProbeOutcome success(String text) {
             return new ProbeOutcome(true, text);
         }
 
-        static ProbeOutcome bad(String text) {
+        static ProbeOutcome failure(String text) {
             return new ProbeOutcome(false, text);
         }
     }
@@ -95,26 +95,26 @@ public final class ProbeRunner implements AutoCloseable {
     /** One kind of health check; closing its sockets aborts it. */
     @FunctionalInterface
     interface ProbeTask {
-        ProbeOutcome now(ProbeSockets sockets) throws Exception;
+        ProbeOutcome run(ProbeSockets sockets) throws Exception;
     }
 
     /**
      * Returns at once.
      *
-     * @param then receives exactly one result, on another thread
+     * @param callback receives exactly one result, on another thread
      */
-    public void run(ServerCheck check, Consumer<CheckResult> then) {
-        run(check, then, check.limit());
+    public void run(ServerCheck check, Consumer<CheckResult> callback) {
+        run(check, callback, check.totalTimeout());
     }
 
-    private void run(ServerCheck check, Consumer<CheckResult> then, Duration slotWaitMax) {
+    private void run(ServerCheck check, Consumer<CheckResult> callback, Duration slotWaitMax) {
         try {
-            Run run = new Run(check, then, slotWaitMax);
+            Run run = new Run(check, callback, slotWaitMax);
             if (!run.start()) {
                 // All threads are busy, which is not this server's fault: retry later.
                 ScheduledFuture<?> _ =
-                        clock.schedule(
-                                () -> run(check, then, slotWaitMax),
+                        timer.schedule(
+                                () -> run(check, callback, slotWaitMax),
                                 RETRY_MILLIS,
                                 TimeUnit.MILLISECONDS);
             }
@@ -127,13 +127,13 @@ public final class ProbeRunner implements AutoCloseable {
     void repeat(Duration interval, Runnable task) {
         long millis = interval.toMillis();
         ScheduledFuture<?> _ =
-                clock.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+                timer.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** One check, answered when its task ends in any way or at its deadline. */
     private final class Run {
         private final ServerCheck check;
-        private final Consumer<CheckResult> then;
+        private final Consumer<CheckResult> callback;
 
         /**
          * After waiting so long for slots the check starts again without a result: it does not read
@@ -144,17 +144,20 @@ public final class ProbeRunner implements AutoCloseable {
 
         private final long start = System.nanoTime();
         private final ProbeSockets sockets = new ProbeSockets();
-        private final AtomicBoolean answered = new AtomicBoolean();
+        private final AtomicBoolean completed = new AtomicBoolean();
         private final FutureTask<ProbeOutcome> task;
 
-        /** Cancelled with the answer: it would keep in memory all that the check has used. */
+        /**
+         * The timeout task. It is cancelled when the check completes, because it would keep
+         * everything that the check has used in memory.
+         */
         private Optional<Future<?>> deadline = Optional.empty();
 
-        Run(ServerCheck check, Consumer<CheckResult> then, Duration slotWaitMax) {
+        Run(ServerCheck check, Consumer<CheckResult> callback, Duration slotWaitMax) {
             this.slotWaitMax = slotWaitMax;
             this.check = check;
-            this.then = then;
-            this.task = new FutureTask<>(() -> run(check).now(sockets));
+            this.callback = callback;
+            this.task = new FutureTask<>(() -> taskFor(check).run(sockets));
         }
 
         /** Returns false if no thread is free. */
@@ -172,7 +175,7 @@ public final class ProbeRunner implements AutoCloseable {
                 enforceDeadline();
                 task.run();
                 if (!task.isCancelled()) {
-                    answer(
+                    complete(
                             task.state() == Future.State.SUCCESS
                                     ? task.resultNow()
                                     : failure(task.exceptionNow()));
@@ -184,33 +187,35 @@ public final class ProbeRunner implements AutoCloseable {
 
         private synchronized void enforceDeadline() {
             Duration waited = Duration.ofNanos(sockets.budget().waitedNanos());
-            Duration left = check.limit().plus(waited).minusNanos(System.nanoTime() - start);
+            Duration left = check.totalTimeout().plus(waited).minusNanos(System.nanoTime() - start);
             Duration waitLeft = slotWaitMax.minus(waited);
             if (!left.isPositive()) {
                 String reason = sockets.timeoutReason();
                 if (task.cancel(true)) {
-                    answer(ProbeOutcome.bad(reason));
+                    complete(ProbeOutcome.failure(reason));
                 }
-            } else if (!waitLeft.isPositive() && sockets.budget().waiting()) {
+            } else if (!waitLeft.isPositive() && sockets.budget().isWaiting()) {
                 if (task.cancel(true)) {
                     sockets.close();
-                    run(check, then, Durations.times(slotWaitMax, 2));
+                    run(check, callback, Durations.multiply(slotWaitMax, 2));
                 }
-            } else if (!answered.get()) {
+            } else if (!completed.get()) {
                 long millis =
                         Math.max(RETRY_MILLIS, Math.min(left.toMillis(), waitLeft.toMillis()) + 1);
                 deadline =
                         Optional.of(
-                                clock.schedule(
+                                timer.schedule(
                                         this::enforceDeadline, millis, TimeUnit.MILLISECONDS));
             }
         }
 
-        private synchronized void answer(ProbeOutcome found) {
-            if (answered.compareAndSet(false, true)) {
+        private synchronized void complete(ProbeOutcome outcome) {
+            if (completed.compareAndSet(false, true)) {
                 deadline.ifPresent(it -> it.cancel(false));
                 Duration took = Duration.ofNanos(System.nanoTime() - start);
-                then.accept(new CheckResult(found.good(), hidden(check, found.text()), took));
+                callback.accept(
+                        new CheckResult(
+                                outcome.healthy(), maskSecrets(check, outcome.text()), took));
                 sockets.close();
             }
         }
@@ -218,20 +223,22 @@ public final class ProbeRunner implements AutoCloseable {
 
     private ProbeOutcome failure(Throwable e) {
         if (e instanceof LinkageError error) {
-            broken.accept(error);
-            return ProbeOutcome.bad("a class cannot be loaded: " + e);
+            onLinkageError.accept(error);
+            return ProbeOutcome.failure("a class cannot be loaded: " + e);
         }
-        return ProbeOutcome.bad(
-                e instanceof InterruptedException ? "no answer" : describe(cause(e)));
+        return ProbeOutcome.failure(
+                e instanceof InterruptedException ? "no answer" : describe(ioCause(e)));
     }
 
     /** Masks credentials: some servers echo a rejected request, including its password. */
-    private static String hidden(ServerCheck check, String text) {
-        return check instanceof ServerCheck.Exchange talk ? talk.account().hidden(text) : text;
+    private static String maskSecrets(ServerCheck check, String text) {
+        return check instanceof ServerCheck.Exchange exchange
+                ? exchange.credentials().maskSecrets(text)
+                : text;
     }
 
     /** Finds the I/O exception that a library has wrapped. */
-    private static Throwable cause(Throwable e) {
+    private static Throwable ioCause(Throwable e) {
         return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
                 .filter(IOException.class::isInstance)
@@ -260,27 +267,27 @@ public final class ProbeRunner implements AutoCloseable {
         };
     }
 
-    private ProbeTask run(ServerCheck check) {
+    private ProbeTask taskFor(ServerCheck check) {
         return switch (check) {
-            case Fixed(boolean good) -> _ -> new ProbeOutcome(good, "health check disabled");
+            case Fixed(boolean healthy) -> _ -> new ProbeOutcome(healthy, "health check disabled");
             case ServerCheck.Ping ping -> _ -> ping(ping);
             case ServerCheck.Connect(Endpoint server, _) ->
                     sockets -> {
                         try (Socket _ = sockets.open(server)) {
-                            return ProbeOutcome.good("port " + server.port() + " is open");
+                            return ProbeOutcome.success("port " + server.port() + " is open");
                         }
                     };
-            case ServerCheck.Program program -> _ -> program(program);
-            case ServerCheck.Http page -> sockets -> HttpProbe.run(page, sockets);
-            case ServerCheck.Exchange talk -> sockets -> ProtocolProbe.run(talk, sockets);
+            case ServerCheck.Program program -> _ -> runProgram(program);
+            case ServerCheck.Http httpCheck -> sockets -> HttpProbe.run(httpCheck, sockets);
+            case ServerCheck.Exchange exchange -> sockets -> ProtocolProbe.run(exchange, sockets);
             case ServerCheck.Agent agent ->
                     sockets -> {
                         try (Socket socket = sockets.open(agent.server())) {
-                            return ProbeOutcome.good(
-                                    ProtocolProbe.line(ProtocolProbe.reader(socket)));
+                            return ProbeOutcome.success(
+                                    ProtocolProbe.readLine(ProtocolProbe.reader(socket)));
                         }
                     };
-            case Alternating a -> run(a.seldom());
+            case Alternating a -> taskFor(a.negotiateCheck());
         };
     }
 
@@ -288,23 +295,23 @@ public final class ProbeRunner implements AutoCloseable {
         int millis = Math.clamp(ping.timeout().toMillis(), 1, Integer.MAX_VALUE);
         for (int i = 0; i < ping.attempts() && !Thread.currentThread().isInterrupted(); i++) {
             if (ping.host().isReachable(millis)) {
-                return ProbeOutcome.good("ping reply received");
+                return ProbeOutcome.success("ping reply received");
             }
         }
-        return ProbeOutcome.bad("no ping reply");
+        return ProbeOutcome.failure("no ping reply");
     }
 
-    private ProbeOutcome program(ServerCheck.Program check) throws InterruptedException {
+    private ProbeOutcome runProgram(ServerCheck.Program check) throws InterruptedException {
         String line =
                 check.perl() ? ServerCheck.Program.PERL + " " + check.command() : check.command();
-        ProgramRunner.ProgramResult ended = programs.run(line, check.arguments(), check.timeout());
-        String describe = ended.description().isEmpty() ? "exit code 0" : ended.description();
-        return new ProbeOutcome(ended.succeeded(), describe);
+        ProgramRunner.ProgramResult result = programs.run(line, check.arguments(), check.timeout());
+        String description = result.description().isEmpty() ? "exit code 0" : result.description();
+        return new ProbeOutcome(result.succeeded(), description);
     }
 
     @Override
     public void close() {
-        clock.shutdownNow();
+        timer.shutdownNow();
         threads.shutdownNow();
     }
 }

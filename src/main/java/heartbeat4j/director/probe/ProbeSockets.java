@@ -29,10 +29,10 @@ import javax.net.ssl.SSLSocket;
  */
 final class ProbeSockets extends SocketFactory implements AutoCloseable {
     private final Optional<TlsTrust> trust;
-    private final List<Closeable> open;
+    private final List<Closeable> openSockets;
 
     /** The plain factory of this check, which also tracks the sockets of its TLS factories. */
-    private final ProbeSockets all;
+    private final ProbeSockets root;
 
     private final CheckBudget budget;
     private volatile String timeoutReason = "no answer";
@@ -40,16 +40,16 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
 
     ProbeSockets() {
         this.trust = Optional.empty();
-        this.open = new ArrayList<>();
-        this.all = this;
+        this.openSockets = new ArrayList<>();
+        this.root = this;
         this.budget = new CheckBudget();
     }
 
-    private ProbeSockets(ProbeSockets all, TlsTrust trust) {
+    private ProbeSockets(ProbeSockets root, TlsTrust trust) {
         this.trust = Optional.of(trust);
-        this.open = List.of();
-        this.all = all;
-        this.budget = all.budget;
+        this.openSockets = List.of();
+        this.root = root;
+        this.budget = root.budget;
     }
 
     CheckBudget budget() {
@@ -57,46 +57,46 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
     }
 
     /** Sets the reason that is reported if the check times out now; returns the previous one. */
-    String atTimeout(String reason) {
-        String before = all.timeoutReason;
-        all.timeoutReason = reason;
+    String setTimeoutReason(String reason) {
+        String before = root.timeoutReason;
+        root.timeoutReason = reason;
         return before;
     }
 
     String timeoutReason() {
-        return all.timeoutReason;
+        return root.timeoutReason;
     }
 
     /** A factory for TLS connections that belongs to the same check. */
-    ProbeSockets secured(TlsTrust by) {
-        return new ProbeSockets(all, by);
+    ProbeSockets withTls(TlsTrust tlsTrust) {
+        return new ProbeSockets(root, tlsTrust);
     }
 
-    <T extends Closeable> T keep(T socket) throws IOException {
-        synchronized (all) {
-            if (all.closed) {
+    <T extends Closeable> T register(T socket) throws IOException {
+        synchronized (root) {
+            if (root.closed) {
                 socket.close();
                 throw new IOException("no answer");
             }
-            all.open.add(socket);
+            root.openSockets.add(socket);
         }
         return socket;
     }
 
     Socket open(Endpoint server) throws IOException {
         Socket socket = createSocket(server.address(), server.port());
-        return socket instanceof SSLSocket secured ? handshake(secured) : socket;
+        return socket instanceof SSLSocket tlsSocket ? handshake(tlsSocket) : socket;
     }
 
-    private SSLSocket layered(Socket plain, InetSocketAddress server) throws IOException {
-        TlsTrust by = trust.orElseThrow();
+    private SSLSocket wrapInTls(Socket plain, InetSocketAddress server) throws IOException {
+        TlsTrust tlsTrust = trust.orElseThrow();
         SSLSocket socket =
                 (SSLSocket)
-                        by.context()
+                        tlsTrust.context()
                                 .getSocketFactory()
                                 .createSocket(
                                         plain, server.getHostString(), server.getPort(), true);
-        socket.setSSLParameters(by.parameters());
+        socket.setSSLParameters(tlsTrust.parameters());
         return socket;
     }
 
@@ -113,16 +113,16 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
     private final class Metered extends Socket {
         @Override
         public InputStream getInputStream() throws IOException {
-            return budget.metered(super.getInputStream());
+            return budget.meter(super.getInputStream());
         }
     }
 
     /** Presents a TLS connection to a library that insists on connecting a socket itself. */
     private static final class Connected extends Socket {
-        private final Socket secured;
+        private final Socket tlsSocket;
 
-        Connected(Socket secured) {
-            this.secured = secured;
+        Connected(Socket tlsSocket) {
+            this.tlsSocket = tlsSocket;
         }
 
         @Override
@@ -130,30 +130,30 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
 
         @Override
         public InputStream getInputStream() throws IOException {
-            return secured.getInputStream();
+            return tlsSocket.getInputStream();
         }
 
         @Override
         public OutputStream getOutputStream() throws IOException {
-            return secured.getOutputStream();
+            return tlsSocket.getOutputStream();
         }
 
         @Override
         public void close() throws IOException {
             super.close();
-            secured.close();
+            tlsSocket.close();
         }
     }
 
     /** Connects a library's client through a socket of this check. */
-    <T extends SocketClient> T connected(T client, Endpoint server) throws IOException {
+    <T extends SocketClient> T connect(T client, Endpoint server) throws IOException {
         client.setSocketFactory(
                 trust.isEmpty()
                         ? this
                         : new DefaultSocketFactory() {
                             @Override
                             public Socket createSocket() throws IOException {
-                                return keep(new Connected(open(server)));
+                                return register(new Connected(open(server)));
                             }
                         });
         client.connect(server.address(), server.port());
@@ -166,16 +166,16 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
         if (trust.isPresent()) {
             throw new SocketException("unconnected TLS sockets are not supported");
         }
-        return keep(new Metered());
+        return register(new Metered());
     }
 
     /** Leaves the TLS handshake to the caller, which may set parameters first. */
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-        Socket socket = keep(new Metered());
+        Socket socket = register(new Metered());
         InetSocketAddress address = new InetSocketAddress(host, port);
         socket.connect(address);
-        return trust.isEmpty() ? socket : layered(socket, address);
+        return trust.isEmpty() ? socket : wrapInTls(socket, address);
     }
 
     @Override
@@ -197,13 +197,13 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
 
     @Override
     public void close() {
-        List<Closeable> left;
-        synchronized (all) {
-            all.closed = true;
-            left = List.copyOf(all.open);
-            all.open.clear();
+        List<Closeable> toClose;
+        synchronized (root) {
+            root.closed = true;
+            toClose = List.copyOf(root.openSockets);
+            root.openSockets.clear();
         }
-        for (Closeable socket : left) {
+        for (Closeable socket : toClose) {
             try {
                 socket.close();
             } catch (IOException _) {

@@ -23,17 +23,21 @@ final class ProtocolProbe {
     static ProbeOutcome run(Exchange check, ProbeSockets plain) throws Exception {
         ProbeSockets sockets =
                 switch (check.kind()) {
-                    case IMAPS, LDAPS, POPS -> plain.secured(check.trust());
+                    case IMAPS, LDAPS, POPS -> plain.withTls(check.trust());
                     default -> plain;
                 };
-        boolean login = !check.account().login().isEmpty();
+        boolean login = !check.credentials().login().isEmpty();
         return switch (check.kind()) {
-            case SMTP, SUBMISSION -> greeting(check, sockets, "220");
-            case NNTP -> greeting(check, sockets, "2");
+            case SMTP, SUBMISSION -> checkGreeting(check, sockets, "220");
+            case NNTP -> checkGreeting(check, sockets, "2");
             case POP, POPS ->
-                    login ? MailProbe.pop(check, sockets) : greeting(check, sockets, "+OK");
+                    login
+                            ? MailProbe.checkPop(check, sockets)
+                            : checkGreeting(check, sockets, "+OK");
             case IMAP, IMAPS ->
-                    login ? MailProbe.imap(check, sockets) : greeting(check, sockets, "* OK");
+                    login
+                            ? MailProbe.checkImap(check, sockets)
+                            : checkGreeting(check, sockets, "* OK");
             case SIMPLETCP -> SimpleTcpProbe.run(check, sockets);
             case DNS -> DnsProbe.run(check);
             case FTP -> FtpProbe.run(check, sockets);
@@ -48,11 +52,11 @@ final class ProtocolProbe {
         };
     }
 
-    private static ProbeOutcome greeting(Exchange check, ProbeSockets sockets, String begin)
-            throws IOException {
+    private static ProbeOutcome checkGreeting(
+            Exchange check, ProbeSockets sockets, String expectedPrefix) throws IOException {
         try (Socket socket = sockets.open(check.server())) {
-            String line = line(reader(socket));
-            return new ProbeOutcome(line.startsWith(begin), "greeting \"" + line + "\"");
+            String line = readLine(reader(socket));
+            return new ProbeOutcome(line.startsWith(expectedPrefix), "greeting \"" + line + "\"");
         }
     }
 
@@ -61,7 +65,7 @@ final class ProtocolProbe {
                 new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
     }
 
-    static String line(Reader in) throws IOException {
+    static String readLine(Reader in) throws IOException {
         StringBuilder line = new StringBuilder();
         int c = in.read();
         while (c >= 0 && c != '\n' && line.length() < GREETING_MAX) {

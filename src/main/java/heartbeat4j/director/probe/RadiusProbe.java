@@ -26,36 +26,38 @@ import java.util.List;
 
 /** The RADIUS health check: authenticates a user and password. */
 final class RadiusProbe {
-    /** A packet may be lost. */
+    /** The number of transmissions of the request, because a UDP packet may be lost. */
     private static final int TRIES = 3;
 
     private RadiusProbe() {}
 
     static ProbeOutcome run(Exchange check) throws RadiusClientException {
-        Credentials account = check.account();
+        Credentials credentials = check.credentials();
         try (RadiusClient client =
                 UdpRadiusClient.newBuilder()
                         .address(
                                 new InetSocketAddress(
                                         check.server().address(), check.server().port()))
-                        .secret(bytes(account.secret()))
+                        .secret(bytes(credentials.secret()))
                         .retransmissionStrategy(
                                 new IntervalRetransmissionStrategy(
-                                        TRIES, Durations.part(check.timeout(), TRIES)))
+                                        TRIES, Durations.divide(check.timeout(), TRIES)))
                         .build()) {
             Packet answer =
                     client.send(
                             new AccessRequest(
                                     List.of(
                                             new MessageAuthenticator(),
-                                            new UserName(new TextData(account.login())),
+                                            new UserName(new TextData(credentials.login())),
                                             new UserPassword(
-                                                    new StringData(bytes(account.password()))),
+                                                    new StringData(bytes(credentials.password()))),
                                             new NasIdentifier(new TextData("heartbeat4j")))));
             return switch (answer) {
-                case AccessAccept _ -> ProbeOutcome.good("Access-Accept for " + account.login());
-                case AccessReject _ -> ProbeOutcome.bad("Access-Reject for " + account.login());
-                default -> ProbeOutcome.bad("answer " + answer.getClass().getSimpleName());
+                case AccessAccept _ ->
+                        ProbeOutcome.success("Access-Accept for " + credentials.login());
+                case AccessReject _ ->
+                        ProbeOutcome.failure("Access-Reject for " + credentials.login());
+                default -> ProbeOutcome.failure("answer " + answer.getClass().getSimpleName());
             };
         }
     }

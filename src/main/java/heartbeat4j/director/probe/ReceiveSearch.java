@@ -78,7 +78,7 @@ final class ReceiveSearch {
             if (count < 0) {
                 return false;
             }
-            sockets.budget().delivered();
+            sockets.budget().resetParsedBytes();
             length += count;
             total += count;
         }
@@ -86,13 +86,13 @@ final class ReceiveSearch {
     }
 
     private Start searchBlock() throws IOException {
-        Start plain = pattern.beginsPlainly(window, from, length);
+        Start plain = pattern.findLiteralInBlock(window, from, length);
         if (plain != Start.UNDECIDED) {
             return plain;
         }
         sockets.budget().reserve(Slot.CPU);
         try {
-            return pattern.begins(window, from, length, sockets.budget()::yieldCpu);
+            return pattern.findInBlock(window, from, length, sockets.budget()::yieldCpu);
         } finally {
             sockets.budget().release(Slot.CPU);
         }
@@ -122,17 +122,18 @@ final class ReceiveSearch {
     private static boolean matches(
             ReceivePattern pattern, byte[] bytes, int from, int length, ProbeSockets sockets)
             throws IOException {
-        String before = sockets.atTimeout("no match for receive within the timeout");
+        String before = sockets.setTimeoutReason("no match for receive within the timeout");
         try {
             return pattern.find(bytes, from, length);
         } catch (StackOverflowError _) {
-            return onDeepStack(new FutureTask<>(() -> pattern.find(bytes, from, length)), sockets);
+            return matchOnDeepStack(
+                    new FutureTask<>(() -> pattern.find(bytes, from, length)), sockets);
         } finally {
-            sockets.atTimeout(before);
+            sockets.setTimeoutReason(before);
         }
     }
 
-    private static boolean onDeepStack(FutureTask<Boolean> match, ProbeSockets sockets)
+    private static boolean matchOnDeepStack(FutureTask<Boolean> match, ProbeSockets sockets)
             throws IOException {
         sockets.budget().reserve(Slot.STACK);
         try {

@@ -20,16 +20,16 @@ final class RedisProbe {
     private RedisProbe() {}
 
     static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws IOException {
-        Credentials account = check.account();
+        Credentials credentials = check.credentials();
         DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder();
-        if (!account.login().isEmpty()) {
-            config.user(account.login());
+        if (!credentials.login().isEmpty()) {
+            config.user(credentials.login());
         }
-        if (!account.password().isEmpty()) {
-            config.password(account.password());
+        if (!credentials.password().isEmpty()) {
+            config.password(credentials.password());
         }
-        if (!account.database().isEmpty()) {
-            config.database(Integer.parseInt(account.database()));
+        if (!credentials.database().isEmpty()) {
+            config.database(Integer.parseInt(credentials.database()));
         }
         try (Connection connection = new Connection(() -> socket(check, sockets), config.build())) {
             String[] words = (check.request().isEmpty() ? "PING" : check.request()).split("\\s+");
@@ -39,13 +39,13 @@ final class RedisProbe {
             String wanted = check.receive().orElse("");
             String command = String.join(" ", words);
             return ReceiveSearch.find(wanted, SafeEncoder.encode(answer), sockets)
-                    ? ProbeOutcome.good(
+                    ? ProbeOutcome.success(
                             command
                                     + " succeeded"
                                     + (wanted.isEmpty() ? "" : ", the reply matches"))
-                    : ProbeOutcome.bad(
+                    : ProbeOutcome.failure(
                             "the reply to %s does not match \"%s\""
-                                    .formatted(command, FileText.decoded(wanted)));
+                                    .formatted(command, FileText.decode(wanted)));
         }
     }
 

@@ -47,7 +47,7 @@ final class SimpleTcpProbe {
     static ProbeOutcome run(Exchange check, ProbeSockets sockets)
             throws IOException, InterruptedException, ExecutionException {
         SimpleTcpProbe probe = new SimpleTcpProbe(check, sockets);
-        return check.udp() ? probe.byUdp() : probe.byTcp();
+        return check.udp() ? probe.checkUdp() : probe.checkTcp();
     }
 
     /** ldirectord drops a leading slash. */
@@ -63,13 +63,13 @@ final class SimpleTcpProbe {
      * Sends the request as ldirectord does. Some servers disconnect a client that has shut down its
      * output, or need the leading slash; they get a second request.
      */
-    private ProbeOutcome byTcp() throws IOException {
+    private ProbeOutcome checkTcp() throws IOException {
         Optional<ProbeOutcome> match = exchange(request(), true);
         if (match.isEmpty() && (mismatch.isEmpty() || !request().equals(check.request()))) {
             match = exchange(check.request(), false);
         }
         return match.or(() -> mismatch)
-                .orElse(ProbeOutcome.bad("connection closed without an answer"));
+                .orElse(ProbeOutcome.failure("connection closed without an answer"));
     }
 
     private Optional<ProbeOutcome> exchange(String request, boolean halfClose) throws IOException {
@@ -84,7 +84,7 @@ final class SimpleTcpProbe {
                 // A server that does not read may have answered and closed already.
             }
             try {
-                return matchingLine(in);
+                return readMatchingLine(in);
             } catch (SocketException _) {
                 return Optional.empty();
             }
@@ -92,8 +92,8 @@ final class SimpleTcpProbe {
     }
 
     /** A UDP service may report its health on a TCP port, which is tried unless UDP matches. */
-    private ProbeOutcome byUdp() throws IOException, InterruptedException, ExecutionException {
-        try (DatagramSocket socket = sockets.keep(new DatagramSocket())) {
+    private ProbeOutcome checkUdp() throws IOException, InterruptedException, ExecutionException {
+        try (DatagramSocket socket = sockets.register(new DatagramSocket())) {
             Optional<ProbeOutcome> match = Optional.empty();
             try {
                 socket.connect(
@@ -101,27 +101,27 @@ final class SimpleTcpProbe {
                 socket.setSoTimeout(
                         Math.clamp(check.timeout().toMillis() / 2, 1, UDP_ALONE_MILLIS));
                 send(socket);
-                match = matchingPacket(socket);
+                match = receiveAndMatch(socket);
             } catch (SocketException _) {
-                return byTcp();
+                return checkTcp();
             } catch (SocketTimeoutException _) {
                 // The answer may still come.
             }
-            return match.isPresent() ? match.get() : byBoth(socket);
+            return match.isPresent() ? match.get() : checkUdpAndTcp(socket);
         }
     }
 
     /** Either protocol may stay silent, so neither waits for the other. */
-    private ProbeOutcome byBoth(DatagramSocket socket)
+    private ProbeOutcome checkUdpAndTcp(DatagramSocket socket)
             throws IOException, InterruptedException, ExecutionException {
         FutureTask<ProbeOutcome> tcp =
                 new FutureTask<>(
                         () -> {
-                            ProbeOutcome found = new SimpleTcpProbe(check, sockets).byTcp();
-                            if (found.good()) {
+                            ProbeOutcome outcome = new SimpleTcpProbe(check, sockets).checkTcp();
+                            if (outcome.healthy()) {
                                 socket.close();
                             }
-                            return found;
+                            return outcome;
                         });
         Thread.ofPlatform().daemon().name("simpletcp").start(tcp);
         try {
@@ -129,7 +129,7 @@ final class SimpleTcpProbe {
             send(socket);
             Optional<ProbeOutcome> match = Optional.empty();
             while (match.isEmpty()) {
-                match = matchingPacket(socket);
+                match = receiveAndMatch(socket);
             }
             return match.get();
         } catch (SocketException _) {
@@ -144,41 +144,41 @@ final class SimpleTcpProbe {
         socket.send(new DatagramPacket(request, request.length));
     }
 
-    private Optional<ProbeOutcome> matchingPacket(DatagramSocket socket) throws IOException {
+    private Optional<ProbeOutcome> receiveAndMatch(DatagramSocket socket) throws IOException {
         byte[] buffer = new byte[PACKET_BYTES_MAX];
         DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
         socket.receive(packet);
-        return matchingLine(new ByteArrayInputStream(buffer, 0, packet.getLength()));
+        return readMatchingLine(new ByteArrayInputStream(buffer, 0, packet.getLength()));
     }
 
-    private Optional<ProbeOutcome> matchingLine(InputStream in) throws IOException {
+    private Optional<ProbeOutcome> readMatchingLine(InputStream in) throws IOException {
         int total = 0;
         while (total < ReceiveSearch.RESPONSE_BYTES_MAX) {
-            byte[] line = line(in);
+            byte[] line = readLine(in);
             if (line.length == 0) {
                 break;
             }
-            sockets.budget().delivered();
+            sockets.budget().resetParsedBytes();
             total += line.length;
             String text = CheckResult.invisiblesToSpaces(new String(line, UTF_8).strip());
             String wanted = check.receive().orElse("");
             if (ReceiveSearch.find(wanted, line, sockets)
                     || ReceiveSearch.find(wanted, text.getBytes(UTF_8), sockets)) {
-                return Optional.of(ProbeOutcome.good("answer \"" + text + '"'));
+                return Optional.of(ProbeOutcome.success("answer \"" + text + '"'));
             }
             if (mismatch.isEmpty()) {
                 String reason =
                         "answer \"%s\" does not match \"%s\""
-                                .formatted(text, FileText.decoded(wanted));
-                mismatch = Optional.of(ProbeOutcome.bad(reason));
-                sockets.atTimeout(reason);
+                                .formatted(text, FileText.decode(wanted));
+                mismatch = Optional.of(ProbeOutcome.failure(reason));
+                sockets.setTimeoutReason(reason);
             }
         }
         return Optional.empty();
     }
 
     /** With its line feed; empty at the end of the response. */
-    private static byte[] line(InputStream in) throws IOException {
+    private static byte[] readLine(InputStream in) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         int next = 0;
         while (next != '\n' && line.size() < LINE_BYTES_MAX && (next = in.read()) >= 0) {

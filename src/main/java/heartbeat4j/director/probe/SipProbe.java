@@ -17,28 +17,28 @@ import java.util.UUID;
 /** The SIP health check: sends one OPTIONS request, which needs no library. */
 final class SipProbe {
     /** The first retransmission delay over UDP; it doubles with each attempt. */
-    private static final int FIRST_MILLIS = 500;
+    private static final int RETRY_MILLIS_MIN = 500;
 
-    private static final int LAST_MILLIS = 4000;
+    private static final int RETRY_MILLIS_MAX = 4000;
     private static final int PACKET_MAX = 65_535;
 
     private SipProbe() {}
 
     static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws IOException {
-        return check.udp() ? byPackets(check, sockets) : byConnection(check, sockets);
+        return check.udp() ? checkUdp(check, sockets) : checkTcp(check, sockets);
     }
 
-    private static ProbeOutcome byPackets(Exchange check, ProbeSockets sockets) throws IOException {
-        try (DatagramSocket socket = sockets.keep(new DatagramSocket())) {
+    private static ProbeOutcome checkUdp(Exchange check, ProbeSockets sockets) throws IOException {
+        try (DatagramSocket socket = sockets.register(new DatagramSocket())) {
             socket.connect(new InetSocketAddress(check.server().address(), check.server().port()));
-            Endpoint here = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
-            byte[] request = request(check, here).getBytes(StandardCharsets.UTF_8);
+            Endpoint localEndpoint = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
+            byte[] request = request(check, localEndpoint).getBytes(StandardCharsets.UTF_8);
             byte[] answer = new byte[PACKET_MAX];
-            int pause = FIRST_MILLIS;
+            int retryMillis = RETRY_MILLIS_MIN;
             while (true) {
                 socket.send(new DatagramPacket(request, request.length));
-                socket.setSoTimeout(pause);
-                pause = Math.min(2 * pause, LAST_MILLIS);
+                socket.setSoTimeout(retryMillis);
+                retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
                 try {
                     while (true) {
                         DatagramPacket packet = new DatagramPacket(answer, answer.length);
@@ -46,8 +46,8 @@ final class SipProbe {
                         String text =
                                 new String(answer, 0, packet.getLength(), StandardCharsets.UTF_8);
                         String line = text.lines().findFirst().orElse("");
-                        if (!preliminary(line)) {
-                            return found(line);
+                        if (!isProvisional(line)) {
+                            return toOutcome(line);
                         }
                     }
                 } catch (SocketTimeoutException _) {
@@ -57,30 +57,30 @@ final class SipProbe {
         }
     }
 
-    private static ProbeOutcome byConnection(Exchange check, ProbeSockets sockets)
-            throws IOException {
+    private static ProbeOutcome checkTcp(Exchange check, ProbeSockets sockets) throws IOException {
         try (Socket socket = sockets.open(check.server())) {
-            Endpoint here = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
-            socket.getOutputStream().write(request(check, here).getBytes(StandardCharsets.UTF_8));
+            Endpoint localEndpoint = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
+            socket.getOutputStream()
+                    .write(request(check, localEndpoint).getBytes(StandardCharsets.UTF_8));
             Reader in = ProtocolProbe.reader(socket);
-            String line = ProtocolProbe.line(in);
-            while (preliminary(line) || !line.startsWith("SIP/")) {
-                line = ProtocolProbe.line(in);
+            String line = ProtocolProbe.readLine(in);
+            while (isProvisional(line) || !line.startsWith("SIP/")) {
+                line = ProtocolProbe.readLine(in);
             }
-            return found(line);
+            return toOutcome(line);
         }
     }
 
-    private static boolean preliminary(String line) {
+    private static boolean isProvisional(String line) {
         return line.startsWith("SIP/2.0 1");
     }
 
-    private static ProbeOutcome found(String line) {
+    private static ProbeOutcome toOutcome(String line) {
         return new ProbeOutcome(line.startsWith("SIP/2.0 200"), "answer \"" + line.strip() + '"');
     }
 
-    private static String request(Exchange check, Endpoint here) {
-        String me = "sip:" + check.account().login().replaceFirst("^sip:", "");
+    private static String request(Exchange check, Endpoint localEndpoint) {
+        String sipUri = "sip:" + check.credentials().login().replaceFirst("^sip:", "");
         String id = UUID.randomUUID().toString().replace("-", "");
         return """
         OPTIONS %s SIP/2.0
@@ -96,15 +96,15 @@ final class SipProbe {
 
         """
                 .formatted(
-                        me,
+                        sipUri,
                         check.udp() ? "UDP" : "TCP",
-                        here,
+                        localEndpoint,
                         id,
-                        me,
+                        sipUri,
                         id.substring(0, 8),
-                        me,
+                        sipUri,
                         id,
-                        here)
+                        localEndpoint)
                 .replace("\n", "\r\n");
     }
 }

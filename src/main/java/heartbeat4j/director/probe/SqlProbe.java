@@ -21,7 +21,8 @@ import java.util.Properties;
 /** The database health check: runs a query through an installed JDBC driver. */
 final class SqlProbe {
     /** The text that MariaDB's driver adds around a server's error message. */
-    private static final String FRAME = "(?s)^.*\\(conn=\\d+\\) |\\s+Current charset is .*";
+    private static final String DRIVER_DECORATION =
+            "(?s)^.*\\(conn=\\d+\\) |\\s+Current charset is .*";
 
     private static final Map<ServiceKind, Driver> DRIVERS = new EnumMap<>(ServiceKind.class);
 
@@ -34,10 +35,10 @@ final class SqlProbe {
     private static ProbeOutcome run(Exchange check) throws Exception {
         SqlDriver driver = SqlDriver.of(check.kind()).orElseThrow();
         String query = check.request().isEmpty() ? driver.defaultQuery() : check.request();
-        Credentials account = check.account();
+        Credentials credentials = check.credentials();
         Properties properties = new Properties();
-        properties.put("user", account.login());
-        properties.put("password", account.password());
+        properties.put("user", credentials.login());
+        properties.put("password", credentials.password());
         properties.put("socketFactory", CurrentSockets.class.getName());
         // The check's deadline closes the socket; the drivers' own timeouts may be shorter.
         properties.put("connectTimeout", "0");
@@ -46,17 +47,17 @@ final class SqlProbe {
         String limit = "" + check.timeout().toMillis();
         properties.put("oracle.net.CONNECT_TIMEOUT", limit);
         properties.put("oracle.jdbc.ReadTimeout", limit);
-        String url = driver.url().formatted(check.server(), account.database());
+        String url = driver.url().formatted(check.server(), credentials.database());
         try (Connection connection = load(check.kind(), driver).connect(url, properties);
                 Statement statement = connection.createStatement()) {
             statement.setMaxRows(1);
             try (ResultSet rows = statement.executeQuery(query)) {
                 return rows.next()
-                        ? ProbeOutcome.good("the query returned a row")
-                        : ProbeOutcome.bad("the query returned no rows");
+                        ? ProbeOutcome.success("the query returned a row")
+                        : ProbeOutcome.failure("the query returned no rows");
             }
         } catch (SQLException e) {
-            String message = String.valueOf(e.getMessage()).replaceAll(FRAME, "");
+            String message = String.valueOf(e.getMessage()).replaceAll(DRIVER_DECORATION, "");
             throw new SQLException(message, e);
         }
     }

@@ -16,11 +16,12 @@ final class TlsProbe {
     private TlsProbe() {}
 
     static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws IOException {
-        try (SSLSocket socket = (SSLSocket) sockets.secured(check.trust()).open(check.server())) {
+        try (SSLSocket socket = (SSLSocket) sockets.withTls(check.trust()).open(check.server())) {
             SSLSession session = socket.getSession();
-            X509Certificate own = (X509Certificate) session.getPeerCertificates()[0];
-            LocalDate end = LocalDate.ofInstant(own.getNotAfter().toInstant(), ZoneOffset.UTC);
-            return ProbeOutcome.good(session.getProtocol() + ", certificate expires " + end);
+            X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
+            LocalDate expiry =
+                    LocalDate.ofInstant(certificate.getNotAfter().toInstant(), ZoneOffset.UTC);
+            return ProbeOutcome.success(session.getProtocol() + ", certificate expires " + expiry);
         }
     }
 }

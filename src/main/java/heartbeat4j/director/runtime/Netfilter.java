@@ -10,21 +10,21 @@ import java.util.Set;
 /** The host's connection tracking and nftables notifications. Methods may block. */
 public interface Netfilter {
     /** Deletes the conntrack entries whose marks match in the bits of the mask. */
-    void forget(int mark, int mask);
+    void deleteConnections(int mark, int mask);
 
     /** Deletes the UDP entries to these destinations whose marks do not match. */
-    void forgetUnmarked(Set<Endpoint> destinations, int mark, int mask);
+    void deleteUnmarkedUdpFlows(Set<Endpoint> destinations, int mark, int mask);
 
     /** The number of open connections for each mark that matches in the bits of the mask. */
-    Map<Integer, Integer> count(int mark, int mask);
+    Map<Integer, Integer> countConnections(int mark, int mask);
 
     /**
      * Reports state changes of new connections, on another thread.
      *
-     * @param round is called on that thread many times a second
+     * @param onTick is called on that thread many times a second
      * @return stops the reports; absent when they are not available
      */
-    Optional<Runnable> listen(int mark, int mask, Listener listener, Runnable round);
+    Optional<Runnable> listen(int mark, int mask, Listener listener, Runnable onTick);
 
     /** Starts to count nftables transactions, and those that change tables of this name. */
     Monitor monitor(String table) throws IOException;
@@ -36,9 +36,9 @@ public interface Netfilter {
          * A connection has changed.
          *
          * @param answered a reply packet was seen
-         * @param over the entry was deleted
+         * @param destroyed the entry was deleted
          */
-        void onEvent(int mark, int id, boolean answered, boolean over);
+        void onEvent(int mark, int id, boolean answered, boolean destroyed);
     }
 
     /** Counts nftables transactions. */

@@ -11,11 +11,11 @@ import java.util.function.Supplier;
 
 /** Runs tasks in order on its own thread. Tasks submitted after shutdown are dropped. */
 public final class SerialWorker {
-    private final ThreadPoolExecutor thread;
+    private final ThreadPoolExecutor executor;
 
     /** The thread starts with the first task, in the network namespace of the submitting thread. */
     public SerialWorker(String name) {
-        thread =
+        executor =
                 new ThreadPoolExecutor(
                         1,
                         1,
@@ -30,7 +30,7 @@ public final class SerialWorker {
      * Queues a task. An exception goes to the uncaught exception handler; later tasks still run.
      */
     public void execute(Runnable work) {
-        thread.execute(work);
+        executor.execute(work);
     }
 
     /** Queues a task at a fixed interval until shutdown, unless it is still queued. */
@@ -43,7 +43,7 @@ public final class SerialWorker {
                 };
         Runnable timer =
                 () -> {
-                    while (!thread.isShutdown()) {
+                    while (!executor.isShutdown()) {
                         LockSupport.parkNanos(interval.toNanos());
                         if (!queued.getAndSet(true)) {
                             execute(once);
@@ -55,24 +55,24 @@ public final class SerialWorker {
 
     /** Queues a task with a result. An exception fails the future and also goes to the handler. */
     public <T> CompletableFuture<T> submit(Supplier<T> work) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> result = new CompletableFuture<>();
         execute(
                 () -> {
                     try {
-                        answer.complete(work.get());
+                        result.complete(work.get());
                     } catch (RuntimeException | Error e) {
-                        answer.completeExceptionally(e);
+                        result.completeExceptionally(e);
                         throw e;
                     }
                 });
-        return answer;
+        return result;
     }
 
     /** Rejects new tasks and waits up to the limit for the queued ones. */
     public void shutDown(Duration limit) {
-        thread.shutdown();
+        executor.shutdown();
         try {
-            var _ = thread.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = executor.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

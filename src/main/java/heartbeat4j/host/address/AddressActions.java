@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  */
 public final class AddressActions {
     /** A longer delay between reading the clock and the kernel's reply counts as a stall. */
-    private static final Duration STALL = Duration.ofMillis(100);
+    private static final Duration STALL_THRESHOLD = Duration.ofMillis(100);
 
     private static final int HOST_SCOPE = 254;
     private static final int LOOPBACK_NETWORK = 127;
@@ -64,14 +64,14 @@ public final class AddressActions {
      */
     public record Lease(int seconds, Moment until) {
         /** A shorter remainder could not be renewed in time; the scripts use the same limits. */
-        private static final Duration LEAST = Duration.ofSeconds(1);
+        private static final Duration REMAINDER_MIN = Duration.ofSeconds(1);
 
-        private static final Duration LEAST_OF_ONE = Duration.ofMillis(250);
+        private static final Duration ONE_SECOND_LEASE_REMAINDER_MIN = Duration.ofMillis(250);
 
         /** Returns the remaining lifetime; empty if it is too short to add the address. */
-        Optional<Lifetime> left(Moment now) {
-            Duration left = now.reached(until) ? Duration.ZERO : until.since(now);
-            return left.compareTo(seconds > 1 ? LEAST : LEAST_OF_ONE) < 0
+        Optional<Lifetime> remainingLifetime(Moment now) {
+            Duration left = now.hasReached(until) ? Duration.ZERO : until.since(now);
+            return left.compareTo(seconds > 1 ? REMAINDER_MIN : ONE_SECOND_LEASE_REMAINDER_MIN) < 0
                     ? Optional.empty()
                     : Optional.of(Lifetime.ofSeconds((int) Math.max(1, left.toSeconds())));
         }
@@ -119,20 +119,21 @@ public final class AddressActions {
 
     /** Routes are read only if needed, because a router may hold a full Internet table. */
     private static boolean needsRoutes(AddressResource address) {
-        return !v4(address) || address.prefix().isEmpty() || address.interfaceName().isEmpty();
+        return !isIpv4(address) || address.prefix().isEmpty() || address.interfaceName().isEmpty();
     }
 
-    private static boolean v4(AddressResource address) {
+    private static boolean isIpv4(AddressResource address) {
         return address.address().getAddress().length * Byte.SIZE == BITS_V4;
     }
 
     private Answer execute(Task task) {
-        List<InterfaceAddress> places = addresses.occurrences(task.address());
-        boolean odd = places.stream().anyMatch(place -> !place.usable());
+        List<InterfaceAddress> entries = addresses.occurrences(task.address());
+        boolean hasUnusableEntry = entries.stream().anyMatch(entry -> !entry.isUsable());
         return switch (task.verb()) {
-            case STATUS -> odd ? forScript() : done(places.isEmpty() ? STOPPED : RUNNING);
-            case STOP -> stop(places);
-            case START -> odd ? forScript() : ensureStarted(task, places);
+            case STATUS ->
+                    hasUnusableEntry ? forScript() : done(entries.isEmpty() ? STOPPED : RUNNING);
+            case STOP -> stop(entries);
+            case START -> hasUnusableEntry ? forScript() : ensureStarted(task, entries);
         };
     }
 
@@ -146,72 +147,75 @@ public final class AddressActions {
 
     // --- start --------------------------------------------------------------------------------
 
-    private Answer ensureStarted(Task task, List<InterfaceAddress> places) {
-        List<InterfaceAddress> onPorts = places.stream().filter(this::isOnPort).toList();
+    private Answer ensureStarted(Task task, List<InterfaceAddress> entries) {
+        List<InterfaceAddress> onPorts = entries.stream().filter(this::isOnPort).toList();
         if (stop(onPorts) instanceof Answer.ForScript refused) {
             return refused;
         }
-        return onPorts.size() == places.size() ? start(task) : done(DONE);
+        return onPorts.size() == entries.size() ? start(task) : done(DONE);
     }
 
-    private boolean isOnPort(InterfaceAddress place) {
-        return interfaces.stream().anyMatch(it -> it.index() == place.index() && it.isPort());
+    private boolean isOnPort(InterfaceAddress entry) {
+        return interfaces.stream().anyMatch(it -> it.index() == entry.index() && it.isPort());
     }
 
     private Answer start(Task task) {
         AddressResource address = task.address();
         Optional<AddressArgument> argument = AddressArgument.of(address.resource());
         if (argument.isEmpty()
-                || !(address.place(interfaces, routes)
+                || !(address.selectInterface(interfaces, routes)
                         instanceof InterfaceSelector.Found(int index, int prefix))) {
             return forScript();
         }
-        InterfaceState on =
+        InterfaceState iface =
                 interfaces.stream().filter(i -> i.index() == index).findFirst().orElseThrow();
         InterfaceAddress bare =
                 InterfaceAddress.of(index, address.address(), prefix, Lifetime.FOREVER);
         Optional<InterfaceAddress> wanted =
-                v4(address) ? asWritten(bare, argument.get(), on) : Optional.of(v6(bare));
-        return wanted.map(it -> add(task, it, on)).orElseGet(AddressActions::forScript);
+                isIpv4(address)
+                        ? withIpv4Options(bare, argument.get(), iface)
+                        : Optional.of(withIpv6Options(bare));
+        return wanted.map(it -> add(task, it, iface)).orElseGet(AddressActions::forScript);
     }
 
     /** Applies label and broadcast address; empty for syntax that only the script may accept. */
-    private static Optional<InterfaceAddress> asWritten(
-            InterfaceAddress bare, AddressArgument argument, InterfaceState on) {
-        String label = argument.label().isEmpty() ? "" : on.name() + ":" + argument.label();
+    private static Optional<InterfaceAddress> withIpv4Options(
+            InterfaceAddress bare, AddressArgument argument, InterfaceState iface) {
+        String label = argument.label().isEmpty() ? "" : iface.name() + ":" + argument.label();
         if (label.length() > InterfaceAddress.LABEL_BYTES_MAX) {
             return Optional.empty();
         }
-        InterfaceAddress labelled = scoped(bare).withLabel(label);
+        InterfaceAddress labelled = withDefaultScope(bare).withLabel(label);
         String broadcast = argument.broadcast();
         return switch (broadcast) {
             case "", "+", "-" ->
                     Optional.of(
                             bare.prefix() >= NO_BROADCAST_FROM
                                     ? labelled
-                                    : labelled.withBroadcast(end(bare, !broadcast.equals("-"))));
-            default -> ipv4(broadcast).map(labelled::withBroadcast);
+                                    : labelled.withBroadcast(
+                                            subnetBoundary(bare, !broadcast.equals("-"))));
+            default -> parseIpv4(broadcast).map(labelled::withBroadcast);
         };
     }
 
     /** Applies the default scope of "ip addr add". */
-    private static InterfaceAddress scoped(InterfaceAddress bare) {
+    private static InterfaceAddress withDefaultScope(InterfaceAddress bare) {
         boolean loopback = (bare.address().getAddress()[0] & 0xff) == LOOPBACK_NETWORK;
         return loopback ? bare.withScope(HOST_SCOPE) : bare;
     }
 
     /** Returns the last or the first address of the subnet. */
-    private static InetAddress end(InterfaceAddress place, boolean last) {
-        byte[] bytes = place.address().getAddress();
-        for (int bit = place.prefix(); bit < BITS_V4; bit++) {
+    private static InetAddress subnetBoundary(InterfaceAddress entry, boolean last) {
+        byte[] bytes = entry.address().getAddress();
+        for (int bit = entry.prefix(); bit < BITS_V4; bit++) {
             int mask = 0x80 >> (bit % Byte.SIZE);
             int at = bit / Byte.SIZE;
             bytes[at] = (byte) (last ? bytes[at] | mask : bytes[at] & ~mask);
         }
-        return AddressMessage.ip(bytes);
+        return AddressMessage.toInetAddress(bytes);
     }
 
-    private static Optional<InetAddress> ipv4(String text) {
+    private static Optional<InetAddress> parseIpv4(String text) {
         if (!DOTTED.matcher(text).matches()) {
             return Optional.empty();
         }
@@ -226,56 +230,61 @@ public final class AddressActions {
      * Skips duplicate address detection, because the previous owner is gone, and deprecates the
      * address so that it is never chosen as the source of outgoing connections.
      */
-    private static InterfaceAddress v6(InterfaceAddress bare) {
-        return bare.withoutDuplicateDetection().withLifetime(Lifetime.FOREVER).unpreferred();
+    private static InterfaceAddress withIpv6Options(InterfaceAddress bare) {
+        return bare.withoutDuplicateDetection().withLifetime(Lifetime.FOREVER).asDeprecated();
     }
 
-    private Answer add(Task task, InterfaceAddress wanted, InterfaceState on) {
+    private Answer add(Task task, InterfaceAddress wanted, InterfaceState iface) {
         Optional<Lease> lease = task.lease().get();
         Moment before = BootClock.now();
         Optional<Lifetime> lifetime =
-                lease.isEmpty() ? Optional.of(Lifetime.FOREVER) : lease.get().left(before);
+                lease.isEmpty()
+                        ? Optional.of(Lifetime.FOREVER)
+                        : lease.get().remainingLifetime(before);
         if (lifetime.isEmpty()) {
-            return tooLate(wanted);
+            return leaseExpiredResult(wanted);
         }
         InterfaceAddress next =
-                lease.filter(it -> !wanted.ipv4() && hasNetwork(wanted, it)).isPresent()
+                lease.filter(it -> !wanted.isIpv4() && hasLastingSubnetRoute(wanted, it))
+                                .isPresent()
                         ? wanted.withoutNetworkRoute()
                         : wanted;
         InterfaceAddress leased =
-                wanted.ipv4()
+                wanted.isIpv4()
                         ? next.withLifetime(lifetime.get())
-                        : next.withLifetime(lifetime.get()).unpreferred();
+                        : next.withLifetime(lifetime.get()).asDeprecated();
         AddressChange change = netlink.add(leased);
         if (!(change instanceof AddressChange.Made)) {
-            return refused(change);
+            return fallBackToScript(change);
         }
-        if (lease.isPresent() && BootClock.now().reached(before.plus(STALL))) {
+        if (lease.isPresent() && BootClock.now().hasReached(before.plus(STALL_THRESHOLD))) {
             // The address would outlive its lease, and another node may have taken it over.
             netlink.delete(leased);
-            return tooLate(wanted);
+            return leaseExpiredResult(wanted);
         }
         addresses.add(leased);
         // An address on an interface that is down is unreachable.
-        if (!on.up() && netlink.bringUp(on.index()) instanceof Outcome.Failed(String reason)) {
+        if (!iface.up()
+                && netlink.bringUp(iface.index()) instanceof Outcome.Failed(String reason)) {
             return new Answer.Done(new ScriptResult(0, false, "", reason));
         }
         return done(DONE);
     }
 
     /** Falls back to the script; another process may have added the address since the snapshot. */
-    private static Answer refused(AddressChange change) {
+    private static Answer fallBackToScript(AddressChange change) {
         return new Answer.ForScript(
                 change instanceof AddressChange.Refused(String reason) ? reason : "");
     }
 
-    private static Answer tooLate(InterfaceAddress address) {
-        String why = "not adding %s: no recent heartbeat has renewed its lease".formatted(address);
-        return new Answer.Done(new ScriptResult(AddressMachine.TOO_LATE, false, "", why));
+    private static Answer leaseExpiredResult(InterfaceAddress address) {
+        String reason =
+                "not adding %s: no recent heartbeat has renewed its lease".formatted(address);
+        return new Answer.Done(new ScriptResult(AddressMachine.TOO_LATE, false, "", reason));
     }
 
     /** Returns whether the subnet has a route that does not expire with a lease. */
-    private boolean hasNetwork(InterfaceAddress wanted, Lease lease) {
+    private boolean hasLastingSubnetRoute(InterfaceAddress wanted, Lease lease) {
         Predicate<Route> same =
                 route ->
                         route.index() == wanted.index()
@@ -292,18 +301,18 @@ public final class AddressActions {
 
     // --- stop ---------------------------------------------------------------------------------
 
-    private Answer stop(List<InterfaceAddress> places) {
-        for (InterfaceAddress place : places) {
+    private Answer stop(List<InterfaceAddress> entries) {
+        for (InterfaceAddress entry : entries) {
             // Without promote_secondaries the kernel also removes the subnet's secondary addresses.
-            if (place.ipv4()
-                    && netlink.promoteSecondaries(place.index())
+            if (entry.isIpv4()
+                    && netlink.promoteSecondaries(entry.index())
                             instanceof Outcome.Failed(String reason)) {
                 return new Answer.ForScript(reason);
             }
-            if (netlink.delete(place) instanceof AddressChange.Refused(String reason)) {
+            if (netlink.delete(entry) instanceof AddressChange.Refused(String reason)) {
                 return new Answer.ForScript(reason);
             }
-            addresses.remove(place);
+            addresses.remove(entry);
         }
         return done(DONE);
     }

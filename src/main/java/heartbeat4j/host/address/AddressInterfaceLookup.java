@@ -21,18 +21,19 @@ public final class AddressInterfaceLookup {
      */
     public static Map<AddressResource, Integer> find(Collection<AddressResource> resources)
             throws IOException {
-        Map<AddressResource, Integer> places = new LinkedHashMap<>();
+        Map<AddressResource, Integer> interfaceIndexes = new LinkedHashMap<>();
         try (Netlink netlink = Netlink.open()) {
             List<InterfaceState> interfaces = netlink.interfaces().orThrow();
             List<Route> routes =
                     netlink.routes(resources.stream().map(AddressResource::address).toList())
                             .orThrow();
             for (AddressResource resource : resources) {
-                if (resource.place(interfaces, routes) instanceof InterfaceSelector.Found found) {
-                    places.put(resource, found.index());
+                if (resource.selectInterface(interfaces, routes)
+                        instanceof InterfaceSelector.Found found) {
+                    interfaceIndexes.put(resource, found.index());
                 }
             }
         }
-        return places;
+        return interfaceIndexes;
     }
 }

@@ -29,11 +29,11 @@ public final class AddressOrder {
      */
     public static boolean needsReordering(
             List<InterfaceAddress> all, Predicate<InetAddress> isVirtual) {
-        Set<Integer> moving = new HashSet<>();
+        Set<Integer> interfacesWithVip = new HashSet<>();
         for (InterfaceAddress address : all) {
-            if (address.ipv4() && isVirtual.test(address.address())) {
-                moving.add(address.index());
-            } else if (address.ipv4() && moving.contains(address.index())) {
+            if (address.isIpv4() && isVirtual.test(address.address())) {
+                interfacesWithVip.add(address.index());
+            } else if (address.isIpv4() && interfacesWithVip.contains(address.index())) {
                 return true;
             }
         }
@@ -52,14 +52,17 @@ public final class AddressOrder {
             AddressResource address,
             Predicate<InetAddress> isVirtual) {
         return network.occurrences(address).stream()
-                .filter(place -> isAhead(place, network.addresses(), isVirtual))
-                .map(place -> netlink.putLast(place.withLifetime(rest(place.lifetime()))))
+                .filter(entry -> isAhead(entry, network.addresses(), isVirtual))
+                .map(
+                        entry ->
+                                netlink.putLast(
+                                        entry.withLifetime(remainingLifetime(entry.lifetime()))))
                 .reduce((one, other) -> one instanceof AddressChange.Refused ? one : other);
     }
 
     /** Subtracts a second: the kernel reports whole seconds, and the lease must not grow. */
-    private static Lifetime rest(Lifetime lifetime) {
-        return lifetime.forever()
+    private static Lifetime remainingLifetime(Lifetime lifetime) {
+        return lifetime.isForever()
                 ? lifetime
                 : Lifetime.ofSeconds((int) Math.max(1, lifetime.validSeconds() - 1));
     }
@@ -72,24 +75,25 @@ public final class AddressOrder {
      * @param isVirtual identifies virtual IPs
      */
     public static boolean isAhead(
-            InterfaceAddress place, List<InterfaceAddress> all, Predicate<InetAddress> isVirtual) {
-        List<InterfaceAddress> beside =
-                all.stream().filter(a -> a.ipv4() && a.index() == place.index()).toList();
-        int at = beside.indexOf(place);
-        if (!place.ipv4() || at < 0) {
+            InterfaceAddress entry, List<InterfaceAddress> all, Predicate<InetAddress> isVirtual) {
+        List<InterfaceAddress> onSameInterface =
+                all.stream().filter(a -> a.isIpv4() && a.index() == entry.index()).toList();
+        int at = onSameInterface.indexOf(entry);
+        if (!entry.isIpv4() || at < 0) {
             return false;
         }
-        List<InterfaceAddress> ownBefore = own(beside.subList(0, at), isVirtual);
-        List<InterfaceAddress> ownAfter = own(beside.subList(at + 1, beside.size()), isVirtual);
-        return ownAfter.stream().anyMatch(place::sharesNetwork)
-                || (!place.secondary()
+        List<InterfaceAddress> ownBefore = hostAddresses(onSameInterface.subList(0, at), isVirtual);
+        List<InterfaceAddress> ownAfter =
+                hostAddresses(onSameInterface.subList(at + 1, onSameInterface.size()), isVirtual);
+        return ownAfter.stream().anyMatch(entry::sharesNetwork)
+                || (!entry.isSecondary()
                         && ownBefore.isEmpty()
-                        && ownAfter.stream().anyMatch(a -> !a.secondary()));
+                        && ownAfter.stream().anyMatch(a -> !a.isSecondary()));
     }
 
-    private static List<InterfaceAddress> own(
-            List<InterfaceAddress> some, Predicate<InetAddress> isVirtual) {
-        return some.stream()
+    private static List<InterfaceAddress> hostAddresses(
+            List<InterfaceAddress> addresses, Predicate<InetAddress> isVirtual) {
+        return addresses.stream()
                 .filter(a -> a.scope() == InterfaceAddress.GLOBAL && !isVirtual.test(a.address()))
                 .toList();
     }

@@ -40,12 +40,12 @@ public final class AddressProbe {
         record Free() implements Answer {}
 
         /** The host with this MAC address uses the address. */
-        record Taken(MacAddress by) implements Answer {}
+        record Taken(MacAddress mac) implements Answer {}
 
         /**
          * The host with this MAC address is probing for the address too, and is about to use it.
          */
-        record Contested(MacAddress by) implements Answer {}
+        record Contested(MacAddress mac) implements Answer {}
 
         /**
          * Probing failed.
@@ -56,8 +56,8 @@ public final class AddressProbe {
     }
 
     /** Returns the wait after each probe, given the total time. */
-    static Duration perProbe(Duration all) {
-        return Durations.part(all, PROBES);
+    static Duration waitPerProbe(Duration all) {
+        return Durations.divide(all, PROBES);
     }
 
     /**
@@ -67,8 +67,8 @@ public final class AddressProbe {
      * @param own this host's MAC addresses, whose packets may be looped back
      */
     public static Answer probe(
-            InterfaceState on, InetAddress address, Set<MacAddress> own, Duration wait) {
-        return probe(on, Optional.empty(), address, own, wait);
+            InterfaceState iface, InetAddress address, Set<MacAddress> own, Duration wait) {
+        return probe(iface, Optional.empty(), address, own, wait);
     }
 
     /**
@@ -78,60 +78,61 @@ public final class AddressProbe {
      *     address for the addresses of all their interfaces
      */
     static Answer probe(
-            InterfaceState on,
+            InterfaceState iface,
             Optional<InetAddress> from,
             InetAddress address,
             Set<MacAddress> own,
             Duration wait) {
-        return probe(on, from, List.of(address), own, wait).get(address);
+        return probe(iface, from, List.of(address), own, wait).get(address);
     }
 
     /** Probes for several addresses of one family in parallel. */
     static Map<InetAddress, Answer> probe(
-            InterfaceState on, List<InetAddress> addresses, Set<MacAddress> own, Duration wait) {
-        return probe(on, Optional.empty(), addresses, own, wait);
+            InterfaceState iface, List<InetAddress> addresses, Set<MacAddress> own, Duration wait) {
+        return probe(iface, Optional.empty(), addresses, own, wait);
     }
 
     private static Map<InetAddress, Answer> probe(
-            InterfaceState on,
+            InterfaceState iface,
             Optional<InetAddress> from,
             List<InetAddress> addresses,
             Set<MacAddress> own,
             Duration wait) {
         check(wait.isPositive(), "a wait of %s", wait);
-        Optional<String> unusableReason = unusableReason(on);
+        Optional<String> unusableReason = unusableReason(iface);
         if (addresses.isEmpty() || unusableReason.isPresent()) {
-            return alike(addresses, new Answer.Failed(unusableReason.orElse("")));
+            return sameAnswerForAll(addresses, new Answer.Failed(unusableReason.orElse("")));
         }
-        boolean v4 = v4(addresses);
+        boolean v4 = isIpv4(addresses);
         int protocol = v4 ? ArpPacket.PROTOCOL : NeighbourPacket.PROTOCOL;
-        try (FrameSocket socket = FrameSocket.open(on, protocol)) {
+        try (FrameSocket socket = FrameSocket.open(iface, protocol)) {
             if (!v4) {
                 // Otherwise, with multicast snooping, two hosts miss each other's probes.
                 addresses.forEach(a -> socket.join(NeighbourPacket.probe(a).destination()));
             }
             Map<InetAddress, Answer> answers = new LinkedHashMap<>();
             for (int i = 0; i < PROBES && answers.size() < addresses.size(); i++) {
-                probe(socket, on.mac().orElseThrow(), from, addresses, own, answers);
-                listen(socket, addresses, own, wait, answers);
+                sendRound(socket, iface.mac().orElseThrow(), from, addresses, own, answers);
+                collectReplies(socket, addresses, own, wait, answers);
             }
             addresses.forEach(address -> answers.putIfAbsent(address, new Answer.Free()));
             return answers;
         } catch (IOException e) {
-            return alike(addresses, new Answer.Failed(e.getMessage()));
+            return sameAnswerForAll(addresses, new Answer.Failed(e.getMessage()));
         }
     }
 
-    private static Optional<String> unusableReason(InterfaceState on) {
-        if (on.mac().isEmpty() || on.loopback()) {
-            return Optional.of(on + " has no MAC address and cannot send probes");
+    private static Optional<String> unusableReason(InterfaceState iface) {
+        if (iface.mac().isEmpty() || iface.loopback()) {
+            return Optional.of(iface + " has no MAC address and cannot send probes");
         }
-        return on.carrier()
+        return iface.carrier()
                 ? Optional.empty()
-                : Optional.of(on + " is down or has no carrier; check the cable");
+                : Optional.of(iface + " is down or has no carrier; check the cable");
     }
 
-    private static Map<InetAddress, Answer> alike(List<InetAddress> addresses, Answer answer) {
+    private static Map<InetAddress, Answer> sameAnswerForAll(
+            List<InetAddress> addresses, Answer answer) {
         Map<InetAddress, Answer> all = new LinkedHashMap<>();
         addresses.forEach(address -> all.put(address, answer));
         return all;
@@ -140,12 +141,12 @@ public final class AddressProbe {
     /**
      * Sends one round and reads replies meanwhile: the kernel queues only a few hundred packets.
      */
-    private static void probe(
+    private static void sendRound(
             FrameSocket socket,
             MacAddress own,
             Optional<InetAddress> from,
             List<InetAddress> addresses,
-            Set<MacAddress> ours,
+            Set<MacAddress> localMacs,
             Map<InetAddress, Answer> answers)
             throws IOException {
         int sent = 0;
@@ -154,7 +155,7 @@ public final class AddressProbe {
                 send(socket, own, from, address);
                 sent++;
                 if (sent % BURST == 0) {
-                    listen(socket, addresses, ours, Duration.ofMillis(1), answers);
+                    collectReplies(socket, addresses, localMacs, Duration.ofMillis(1), answers);
                 }
             }
         }
@@ -164,18 +165,18 @@ public final class AddressProbe {
             FrameSocket socket, MacAddress own, Optional<InetAddress> from, InetAddress address)
             throws IOException {
         if (address instanceof Inet4Address) {
-            ArpPacket question =
-                    from.map(ours -> ArpPacket.request(own, ours, address))
+            ArpPacket request =
+                    from.map(source -> ArpPacket.request(own, source, address))
                             .orElseGet(() -> ArpPacket.probe(own, address));
-            socket.send(MacAddress.BROADCAST, question.encoded());
+            socket.send(MacAddress.BROADCAST, request.encode());
         } else {
             NeighbourPacket probe = NeighbourPacket.probe(address);
-            socket.send(probe.group(), probe.encoded());
+            socket.send(probe.destinationMac(), probe.encode());
         }
     }
 
     /** Collects replies until the wait is over or every address has one. */
-    private static void listen(
+    private static void collectReplies(
             FrameSocket socket,
             List<InetAddress> addresses,
             Set<MacAddress> own,
@@ -188,7 +189,7 @@ public final class AddressProbe {
                 left = end - System.nanoTime()) {
             socket.receive(Duration.ofNanos(left))
                     .filter(frame -> !own.contains(frame.from()))
-                    .flatMap(frame -> classifier(frame, own, v4(addresses)))
+                    .flatMap(frame -> classifier(frame, own, isIpv4(addresses)))
                     .ifPresent(classify -> classify(classify, addresses, answers));
         }
     }
@@ -202,7 +203,7 @@ public final class AddressProbe {
         }
     }
 
-    private static boolean v4(List<InetAddress> addresses) {
+    private static boolean isIpv4(List<InetAddress> addresses) {
         return addresses.getFirst() instanceof Inet4Address;
     }
 
@@ -224,17 +225,17 @@ public final class AddressProbe {
         if (arp.senderAddress().equals(address)) {
             return Optional.of(new Answer.Taken(arp.senderMac()));
         }
-        return arp.probesFor(address)
+        return arp.isProbeFor(address)
                 ? Optional.of(new Answer.Contested(arp.senderMac()))
                 : Optional.empty();
     }
 
     static Optional<Answer> classify(
             NeighbourPacket message, MacAddress from, InetAddress address) {
-        if (message.claims(address) || message.source().equals(address)) {
+        if (message.isAdvertisementFor(address) || message.source().equals(address)) {
             return Optional.of(new Answer.Taken(message.mac().orElse(from)));
         }
-        return message.probesFor(address)
+        return message.isProbeFor(address)
                 ? Optional.of(new Answer.Contested(from))
                 : Optional.empty();
     }

@@ -34,7 +34,7 @@ public record AddressResource(
         Optional<String> interfaceName) {
 
     /** The prefix of the variables for address scripts; a script that contains it supports them. */
-    public static final String VARIABLES = "HA_ADDRESS_";
+    public static final String VARIABLE_PREFIX = "HA_ADDRESS_";
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,3}");
     private static final Pattern HEX_AND_COLONS = Pattern.compile("[0-9a-fA-F:.]+");
@@ -47,11 +47,11 @@ public record AddressResource(
 
     /** Returns empty for other resource types and for arguments that the scripts reject. */
     public static Optional<AddressResource> of(Resource resource) {
-        return AddressArgument.of(resource).flatMap(argument -> read(resource, argument));
+        return AddressArgument.of(resource).flatMap(argument -> parse(resource, argument));
     }
 
     /**
-     * Returns whether the script supports the {@link #VARIABLES}, as the bundled scripts and
+     * Returns whether the script supports the {@link #VARIABLE_PREFIX}, as the bundled scripts and
      * modified copies of them do. Another script of the same name may not.
      */
     public static boolean supportsVariables(Path script) {
@@ -63,19 +63,21 @@ public record AddressResource(
         return of(resource).filter(_ -> supportsVariables(script));
     }
 
-    private static Optional<AddressResource> read(Resource resource, AddressArgument argument) {
+    private static Optional<AddressResource> parse(Resource resource, AddressArgument argument) {
         Optional<InetAddress> address =
-                argument.v6() ? v6(argument.address()) : v4(argument.address());
+                argument.v6() ? parseIpv6(argument.address()) : parseIpv4(argument.address());
         String mask = argument.mask();
-        OptionalInt prefix = mask.isEmpty() ? OptionalInt.empty() : prefix(mask);
+        OptionalInt prefix = mask.isEmpty() ? OptionalInt.empty() : parsePrefix(mask);
         int bits = argument.v6() ? 128 : 32;
-        boolean sound = mask.isEmpty() || (prefix.isPresent() && prefix.getAsInt() <= bits);
+        boolean validPrefix = mask.isEmpty() || (prefix.isPresent() && prefix.getAsInt() <= bits);
         String name = argument.interfaceName();
-        Optional<String> on = name.isEmpty() ? Optional.empty() : Optional.of(name);
-        return address.filter(_ -> sound).map(a -> new AddressResource(resource, a, prefix, on));
+        Optional<String> configuredInterface =
+                name.isEmpty() ? Optional.empty() : Optional.of(name);
+        return address.filter(_ -> validPrefix)
+                .map(a -> new AddressResource(resource, a, prefix, configuredInterface));
     }
 
-    private static Optional<InetAddress> v4(String text) {
+    private static Optional<InetAddress> parseIpv4(String text) {
         String[] parts = text.split("\\.", -1);
         byte[] bytes = new byte[parts.length];
         for (int i = 0; i < parts.length; i++) {
@@ -84,14 +86,16 @@ public record AddressResource(
             }
             bytes[i] = (byte) Integer.parseInt(parts[i]);
         }
-        return parts.length == 4 ? Optional.of(AddressMessage.ip(bytes)) : Optional.empty();
+        return parts.length == 4
+                ? Optional.of(AddressMessage.toInetAddress(bytes))
+                : Optional.empty();
     }
 
-    private static Optional<InetAddress> v6(String text) {
+    private static Optional<InetAddress> parseIpv6(String text) {
         long colons = text.chars().filter(c -> c == ':').count();
         // Splitting the arguments at "::" removes the end of "2001:db8::".
-        boolean torn = !text.contains("::") && colons < COLONS_OF_FULL_V6;
-        String whole = torn ? text + "::" : text;
+        boolean truncated = !text.contains("::") && colons < COLONS_OF_FULL_V6;
+        String whole = truncated ? text + "::" : text;
         if (!HEX_AND_COLONS.matcher(whole).matches()) {
             return Optional.empty();
         }
@@ -103,11 +107,11 @@ public record AddressResource(
         }
     }
 
-    private static OptionalInt prefix(String mask) {
+    private static OptionalInt parsePrefix(String mask) {
         if (NUMBER.matcher(mask).matches()) {
             return OptionalInt.of(Integer.parseInt(mask));
         }
-        Optional<InetAddress> dotted = v4(mask);
+        Optional<InetAddress> dotted = parseIpv4(mask);
         if (dotted.isEmpty()) {
             return OptionalInt.empty();
         }
@@ -123,10 +127,16 @@ public record AddressResource(
     /** Finds the address on this host as the scripts' status does; usually at most one entry. */
     public List<InterfaceAddress> occurrences(
             List<InterfaceState> interfaces, List<InterfaceAddress> addresses) {
-        List<Integer> on =
-                interfaces.stream().filter(mayBeOn(interfaces)).map(i -> i.index()).toList();
+        List<Integer> indexes =
+                interfaces.stream()
+                        .filter(candidateInterfaces(interfaces))
+                        .map(i -> i.index())
+                        .toList();
         return addresses.stream()
-                .filter(there -> there.address().equals(address) && on.contains(there.index()))
+                .filter(
+                        candidate ->
+                                candidate.address().equals(address)
+                                        && indexes.contains(candidate.index()))
                 .toList();
     }
 
@@ -135,28 +145,29 @@ public record AddressResource(
      * missing. Loopback matches only by name: clients cannot reach an address there, and a load
      * balancer's real server keeps the virtual IP on it permanently.
      */
-    private Predicate<InterfaceState> mayBeOn(List<InterfaceState> interfaces) {
+    private Predicate<InterfaceState> candidateInterfaces(List<InterfaceState> interfaces) {
         return interfaceName
-                .flatMap(name -> InterfaceState.named(name, interfaces))
-                .<Predicate<InterfaceState>>map(there -> there.withMasters(interfaces)::contains)
+                .flatMap(name -> InterfaceState.findByName(name, interfaces))
+                .<Predicate<InterfaceState>>map(
+                        candidate -> candidate.withMasters(interfaces)::contains)
                 .orElse(i -> !i.loopback());
     }
 
     /** Selects the interface and prefix length that the script would use. */
-    public InterfaceSelector place(List<InterfaceState> interfaces, List<Route> routes) {
-        Optional<InterfaceState> on =
+    public InterfaceSelector selectInterface(List<InterfaceState> interfaces, List<Route> routes) {
+        Optional<InterfaceState> iface =
                 interfaceName
-                        .flatMap(name -> InterfaceState.named(name, interfaces))
+                        .flatMap(name -> InterfaceState.findByName(name, interfaces))
                         .map(named -> named.ipInterface(interfaces));
-        if (interfaceName.isPresent() && on.isEmpty()) {
+        if (interfaceName.isPresent() && iface.isEmpty()) {
             return new InterfaceSelector.Unknown();
         }
-        OptionalInt index = on.stream().mapToInt(InterfaceState::index).findFirst();
+        OptionalInt index = iface.stream().mapToInt(InterfaceState::index).findFirst();
         List<Integer> loopback =
                 interfaces.stream().filter(InterfaceState::loopback).map(i -> i.index()).toList();
         List<Route> usable =
                 routes.stream()
-                        .filter(r -> on.isPresent() || !loopback.contains(r.index()))
+                        .filter(r -> iface.isPresent() || !loopback.contains(r.index()))
                         .toList();
         InterfaceSelector routed = InterfaceSelector.find(address, index, prefix, usable);
         // A new port keeps its routes until its addresses are removed.
@@ -168,7 +179,7 @@ public record AddressResource(
         return routed;
     }
 
-    /** Explains why {@link #place} found no interface. */
+    /** Explains why {@link #selectInterface} found no interface. */
     String noInterfaceReason() {
         return interfaceName
                 .map(name -> "there is no interface " + name)

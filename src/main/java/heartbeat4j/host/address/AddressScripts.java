@@ -60,7 +60,7 @@ public record AddressScripts(Optional<Path> bundled) {
                     .collect(
                             Collectors.toUnmodifiableMap(
                                     name -> name,
-                                    name -> ScriptFingerprint.shipped(name).fingerprint()));
+                                    name -> ScriptFingerprint.ofBundled(name).fingerprint()));
 
     /** Returns the names of the address scripts. */
     public static List<String> names() {
@@ -75,10 +75,10 @@ public record AddressScripts(Optional<Path> bundled) {
     }
 
     /** Returns the script to run in place of the one that was found. */
-    public Path inPlaceOf(Path found) {
+    public Path substitute(Path found) {
         Set<String> former = SUPERSEDED.getOrDefault(found.getFileName().toString(), Set.of());
         return bundled.filter(_ -> !former.isEmpty())
-                .map(folder -> folder.resolve(found.getFileName()))
+                .map(directory -> directory.resolve(found.getFileName()))
                 .filter(Files::isExecutable)
                 .filter(_ -> former.contains(ScriptFingerprint.of(found).fingerprint()))
                 .orElse(found);
@@ -88,7 +88,7 @@ public record AddressScripts(Optional<Path> bundled) {
      * Returns whether the built-in implementation may replace a script: it is unmodified, and so
      * are the scripts to which it delegates and the functions that they source.
      */
-    public static boolean asShipped(Path script, boolean v6) {
+    public static boolean isAsShipped(Path script, boolean v6) {
         return installed().isUnmodified(script, v6);
     }
 
@@ -134,7 +134,7 @@ public record AddressScripts(Optional<Path> bundled) {
         try {
             return Optional.of(script.toRealPath().resolveSibling(FUNCTIONS))
                     .filter(Files::exists)
-                    .or(() -> bundled.map(folder -> folder.resolve(FUNCTIONS)));
+                    .or(() -> bundled.map(directory -> directory.resolve(FUNCTIONS)));
         } catch (IOException _) {
             return Optional.empty();
         }

@@ -27,9 +27,9 @@ public final class Announcer implements AutoCloseable {
     private record Socket(int index, int protocol) {}
 
     /** Checks whether this process is permitted to send announcements. */
-    public static Outcome allowed() {
+    public static Outcome checkPermission() {
         try {
-            FrameSocket.mayOpen();
+            FrameSocket.checkPermission();
             return new Outcome.Done();
         } catch (IOException e) {
             return new Outcome.Failed(e.getMessage());
@@ -37,23 +37,24 @@ public final class Announcer implements AutoCloseable {
     }
 
     /** Sends one round without blocking. */
-    public Outcome announce(InterfaceState on, InetAddress address) {
-        if (on.mac().isEmpty() || on.loopback()) {
-            return new Outcome.Failed(on + " has no MAC address to announce");
+    public Outcome announce(InterfaceState iface, InetAddress address) {
+        if (iface.mac().isEmpty() || iface.loopback()) {
+            return new Outcome.Failed(iface + " has no MAC address to announce");
         }
-        MacAddress own = on.mac().get();
+        MacAddress ownMac = iface.mac().get();
         boolean v4 = address instanceof Inet4Address;
         int protocol = v4 ? ArpPacket.PROTOCOL : NeighbourPacket.PROTOCOL;
         try {
-            FrameSocket socket = socket(on, protocol);
+            FrameSocket socket = socket(iface, protocol);
             if (v4) {
-                byte[] question = ArpPacket.announcement(own, address).encoded();
-                socket.send(MacAddress.BROADCAST, question);
-                byte[] answer = ArpPacket.gratuitousReply(own, address).encoded();
-                socket.send(MacAddress.BROADCAST, answer);
+                byte[] request = ArpPacket.announcement(ownMac, address).encode();
+                socket.send(MacAddress.BROADCAST, request);
+                byte[] reply = ArpPacket.gratuitousReply(ownMac, address).encode();
+                socket.send(MacAddress.BROADCAST, reply);
             } else {
-                NeighbourPacket told = NeighbourPacket.announcement(own, address, isRouter(on));
-                socket.send(told.group(), told.encoded());
+                NeighbourPacket advertisement =
+                        NeighbourPacket.announcement(ownMac, address, isRouter(iface));
+                socket.send(advertisement.destinationMac(), advertisement.encode());
             }
             return new Outcome.Done();
         } catch (IOException e) {
@@ -62,20 +63,20 @@ public final class Announcer implements AutoCloseable {
         }
     }
 
-    private FrameSocket socket(InterfaceState on, int protocol) throws IOException {
-        Socket key = new Socket(on.index(), protocol);
+    private FrameSocket socket(InterfaceState iface, int protocol) throws IOException {
+        Socket key = new Socket(iface.index(), protocol);
         FrameSocket open = sockets.get(key);
         if (open == null) {
-            open = FrameSocket.open(on, protocol);
+            open = FrameSocket.open(iface, protocol);
             sockets.put(key, open);
         }
         return open;
     }
 
     /** Without the router flag, neighbours would stop using a forwarding host as their router. */
-    private static boolean isRouter(InterfaceState on) {
+    private static boolean isRouter(InterfaceState iface) {
         try {
-            Path file = Path.of("/proc/sys/net/ipv6/conf", on.name(), "forwarding");
+            Path file = Path.of("/proc/sys/net/ipv6/conf", iface.name(), "forwarding");
             return Files.readString(file).strip().equals("1");
         } catch (IOException _) {
             return false;

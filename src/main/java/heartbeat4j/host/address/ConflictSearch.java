@@ -39,15 +39,16 @@ public final class ConflictSearch {
     /**
      * The result for one virtual IP.
      *
-     * @param on the name of the probed interface; empty if there is none
+     * @param iface the name of the probed interface; empty if there is none
      * @param host the candidate host that has the replying MAC address
-     * @param placed false while this host has no interface for the address, so no script can add it
+     * @param hasInterface false while this host has no interface for the address, so no script can
+     *     add it
      */
     public record Finding(
             AddressProbe.Answer answer,
-            String on,
+            String iface,
             Optional<InetAddress> host,
-            boolean placed,
+            boolean hasInterface,
             Origin origin) {
         public static Finding failed(String reason) {
             return new Finding(
@@ -78,7 +79,8 @@ public final class ConflictSearch {
     public static Map<AddressResource, Finding> find(
             Collection<AddressResource> resources, Duration time, Collection<InetAddress> hosts) {
         try (Netlink netlink = Netlink.open()) {
-            return new ConflictSearch(network(netlink, resources), time, hosts).all(resources);
+            return new ConflictSearch(readNetwork(netlink, resources), time, hosts)
+                    .probeAll(resources);
         } catch (IOException e) {
             return resources.stream()
                     .collect(toMap(it -> it, _ -> Finding.failed(e.getMessage()), (one, _) -> one));
@@ -95,51 +97,51 @@ public final class ConflictSearch {
     }
 
     /** Reads routes only for a missing prefix or interface, because the table may be huge. */
-    private static NetworkSnapshot network(Netlink netlink, Collection<AddressResource> resources)
-            throws IOException {
+    private static NetworkSnapshot readNetwork(
+            Netlink netlink, Collection<AddressResource> resources) throws IOException {
         NetworkSnapshot network = NetworkSnapshot.read(netlink);
-        List<InetAddress> open =
+        List<InetAddress> needingRoutes =
                 resources.stream()
                         .filter(it -> it.prefix().isEmpty() || it.interfaceName().isEmpty())
                         .map(AddressResource::address)
                         .toList();
-        return open.isEmpty() ? network : network.withRoutes(netlink, open);
+        return needingRoutes.isEmpty() ? network : network.withRoutes(netlink, needingRoutes);
     }
 
     /** Probes whether another host also uses an address that this host holds. */
     public static AddressProbe.Answer probeHeld(
-            NetworkSnapshot network, InterfaceState on, InetAddress address, Duration time) {
+            NetworkSnapshot network, InterfaceState iface, InetAddress address, Duration time) {
         Finding finding =
                 new ConflictSearch(network, time, List.of())
-                        .probe(on, List.of(address))
+                        .probe(iface, List.of(address))
                         .get(address);
         return finding.origin() == Origin.PROXY ? new AddressProbe.Answer.Free() : finding.answer();
     }
 
     /** Groups the addresses that are probed through one socket. */
-    private record ProbeGroup(InterfaceState on, boolean v4) {}
+    private record ProbeGroup(InterfaceState iface, boolean v4) {}
 
-    private Map<AddressResource, Finding> all(Collection<AddressResource> resources) {
+    private Map<AddressResource, Finding> probeAll(Collection<AddressResource> resources) {
         Map<AddressResource, Finding> findings = new ConcurrentHashMap<>();
-        Map<ProbeGroup, List<AddressResource>> places = new LinkedHashMap<>();
+        Map<ProbeGroup, List<AddressResource>> groups = new LinkedHashMap<>();
         for (AddressResource resource : resources) {
-            where(resource)
+            probeGroupOf(resource)
                     .ifPresentOrElse(
-                            w -> places.computeIfAbsent(w, _ -> new ArrayList<>()).add(resource),
+                            w -> groups.computeIfAbsent(w, _ -> new ArrayList<>()).add(resource),
                             () -> findings.put(resource, withoutInterface(resource)));
         }
-        if (places.size() == 1) {
-            places.forEach((where, there) -> findings.putAll(there(where, there)));
+        if (groups.size() == 1) {
+            groups.forEach((group, members) -> findings.putAll(probeGroup(group, members)));
             return findings;
         }
         List<Thread> threads = new ArrayList<>();
-        places.forEach(
-                (where, there) ->
+        groups.forEach(
+                (group, members) ->
                         threads.add(
                                 Thread.ofPlatform()
                                         .daemon()
-                                        .name("address probe on " + where.on().name())
-                                        .start(() -> findings.putAll(there(where, there)))));
+                                        .name("address probe on " + group.iface().name())
+                                        .start(() -> findings.putAll(probeGroup(group, members)))));
         try {
             for (Thread thread : threads) {
                 thread.join();
@@ -152,51 +154,56 @@ public final class ConflictSearch {
         return findings;
     }
 
-    private Optional<ProbeGroup> where(AddressResource resource) {
-        return resource.place(network.interfaces(), network.routes())
+    private Optional<ProbeGroup> probeGroupOf(AddressResource resource) {
+        return resource.selectInterface(network.interfaces(), network.routes())
                         instanceof InterfaceSelector.Found(int index, int _)
                 ? network.interfaces().stream()
-                        .filter(on -> on.index() == index)
-                        .map(on -> new ProbeGroup(on, resource.address() instanceof Inet4Address))
+                        .filter(iface -> iface.index() == index)
+                        .map(
+                                iface ->
+                                        new ProbeGroup(
+                                                iface, resource.address() instanceof Inet4Address))
                         .findFirst()
                 : Optional.empty();
     }
 
-    private Map<AddressResource, Finding> there(ProbeGroup where, List<AddressResource> resources) {
+    private Map<AddressResource, Finding> probeGroup(
+            ProbeGroup group, List<AddressResource> resources) {
         List<InetAddress> addresses =
                 resources.stream().map(AddressResource::address).distinct().toList();
-        Map<InetAddress, Finding> probed = time.isZero() ? Map.of() : probe(where.on(), addresses);
-        Finding placed =
+        Map<InetAddress, Finding> probed =
+                time.isZero() ? Map.of() : probe(group.iface(), addresses);
+        Finding notProbed =
                 new Finding(
                         new AddressProbe.Answer.Free(),
-                        where.on().name(),
+                        group.iface().name(),
                         Optional.empty(),
                         true,
                         Origin.HOST);
         Map<AddressResource, Finding> findings = new LinkedHashMap<>();
-        resources.forEach(it -> findings.put(it, probed.getOrDefault(it.address(), placed)));
+        resources.forEach(it -> findings.put(it, probed.getOrDefault(it.address(), notProbed)));
         return findings;
     }
 
-    private Map<InetAddress, Finding> probe(InterfaceState on, List<InetAddress> addresses) {
-        Duration wait = AddressProbe.perProbe(time);
-        Set<MacAddress> ignored = new HashSet<>(own(network.interfaces()));
+    private Map<InetAddress, Finding> probe(InterfaceState iface, List<InetAddress> addresses) {
+        Duration wait = AddressProbe.waitPerProbe(time);
+        Set<MacAddress> ignored = new HashSet<>(localMacs(network.interfaces()));
         Map<InetAddress, AddressProbe.Answer> answers =
-                AddressProbe.probe(on, addresses, ignored, wait);
-        ProxyDetection detection = new ProxyDetection(network, on, wait);
-        Set<InetAddress> proxied = new HashSet<>(detection.proxied(answers));
+                AddressProbe.probe(iface, addresses, ignored, wait);
+        ProxyDetection detection = new ProxyDetection(network, iface, wait);
+        Set<InetAddress> proxied = new HashSet<>(detection.findProxied(answers));
         if (!proxied.isEmpty()) {
             // The proxy may only have been faster than an owner.
             proxied.forEach(it -> mac(answers.get(it)).ifPresent(ignored::add));
             Map<InetAddress, AddressProbe.Answer> others =
-                    AddressProbe.probe(on, List.copyOf(proxied), ignored, wait);
+                    AddressProbe.probe(iface, List.copyOf(proxied), ignored, wait);
             others.values().removeIf(it -> mac(it).filter(by -> !ignored.contains(by)).isEmpty());
-            others.keySet().removeAll(detection.proxied(others));
+            others.keySet().removeAll(detection.findProxied(others));
             answers.putAll(others);
             proxied.removeAll(others.keySet());
         }
-        Set<InetAddress> live = proxied.isEmpty() ? Set.of() : detection.reachable(proxied);
-        Map<MacAddress, Optional<InetAddress>> known = new LinkedHashMap<>();
+        Set<InetAddress> live = proxied.isEmpty() ? Set.of() : detection.findReachable(proxied);
+        Map<MacAddress, Optional<InetAddress>> hostsByMac = new LinkedHashMap<>();
         Map<InetAddress, Finding> findings = new LinkedHashMap<>();
         for (InetAddress address : addresses) {
             AddressProbe.Answer answer = answers.get(address);
@@ -205,8 +212,11 @@ public final class ConflictSearch {
             Optional<InetAddress> host =
                     mac(answer)
                             .filter(_ -> origin == Origin.HOST)
-                            .flatMap(mac -> known.computeIfAbsent(mac, m -> host(m, on)));
-            findings.put(address, new Finding(answer, on.name(), host, true, origin));
+                            .flatMap(
+                                    mac ->
+                                            hostsByMac.computeIfAbsent(
+                                                    mac, m -> hostWithMac(m, iface)));
+            findings.put(address, new Finding(answer, iface.name(), host, true, origin));
         }
         return findings;
     }
@@ -220,23 +230,23 @@ public final class ConflictSearch {
     }
 
     /** Finds the candidate host whose permanent address resolves to this MAC address. */
-    private Optional<InetAddress> host(MacAddress mac, InterfaceState on) {
+    private Optional<InetAddress> hostWithMac(MacAddress mac, InterfaceState iface) {
         Optional<InetAddress> from =
                 network.addresses().stream()
-                        .filter(ours -> ours.index() == on.index() && ours.ipv4())
+                        .filter(local -> local.index() == iface.index() && local.isIpv4())
                         .map(InterfaceAddress::address)
                         .findFirst();
-        Set<MacAddress> own = own(network.interfaces());
-        Duration wait = AddressProbe.perProbe(time);
+        Set<MacAddress> own = localMacs(network.interfaces());
+        Duration wait = AddressProbe.waitPerProbe(time);
         return hosts.stream()
                 .filter(
                         h ->
-                                mac(AddressProbe.probe(on, from, h, own, wait))
+                                mac(AddressProbe.probe(iface, from, h, own, wait))
                                         .equals(Optional.of(mac)))
                 .findFirst();
     }
 
-    private static Set<MacAddress> own(List<InterfaceState> interfaces) {
+    private static Set<MacAddress> localMacs(List<InterfaceState> interfaces) {
         return interfaces.stream().flatMap(i -> i.mac().stream()).collect(Collectors.toSet());
     }
 
@@ -251,7 +261,8 @@ public final class ConflictSearch {
             List<InetAddress> addresses = resources.stream().map(r -> r.address()).toList();
             List<Route> routes = netlink.routes(addresses).orThrow();
             for (AddressResource resource : resources) {
-                if (resource.place(interfaces, routes) instanceof InterfaceSelector.Found found) {
+                if (resource.selectInterface(interfaces, routes)
+                        instanceof InterfaceSelector.Found found) {
                     interfaces.stream()
                             .filter(i -> i.index() == found.index() && !i.loopback())
                             .flatMap(i -> i.mac().stream())

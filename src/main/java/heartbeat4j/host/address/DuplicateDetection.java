@@ -13,9 +13,9 @@ import java.util.Optional;
 /** Tracks the kernel's duplicate address detection for an IPv6 address that a script has added. */
 public final class DuplicateDetection {
     /** Detection takes at most two seconds, but does not start without a carrier. */
-    private static final Duration LIMIT = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private DuplicateDetection() {}
 
@@ -25,19 +25,19 @@ public final class DuplicateDetection {
         record Used() implements Verdict {}
 
         /** Another host has the address. */
-        record Duplicate(InterfaceAddress place, String on) implements Verdict {}
+        record Duplicate(InterfaceAddress entry, String interfaceName) implements Verdict {}
 
         /** Detection has not finished. */
-        record Pending(String on) implements Verdict {}
+        record Pending(String interfaceName) implements Verdict {}
     }
 
     /** Blocks a platform thread until detection finishes or times out. */
     public static Verdict await(AddressResource address) throws IOException, InterruptedException {
         try (Netlink netlink = Netlink.open()) {
             Verdict verdict = readState(netlink, address);
-            long end = System.nanoTime() + LIMIT.toNanos();
+            long end = System.nanoTime() + TIMEOUT.toNanos();
             while (verdict instanceof Verdict.Pending && System.nanoTime() < end) {
-                Thread.sleep(PAUSE);
+                Thread.sleep(POLL_INTERVAL);
                 verdict = readState(netlink, address);
             }
             return verdict;
@@ -46,21 +46,25 @@ public final class DuplicateDetection {
 
     private static Verdict readState(Netlink netlink, AddressResource address) throws IOException {
         NetworkSnapshot network = NetworkSnapshot.read(netlink);
-        List<InterfaceAddress> unused =
-                network.occurrences(address).stream().filter(place -> !place.usable()).toList();
-        if (unused.isEmpty()) {
+        List<InterfaceAddress> unusable =
+                network.occurrences(address).stream().filter(entry -> !entry.isUsable()).toList();
+        if (unusable.isEmpty()) {
             return new Verdict.Used();
         }
-        InterfaceAddress place = unused.getFirst();
-        String on = network.on(place).map(InterfaceState::name).orElse("an interface");
-        return place.duplicate() ? new Verdict.Duplicate(place, on) : new Verdict.Pending(on);
+        InterfaceAddress entry = unusable.getFirst();
+        String interfaceName =
+                network.interfaceOf(entry).map(InterfaceState::name).orElse("an interface");
+        return entry.isDuplicate()
+                ? new Verdict.Duplicate(entry, interfaceName)
+                : new Verdict.Pending(interfaceName);
     }
 
     /** Adds the address again without detection; returns the error, if any. */
-    public static Optional<String> overrule(InterfaceAddress place) throws IOException {
+    public static Optional<String> readdWithoutDetection(InterfaceAddress entry)
+            throws IOException {
         try (Netlink netlink = Netlink.open()) {
-            netlink.delete(place);
-            return netlink.add(place.withoutDuplicateDetection())
+            netlink.delete(entry);
+            return netlink.add(entry.withoutDuplicateDetection())
                             instanceof AddressChange.Refused(String reason)
                     ? Optional.of(reason)
                     : Optional.empty();

@@ -12,7 +12,7 @@ import java.util.Map;
 /** An index of this host's addresses, of which there may be thousands. */
 public final class HostAddresses {
     private final List<InterfaceState> interfaces;
-    private final Map<InetAddress, List<InterfaceAddress>> all = new HashMap<>();
+    private final Map<InetAddress, List<InterfaceAddress>> entriesByAddress = new HashMap<>();
 
     public HostAddresses(List<InterfaceState> interfaces, List<InterfaceAddress> addresses) {
         this.interfaces = interfaces;
@@ -20,16 +20,17 @@ public final class HostAddresses {
     }
 
     void add(InterfaceAddress address) {
-        all.computeIfAbsent(address.address(), _ -> new ArrayList<>(1)).add(address);
+        entriesByAddress.computeIfAbsent(address.address(), _ -> new ArrayList<>(1)).add(address);
     }
 
     void remove(InterfaceAddress address) {
-        all.getOrDefault(address.address(), new ArrayList<>()).remove(address);
+        entriesByAddress.getOrDefault(address.address(), new ArrayList<>()).remove(address);
     }
 
     /** Returns the entries for a resource's address. */
     public List<InterfaceAddress> occurrences(AddressResource resource) {
-        List<InterfaceAddress> there = all.getOrDefault(resource.address(), List.of());
-        return there.isEmpty() ? there : resource.occurrences(interfaces, there);
+        List<InterfaceAddress> entries =
+                entriesByAddress.getOrDefault(resource.address(), List.of());
+        return entries.isEmpty() ? entries : resource.occurrences(interfaces, entries);
     }
 }

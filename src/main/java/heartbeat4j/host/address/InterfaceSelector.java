@@ -29,24 +29,24 @@ public sealed interface InterfaceSelector {
      */
     static InterfaceSelector find(
             InetAddress address, OptionalInt index, OptionalInt prefix, List<Route> routes) {
-        List<Route> leading =
+        List<Route> matching =
                 routes.stream()
                         .filter(r -> index.isEmpty() || index.getAsInt() == r.index())
                         .filter(r -> r.covers(address))
                         .toList();
-        Optional<Route> near =
-                narrowest(leading.stream().filter(r -> r.direct() && r.prefix() > 0));
-        Optional<Route> any = near.or(() -> narrowest(leading.stream()));
-        if (index.isEmpty() && any.isEmpty()) {
+        Optional<Route> onLink =
+                mostSpecific(matching.stream().filter(r -> r.direct() && r.prefix() > 0));
+        Optional<Route> bestRoute = onLink.or(() -> mostSpecific(matching.stream()));
+        if (index.isEmpty() && bestRoute.isEmpty()) {
             return new Unknown();
         }
-        int alone = address.getAddress().length * Byte.SIZE;
-        int width = near.map(Route::prefix).orElse(alone);
-        int place = any.map(Route::index).orElseGet(index::getAsInt);
-        return new Found(place, prefix.orElse(width));
+        int hostPrefix = address.getAddress().length * Byte.SIZE;
+        int defaultPrefix = onLink.map(Route::prefix).orElse(hostPrefix);
+        int selectedIndex = bestRoute.map(Route::index).orElseGet(index::getAsInt);
+        return new Found(selectedIndex, prefix.orElse(defaultPrefix));
     }
 
-    private static Optional<Route> narrowest(Stream<Route> routes) {
+    private static Optional<Route> mostSpecific(Stream<Route> routes) {
         // reduce keeps the first of equal routes.
         return routes.reduce((best, r) -> r.prefix() > best.prefix() ? r : best);
     }

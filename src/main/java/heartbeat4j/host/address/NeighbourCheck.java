@@ -69,58 +69,58 @@ public final class NeighbourCheck {
     /**
      * Checks a neighbour. Blocks a platform thread for up to four times the wait.
      *
-     * @param taken the virtual IP that this host has acquired
-     * @param own another local address in the same subnet; without one the result is never {@link
-     *     Answer.Misdirected}
+     * @param virtualIp the virtual IP that this host has acquired
+     * @param otherAddress another local address in the same subnet; without one the result is never
+     *     {@link Answer.Misdirected}
      */
     public static Answer verify(
-            InterfaceState on,
-            InetAddress taken,
-            Optional<InetAddress> own,
+            InterfaceState iface,
+            InetAddress virtualIp,
+            Optional<InetAddress> otherAddress,
             InetAddress neighbour,
             Duration wait) {
         check(wait.isPositive(), "a wait of %s", wait);
         check(
-                taken.getClass() == neighbour.getClass(),
+                virtualIp.getClass() == neighbour.getClass(),
                 "%s and %s differ in address family",
-                taken.getHostAddress(),
+                virtualIp.getHostAddress(),
                 neighbour.getHostAddress());
         try {
-            Optional<Answer> byEcho = byEcho(on, taken, own, neighbour, wait);
+            Optional<Answer> byEcho = verifyByPing(iface, virtualIp, otherAddress, neighbour, wait);
             return byEcho.isPresent()
                     ? byEcho.get()
-                    : byFrame(on, own.orElse(taken), neighbour, wait);
+                    : probeLinkLayer(iface, otherAddress.orElse(virtualIp), neighbour, wait);
         } catch (IOException e) {
             return new Answer.Failed(
                     "cannot probe neighbour %s for %s: %s"
                             .formatted(
                                     neighbour.getHostAddress(),
-                                    taken.getHostAddress(),
+                                    virtualIp.getHostAddress(),
                                     e.getMessage()));
         }
     }
 
-    private static Optional<Answer> byEcho(
-            InterfaceState on,
-            InetAddress taken,
-            Optional<InetAddress> own,
+    private static Optional<Answer> verifyByPing(
+            InterfaceState iface,
+            InetAddress virtualIp,
+            Optional<InetAddress> otherAddress,
             InetAddress neighbour,
             Duration wait)
             throws IOException {
         boolean answersOther = false;
-        try (Pinger subject = new Pinger(on, taken, neighbour);
-                Pinger other = new Pinger(on, own.orElse(taken), neighbour)) {
+        try (Pinger vipPinger = new Pinger(iface, virtualIp, neighbour);
+                Pinger otherPinger = new Pinger(iface, otherAddress.orElse(virtualIp), neighbour)) {
             for (int i = 0; i < ROUNDS; i++) {
                 long start = System.nanoTime();
-                subject.send(i);
-                if (own.isPresent()) {
-                    other.send(i);
+                vipPinger.send(i);
+                if (otherAddress.isPresent()) {
+                    otherPinger.send(i);
                 }
-                if (subject.answered(wait)) {
+                if (vipPinger.awaitReply(wait)) {
                     Duration after = Duration.ofNanos(System.nanoTime() - start);
                     return Optional.of(new Answer.Confirmed(after));
                 }
-                answersOther |= own.isPresent() && other.answered(Duration.ZERO);
+                answersOther |= otherAddress.isPresent() && otherPinger.awaitReply(Duration.ZERO);
             }
         }
         return answersOther ? Optional.of(new Answer.Misdirected()) : Optional.empty();
@@ -133,28 +133,28 @@ public final class NeighbourCheck {
         private final long nonce = RANDOM.nextLong();
         private EchoRequest last;
 
-        Pinger(InterfaceState on, InetAddress from, InetAddress to) throws IOException {
-            this.socket = IcmpSocket.openAt(from, on.index());
+        Pinger(InterfaceState iface, InetAddress from, InetAddress to) throws IOException {
+            this.socket = IcmpSocket.openAt(from, iface.index());
             this.to = to;
-            this.last = EchoRequest.of(v6(), nonce, 0);
+            this.last = EchoRequest.of(isIpv6(), nonce, 0);
         }
 
-        private boolean v6() {
+        private boolean isIpv6() {
             return !(to instanceof Inet4Address);
         }
 
         void send(int number) throws IOException {
-            last = EchoRequest.of(v6(), nonce, number);
+            last = EchoRequest.of(isIpv6(), nonce, number);
             socket.send(to, last.message());
         }
 
-        boolean answered(Duration wait) throws IOException {
+        boolean awaitReply(Duration wait) throws IOException {
             long end = System.nanoTime() + wait.toNanos();
             for (int i = 0; i < READS_MAX; i++) {
                 // Replies that are already queued are read even after the timeout.
                 Duration left = Duration.ofNanos(end - System.nanoTime());
                 Optional<IcmpSocket.Received> received = socket.receive(left);
-                if (received.filter(r -> last.answeredBy(r.message())).isPresent()) {
+                if (received.filter(r -> last.isAnsweredBy(r.message())).isPresent()) {
                     return true;
                 }
                 if (received.isEmpty() && !left.isPositive()) {
@@ -170,21 +170,22 @@ public final class NeighbourCheck {
         }
     }
 
-    private static Answer byFrame(
-            InterfaceState on, InetAddress from, InetAddress neighbour, Duration wait)
+    private static Answer probeLinkLayer(
+            InterfaceState iface, InetAddress from, InetAddress neighbour, Duration wait)
             throws IOException {
-        if (on.mac().isEmpty() || on.loopback()) {
+        if (iface.mac().isEmpty() || iface.loopback()) {
             return new Answer.Silent();
         }
         boolean v4 = neighbour instanceof Inet4Address;
         int protocol = v4 ? ArpPacket.PROTOCOL : NeighbourPacket.PROTOCOL;
-        try (FrameSocket socket = FrameSocket.open(on, protocol)) {
+        try (FrameSocket socket = FrameSocket.open(iface, protocol)) {
             if (v4) {
-                ArpPacket question = ArpPacket.request(on.mac().get(), from, neighbour);
-                socket.send(MacAddress.BROADCAST, question.encoded());
+                ArpPacket request = ArpPacket.request(iface.mac().get(), from, neighbour);
+                socket.send(MacAddress.BROADCAST, request.encode());
             } else {
-                NeighbourPacket question = NeighbourPacket.request(on.mac().get(), from, neighbour);
-                socket.send(question.group(), question.encoded());
+                NeighbourPacket request =
+                        NeighbourPacket.request(iface.mac().get(), from, neighbour);
+                socket.send(request.destinationMac(), request.encode());
             }
             return awaitReply(socket, neighbour, wait)
                     ? new Answer.Unproven()
@@ -210,7 +211,7 @@ public final class NeighbourCheck {
                         .filter(arp -> arp.senderAddress().equals(neighbour))
                         .isPresent()
                 : NeighbourPacket.decode(packet)
-                        .filter(message -> message.claims(neighbour))
+                        .filter(message -> message.isAdvertisementFor(neighbour))
                         .isPresent();
     }
 }

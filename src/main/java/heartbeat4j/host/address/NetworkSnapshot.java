@@ -26,9 +26,9 @@ public record NetworkSnapshot(
     }
 
     /** Adds the routes to these addresses, and one route for each gateway. */
-    public NetworkSnapshot withRoutes(Netlink netlink, Collection<InetAddress> about)
+    public NetworkSnapshot withRoutes(Netlink netlink, Collection<InetAddress> destinations)
             throws IOException {
-        return new NetworkSnapshot(interfaces, addresses, netlink.routes(about).orThrow());
+        return new NetworkSnapshot(interfaces, addresses, netlink.routes(destinations).orThrow());
     }
 
     /** Returns the entries for a resource's address. */
@@ -36,28 +36,28 @@ public record NetworkSnapshot(
         return resource.occurrences(interfaces, addresses);
     }
 
-    public Optional<InterfaceState> on(InterfaceAddress place) {
-        return interfaces.stream().filter(i -> i.index() == place.index()).findFirst();
+    public Optional<InterfaceState> interfaceOf(InterfaceAddress entry) {
+        return interfaces.stream().filter(i -> i.index() == entry.index()).findFirst();
     }
 
     /**
      * Returns whether the address is also on loopback, as on a load balancer's real server. The
      * other nodes are then configured alike, and deliver packets for it locally.
      */
-    public boolean isOnLoopback(InterfaceAddress place) {
+    public boolean isOnLoopback(InterfaceAddress entry) {
         return addresses.stream()
-                .filter(a -> a.address().equals(place.address()))
-                .anyMatch(a -> on(a).filter(InterfaceState::loopback).isPresent());
+                .filter(a -> a.address().equals(entry.address()))
+                .anyMatch(a -> interfaceOf(a).filter(InterfaceState::loopback).isPresent());
     }
 
     /**
      * Returns the neighbours whose caches can be verified on the address's interface: the gateways,
      * and those of the known hosts that are on-link.
      */
-    public List<InetAddress> neighbours(InterfaceAddress place, Collection<InetAddress> known) {
+    public List<InetAddress> neighbours(InterfaceAddress entry, Collection<InetAddress> known) {
         Set<InetAddress> all = new LinkedHashSet<>();
         routes.stream()
-                .filter(route -> route.index() == place.index())
+                .filter(route -> route.index() == entry.index())
                 // The default gateway first.
                 .sorted(Comparator.comparingInt(Route::prefix))
                 .flatMap(route -> route.gateway().stream())
@@ -65,7 +65,10 @@ public record NetworkSnapshot(
         all.addAll(known);
         List<InetAddress> neighbours = new ArrayList<>(all);
         neighbours.removeIf(
-                n -> n.getClass() != place.address().getClass() || !near(place, n) || isLocal(n));
+                n ->
+                        n.getClass() != entry.address().getClass()
+                                || !isOnLink(entry, n)
+                                || isLocal(n));
         return neighbours;
     }
 
@@ -73,8 +76,8 @@ public record NetworkSnapshot(
         return addresses.stream().anyMatch(a -> a.address().equals(address));
     }
 
-    private boolean near(InterfaceAddress place, InetAddress neighbour) {
-        return addresses.stream().anyMatch(a -> a.index() == place.index() && covers(a, neighbour));
+    private boolean isOnLink(InterfaceAddress entry, InetAddress neighbour) {
+        return addresses.stream().anyMatch(a -> a.index() == entry.index() && covers(a, neighbour));
     }
 
     private static boolean covers(InterfaceAddress own, InetAddress neighbour) {
@@ -82,10 +85,10 @@ public record NetworkSnapshot(
     }
 
     /** Returns another address of the interface from which the neighbour can be probed. */
-    public Optional<InetAddress> other(InterfaceAddress place, InetAddress neighbour) {
+    public Optional<InetAddress> otherSourceAddress(InterfaceAddress entry, InetAddress neighbour) {
         return addresses.stream()
-                .filter(a -> a.index() == place.index() && a.usable())
-                .filter(a -> !a.address().equals(place.address()) && covers(a, neighbour))
+                .filter(a -> a.index() == entry.index() && a.isUsable())
+                .filter(a -> !a.address().equals(entry.address()) && covers(a, neighbour))
                 .map(InterfaceAddress::address)
                 .findFirst();
     }

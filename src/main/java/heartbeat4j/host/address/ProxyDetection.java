@@ -33,7 +33,10 @@ import java.util.stream.IntStream;
  * unused IP address.
  */
 final class ProxyDetection {
-    /** More than the broadcast probes, because losing all of them hides a live owner. */
+    /**
+     * The number of unicast probes. It exceeds that of the broadcast probes, because a live owner
+     * is mistaken for a proxy if all of them are lost.
+     */
     private static final int UNICAST_PROBES = 6;
 
     /** More than all earlier probes, so that an owner's late replies cannot answer every one. */
@@ -48,22 +51,22 @@ final class ProxyDetection {
 
     private static final int PING_ATTEMPTS = 3;
 
-    /** Further addresses are pinged when a thread is free. */
+    /** The number of concurrent pings; further addresses are pinged when a thread is free. */
     private static final int PINGS_MAX = 32;
 
     private final NetworkSnapshot network;
-    private final InterfaceState on;
+    private final InterfaceState iface;
     private final Duration wait;
 
     /** Creates a detector; the wait is the time that a neighbour may take to reply. */
-    ProxyDetection(NetworkSnapshot network, InterfaceState on, Duration wait) {
+    ProxyDetection(NetworkSnapshot network, InterfaceState iface, Duration wait) {
         this.network = network;
-        this.on = on;
+        this.iface = iface;
         this.wait = Durations.longer(wait, WAIT_MIN);
     }
 
     /** Returns the addresses for which a proxy replied; all must be of one family. */
-    Set<InetAddress> proxied(Map<InetAddress, AddressProbe.Answer> answers) {
+    Set<InetAddress> findProxied(Map<InetAddress, AddressProbe.Answer> answers) {
         Map<InetAddress, MacAddress> replies = new LinkedHashMap<>();
         answers.forEach(
                 (address, answer) -> {
@@ -76,7 +79,7 @@ final class ProxyDetection {
         }
         boolean v4 = replies.keySet().iterator().next() instanceof Inet4Address;
         try (FrameSocket socket =
-                FrameSocket.open(on, v4 ? ArpPacket.PROTOCOL : NeighbourPacket.PROTOCOL)) {
+                FrameSocket.open(iface, v4 ? ArpPacket.PROTOCOL : NeighbourPacket.PROTOCOL)) {
             Set<InetAddress> proxied = new LinkedHashSet<>(replies.keySet());
             for (int i = 0; i < UNICAST_PROBES && !proxied.isEmpty(); i++) {
                 for (InetAddress address : proxied) {
@@ -104,7 +107,7 @@ final class ProxyDetection {
 
     private boolean answersDecoys(FrameSocket socket, MacAddress mac, InetAddress address)
             throws IOException {
-        Optional<InetAddress> unused = unusedNear(address);
+        Optional<InetAddress> unused = unusedAddressNear(address);
         Set<InetAddress> decoys = new HashSet<>(Set.of(address));
         unused.ifPresent(decoys::add);
         for (int i = 0; i < DECOY_PROBES; i++) {
@@ -120,12 +123,12 @@ final class ProxyDetection {
     }
 
     /** Returns the subnet's network address for IPv4, an arbitrary one in the same /64 for IPv6. */
-    private Optional<InetAddress> unusedNear(InetAddress address) {
+    private Optional<InetAddress> unusedAddressNear(InetAddress address) {
         byte[] bytes = address.getAddress();
         if (address instanceof Inet4Address) {
             int prefix =
                     network.addresses().stream()
-                            .filter(it -> it.ipv4() && it.index() == on.index())
+                            .filter(it -> it.isIpv4() && it.index() == iface.index())
                             .filter(
                                     it ->
                                             new Route(it.address(), it.prefix(), it.index())
@@ -143,15 +146,15 @@ final class ProxyDetection {
             int length = UNUSED_INTERFACE_ID.length;
             System.arraycopy(UNUSED_INTERFACE_ID, 0, bytes, bytes.length - length, length);
         }
-        return Optional.of(AddressMessage.ip(bytes)).filter(it -> !it.equals(address));
+        return Optional.of(AddressMessage.toInetAddress(bytes)).filter(it -> !it.equals(address));
     }
 
     private void send(FrameSocket socket, MacAddress to, InetAddress address) throws IOException {
         socket.send(
                 to,
                 address instanceof Inet4Address
-                        ? ArpPacket.probe(on.mac().orElseThrow(), address).encoded()
-                        : NeighbourPacket.probe(address).encoded());
+                        ? ArpPacket.probe(iface.mac().orElseThrow(), address).encode()
+                        : NeighbourPacket.probe(address).encode());
     }
 
     /** Returns the addresses that get a reply, as soon as there are enough. */
@@ -164,14 +167,14 @@ final class ProxyDetection {
                 left > 0 && answered.size() < enough;
                 left = end - System.nanoTime()) {
             socket.receive(Duration.ofNanos(left))
-                    .flatMap(frame -> claimed(frame, from))
+                    .flatMap(frame -> claimedAddress(frame, from))
                     .filter(addresses::contains)
                     .ifPresent(answered::add);
         }
         return answered;
     }
 
-    private static Optional<InetAddress> claimed(
+    private static Optional<InetAddress> claimedAddress(
             FrameSocket.Frame frame, Predicate<MacAddress> from) {
         Optional<ArpPacket> arp = ArpPacket.decode(frame.packet());
         if (arp.isPresent()) {
@@ -179,14 +182,17 @@ final class ProxyDetection {
                     .map(ArpPacket::senderAddress);
         }
         return NeighbourPacket.decode(frame.packet())
-                .filter(it -> it.claims(it.target()) && from.test(it.mac().orElse(frame.from())))
+                .filter(
+                        it ->
+                                it.isAdvertisementFor(it.target())
+                                        && from.test(it.mac().orElse(frame.from())))
                 .map(NeighbourPacket::target);
     }
 
     /**
      * Returns the addresses that answer ping, which is the only sign of an owner behind a proxy.
      */
-    Set<InetAddress> reachable(Set<InetAddress> addresses) {
+    Set<InetAddress> findReachable(Set<InetAddress> addresses) {
         Set<InetAddress> remote = new LinkedHashSet<>(addresses);
         network.addresses().forEach(local -> remote.remove(local.address()));
         Set<InetAddress> reached = ConcurrentHashMap.newKeySet();

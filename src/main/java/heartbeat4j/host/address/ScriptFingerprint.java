@@ -60,7 +60,7 @@ record ScriptFingerprint(String fingerprint, boolean supportsVariables) {
     }
 
     /** Returns the fingerprint of the original in the jar, whatever is installed on disk. */
-    static ScriptFingerprint shipped(String name) {
+    static ScriptFingerprint ofBundled(String name) {
         try (InputStream file =
                 ScriptFingerprint.class.getResourceAsStream("/resource.d/" + name)) {
             return file == null ? NONE : read(file);
@@ -77,7 +77,8 @@ record ScriptFingerprint(String fingerprint, boolean supportsVariables) {
                         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                         .map(line -> SPACE.matcher(line).replaceAll(" "))
                         .collect(Collectors.joining("\n", "", "\n"));
-        return new ScriptFingerprint(fingerprint(code), text.contains(AddressResource.VARIABLES));
+        return new ScriptFingerprint(
+                fingerprint(code), text.contains(AddressResource.VARIABLE_PREFIX));
     }
 
     private static String fingerprint(String code) {

@@ -8,17 +8,17 @@ import java.util.stream.Collectors;
 /** Finds the script of a resource: resource.d first, then init.d. */
 public final class ScriptLocator {
     private final List<Path> directories;
-    private final AddressScripts addresses;
+    private final AddressScripts addressScripts;
 
     /**
      * Creates a locator that searches the directories in order, without caching.
      *
      * @param directories usually /etc/ha.d/resource.d and /etc/init.d
-     * @param addresses may substitute a bundled script for the one found
+     * @param addressScripts may substitute a bundled script for the one found
      */
-    public ScriptLocator(List<Path> directories, AddressScripts addresses) {
+    public ScriptLocator(List<Path> directories, AddressScripts addressScripts) {
         this.directories = List.copyOf(directories);
-        this.addresses = addresses;
+        this.addressScripts = addressScripts;
     }
 
     /** The result of a search. */
@@ -39,15 +39,15 @@ public final class ScriptLocator {
         return candidates.stream()
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
                 .findFirst()
-                .map(addresses::inPlaceOf)
+                .map(addressScripts::substitute)
                 .<Located>map(Located.Found::new)
-                .orElseGet(() -> new Located.Missing(explain(name, candidates)));
+                .orElseGet(() -> new Located.Missing(describeMissing(name, candidates)));
     }
 
-    private static String explain(String name, List<Path> candidates) {
+    private static String describeMissing(String name, List<Path> candidates) {
         String tried =
                 candidates.stream()
-                        .map(file -> file + " " + state(file))
+                        .map(file -> file + " " + describeFile(file))
                         .collect(Collectors.joining(", "));
         String fix =
                 candidates.stream()
@@ -58,7 +58,7 @@ public final class ScriptLocator {
         return "Cannot locate resource script " + name + ": " + tried + "; " + fix;
     }
 
-    private static String state(Path file) {
+    private static String describeFile(Path file) {
         if (Files.isRegularFile(file)) {
             return "is not executable";
         }

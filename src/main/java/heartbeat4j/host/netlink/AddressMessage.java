@@ -36,13 +36,13 @@ public final class AddressMessage {
     static NetlinkMessage list() {
         return new NetlinkMessage.Body()
                 .bytes(0, 0, 0, 0)
-                .word(0)
+                .int32(0)
                 .message(GET, NetlinkMessage.DUMP);
     }
 
     /** Requests adding an address; the kernel rejects a duplicate. */
     static NetlinkMessage add(InterfaceAddress address) {
-        return changed(address, address.flags())
+        return bodyWithAttributes(address, address.flags())
                 .message(NEW, NetlinkMessage.CREATE | NetlinkMessage.EXCLUSIVE);
     }
 
@@ -55,17 +55,17 @@ public final class AddressMessage {
      * and then fails because this is not a multicast address.
      */
     static NetlinkMessage refresh(InterfaceAddress address) {
-        return changed(address, address.flags() | InterfaceAddress.AUTO_JOIN)
+        return bodyWithAttributes(address, address.flags() | InterfaceAddress.AUTO_JOIN)
                 .message(NEW, NetlinkMessage.REPLACE);
     }
 
     static NetlinkMessage delete(InterfaceAddress address) {
-        return fixed(address, 0).message(DELETE, 0);
+        return baseBody(address, 0).message(DELETE, 0);
     }
 
-    private static NetlinkMessage.Body changed(InterfaceAddress address, int flags) {
+    private static NetlinkMessage.Body bodyWithAttributes(InterfaceAddress address, int flags) {
         int wanted = flags & KEPT_FLAGS;
-        NetlinkMessage.Body body = fixed(address, wanted);
+        NetlinkMessage.Body body = baseBody(address, wanted);
         if (!address.label().isEmpty()) {
             body.attribute(LABEL, address.label());
         }
@@ -77,19 +77,19 @@ public final class AddressMessage {
         return wanted == 0 ? body : body.attribute(FLAGS, wanted);
     }
 
-    private static NetlinkMessage.Body fixed(InterfaceAddress address, int flags) {
+    private static NetlinkMessage.Body baseBody(InterfaceAddress address, int flags) {
         byte[] bytes = address.address().getAddress();
         int family = bytes.length == V6_BYTES ? AF_INET6 : AF_INET;
         return new NetlinkMessage.Body()
                 .bytes(family, address.prefix(), flags & 0xff, address.scope())
-                .word(address.index())
+                .int32(address.index())
                 .attribute(LOCAL, bytes)
                 .attribute(ADDRESS, bytes);
     }
 
     /** Returns empty unless the message describes an IP address. */
     static Optional<InterfaceAddress> decode(NetlinkMessage message) {
-        ByteBuffer fixed = message.fixed(FIXED_BYTES);
+        ByteBuffer fixed = message.fixedPart(FIXED_BYTES);
         int family = Byte.toUnsignedInt(fixed.get());
         int prefix = Byte.toUnsignedInt(fixed.get());
         int flags = Byte.toUnsignedInt(fixed.get());
@@ -104,9 +104,10 @@ public final class AddressMessage {
         return Optional.of(
                 new InterfaceAddress(
                         index,
-                        ip(address),
+                        toInetAddress(address),
                         prefix,
-                        Optional.ofNullable(attributes.get(BROADCAST)).map(AddressMessage::ip),
+                        Optional.ofNullable(attributes.get(BROADCAST))
+                                .map(AddressMessage::toInetAddress),
                         NetlinkMessage.text(attributes.getOrDefault(LABEL, new byte[0])),
                         scope,
                         attributes.containsKey(FLAGS)
@@ -126,7 +127,7 @@ public final class AddressMessage {
         return new Lifetime(valid, Math.min(preferred, valid));
     }
 
-    public static InetAddress ip(byte[] bytes) {
+    public static InetAddress toInetAddress(byte[] bytes) {
         try {
             // InetAddress.getByAddress would convert IPv4-mapped addresses to IPv4.
             return bytes.length == V6_BYTES

@@ -22,7 +22,7 @@ public final class AddressText {
         int from = 0;
         int length = 0;
         for (int i = 0; i < PARTS; i++) {
-            int zeros = zeros(parts, i);
+            int zeros = countZeroGroups(parts, i);
             if (zeros > length) {
                 from = i;
                 length = zeros;
@@ -34,7 +34,7 @@ public final class AddressText {
                 : text(parts, 0, from) + "::" + text(parts, from + length, PARTS);
     }
 
-    private static int zeros(int[] parts, int from) {
+    private static int countZeroGroups(int[] parts, int from) {
         int end = from;
         while (end < PARTS && parts[end] == 0) {
             end++;

@@ -36,25 +36,25 @@ public final class ConnectionMonitor implements AutoCloseable {
          * Called on the monitor's thread.
          *
          * @param answered whether a reply packet has been seen
-         * @param over whether the kernel has deleted the entry
+         * @param destroyed whether the kernel has deleted the entry
          */
-        void onEvent(int mark, int id, boolean answered, boolean over);
+        void onEvent(int mark, int id, boolean answered, boolean destroyed);
     }
 
     private final int mark;
     private final int mask;
     private final Listener listener;
-    private final Runnable round;
+    private final Runnable onTick;
     private final NetlinkSocket socket;
     private final Thread thread;
     private volatile boolean closed;
 
-    private ConnectionMonitor(int mark, int mask, Listener listener, Runnable round)
+    private ConnectionMonitor(int mark, int mask, Listener listener, Runnable onTick)
             throws IOException {
         this.mark = mark & mask;
         this.mask = mask;
         this.listener = listener;
-        this.round = round;
+        this.onTick = onTick;
         this.socket =
                 NetlinkSocket.open(NetlinkSocket.NETLINK_NETFILTER, GROUPS, BUFFER_BYTES, WAIT);
         this.thread = Thread.ofPlatform().name("connections").daemon().unstarted(this::run);
@@ -64,11 +64,11 @@ public final class ConnectionMonitor implements AutoCloseable {
      * Starts a monitor in the calling thread's network namespace.
      *
      * @param mark selects the connections whose mark matches in the bits of the mask
-     * @param round called on the monitor's thread after each read, and 50 times a second when idle
+     * @param onTick called on the monitor's thread after each read, and 50 times a second when idle
      */
-    public static ConnectionMonitor start(int mark, int mask, Listener listener, Runnable round)
+    public static ConnectionMonitor start(int mark, int mask, Listener listener, Runnable onTick)
             throws IOException {
-        ConnectionMonitor monitor = new ConnectionMonitor(mark, mask, listener, round);
+        ConnectionMonitor monitor = new ConnectionMonitor(mark, mask, listener, onTick);
         monitor.thread.start();
         return monitor;
     }
@@ -82,7 +82,7 @@ public final class ConnectionMonitor implements AutoCloseable {
                     // Lost events are acceptable: later connections show the same result.
                     Thread.sleep(RETRY);
                 }
-                round.run();
+                onTick.run();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -94,11 +94,11 @@ public final class ConnectionMonitor implements AutoCloseable {
             return;
         }
         Map<Integer, byte[]> attributes = message.attributes(FIXED_BYTES);
-        int own = number(attributes, MARK);
-        boolean begins = (message.flags() & NetlinkMessage.CREATE) != 0;
-        if ((own & mask) == mark && (!begins || attributes.containsKey(PROTOCOL))) {
+        int connectionMark = number(attributes, MARK);
+        boolean isNew = (message.flags() & NetlinkMessage.CREATE) != 0;
+        if ((connectionMark & mask) == mark && (!isNew || attributes.containsKey(PROTOCOL))) {
             listener.onEvent(
-                    own,
+                    connectionMark,
                     number(attributes, ID),
                     (number(attributes, STATUS) & ANSWERED) != 0,
                     message.type() == DESTROYED);

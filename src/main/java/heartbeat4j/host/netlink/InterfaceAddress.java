@@ -45,8 +45,10 @@ public record InterfaceAddress(
     }
 
     /** Creates an address without a broadcast address or label. */
-    public static InterfaceAddress of(int index, InetAddress address, int prefix, Lifetime time) {
-        return new InterfaceAddress(index, address, prefix, Optional.empty(), "", 0, 0, time);
+    public static InterfaceAddress of(
+            int index, InetAddress address, int prefix, Lifetime newLifetime) {
+        return new InterfaceAddress(
+                index, address, prefix, Optional.empty(), "", 0, 0, newLifetime);
     }
 
     public InterfaceAddress withBroadcast(InetAddress broadcastAddress) {
@@ -72,9 +74,9 @@ public record InterfaceAddress(
     }
 
     /** IPv6: deprecates the address, so that new connections do not use it as their source. */
-    public InterfaceAddress unpreferred() {
+    public InterfaceAddress asDeprecated() {
         return new InterfaceAddress(
-                index, address, prefix, broadcast, label, scope, flags, lifetime.unpreferred());
+                index, address, prefix, broadcast, label, scope, flags, lifetime.asDeprecated());
     }
 
     /** IPv6: skips duplicate address detection ({@code nodad}). */
@@ -93,8 +95,8 @@ public record InterfaceAddress(
     }
 
     /** Changes the lifetime; a deprecated IPv6 address stays deprecated. */
-    public InterfaceAddress withLifetime(Lifetime time) {
-        Lifetime kept = !ipv4() && deprecated() ? time.unpreferred() : time;
+    public InterfaceAddress withLifetime(Lifetime newLifetime) {
+        Lifetime kept = !isIpv4() && isDeprecated() ? newLifetime.asDeprecated() : newLifetime;
         return new InterfaceAddress(index, address, prefix, broadcast, label, scope, flags, kept);
     }
 
@@ -115,49 +117,49 @@ public record InterfaceAddress(
                 lifetime);
     }
 
-    public boolean ipv4() {
+    public boolean isIpv4() {
         return address instanceof Inet4Address;
     }
 
     /** Duplicate address detection is still running, and the address receives nothing yet. */
-    public boolean tentative() {
-        return (flags & TENTATIVE) != 0 && !duplicate();
+    public boolean isTentative() {
+        return (flags & TENTATIVE) != 0 && !isDuplicate();
     }
 
     /**
      * Duplicate address detection has failed, and this host does not use the address. The kernel
      * removes an address with a finite lifetime instead of keeping it in this state.
      */
-    public boolean duplicate() {
+    public boolean isDuplicate() {
         return (flags & DUPLICATE) != 0;
     }
 
-    public boolean deprecated() {
+    public boolean isDeprecated() {
         return (flags & DEPRECATED) != 0;
     }
 
     /** The address has no finite lifetime. */
-    public boolean permanent() {
+    public boolean isPermanent() {
         return (flags & PERMANENT) != 0;
     }
 
     /** IPv6: the address has a prefix route, which it shares with others in its subnet. */
     boolean hasNetworkRoute() {
-        return !ipv4() && (flags & NO_NETWORK_ROUTE) == 0;
+        return !isIpv4() && (flags & NO_NETWORK_ROUTE) == 0;
     }
 
     /** Another address of the same subnet was added first. */
-    public boolean secondary() {
+    public boolean isSecondary() {
         return (flags & SECONDARY) != 0;
     }
 
     /** The address is neither tentative nor a duplicate. */
-    public boolean usable() {
-        return !tentative() && !duplicate();
+    public boolean isUsable() {
+        return !isTentative() && !isDuplicate();
     }
 
     /** Compares only interface, address and prefix length. */
-    boolean samePlace(InterfaceAddress other) {
+    boolean isSameEntry(InterfaceAddress other) {
         return index == other.index && prefix == other.prefix && address.equals(other.address);
     }
 
@@ -171,7 +173,7 @@ public record InterfaceAddress(
 
     /** Compares everything except the remaining lifetime. */
     boolean equalsIgnoringLifetime(InterfaceAddress other) {
-        return lifetime.forever() == other.lifetime.forever()
+        return lifetime.isForever() == other.lifetime.isForever()
                 && withLifetime(other.lifetime).equals(other);
     }
 

@@ -39,11 +39,11 @@ final class InterfaceMessage {
     private InterfaceMessage() {}
 
     static NetlinkMessage list() {
-        return fixed(0, 0, 0).message(GET, NetlinkMessage.DUMP);
+        return baseBody(0, 0, 0).message(GET, NetlinkMessage.DUMP);
     }
 
     static NetlinkMessage bringUp(int index) {
-        return fixed(index, UP, UP).message(NEW, 0);
+        return baseBody(index, UP, UP).message(NEW, 0);
     }
 
     /**
@@ -54,16 +54,20 @@ final class InterfaceMessage {
         NetlinkMessage.Body setting = new NetlinkMessage.Body().attribute(PROMOTE_SECONDARIES, 1);
         NetlinkMessage.Body ipv4 = new NetlinkMessage.Body().nested(SETTINGS, setting);
         NetlinkMessage.Body families = new NetlinkMessage.Body().nested(AF_INET, ipv4);
-        return fixed(index, 0, 0).nested(PER_FAMILY, families).message(SET, 0);
+        return baseBody(index, 0, 0).nested(PER_FAMILY, families).message(SET, 0);
     }
 
-    private static NetlinkMessage.Body fixed(int index, int flags, int changed) {
-        return new NetlinkMessage.Body().bytes(0, 0, 0, 0).word(index).word(flags).word(changed);
+    private static NetlinkMessage.Body baseBody(int index, int flags, int changeMask) {
+        return new NetlinkMessage.Body()
+                .bytes(0, 0, 0, 0)
+                .int32(index)
+                .int32(flags)
+                .int32(changeMask);
     }
 
     /** Returns empty for bridge port notifications, which have the same message type. */
     static Optional<InterfaceState> decode(NetlinkMessage message) {
-        ByteBuffer fixed = message.fixed(FIXED_BYTES);
+        ByteBuffer fixed = message.fixedPart(FIXED_BYTES);
         int family = Byte.toUnsignedInt(fixed.get());
         int index = fixed.getInt(4);
         int flags = fixed.getInt(8);
@@ -90,7 +94,7 @@ final class InterfaceMessage {
 
     private static List<String> otherNames(Map<Integer, byte[]> attributes) {
         byte[] properties = attributes.getOrDefault(PROPERTIES, new byte[0]);
-        return NetlinkMessage.all(OTHER_NAME, properties).stream()
+        return NetlinkMessage.attributesOfType(OTHER_NAME, properties).stream()
                 .map(NetlinkMessage::text)
                 .toList();
     }

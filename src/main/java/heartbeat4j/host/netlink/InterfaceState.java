@@ -47,8 +47,8 @@ public record InterfaceState(
     /**
      * Finds an interface by its primary or an alternative name. Use this for all configured names.
      */
-    public static Optional<InterfaceState> named(String name, Collection<InterfaceState> all) {
-        return all.stream().filter(state -> state.isCalled(name)).findFirst();
+    public static Optional<InterfaceState> findByName(String name, Collection<InterfaceState> all) {
+        return all.stream().filter(state -> state.hasName(name)).findFirst();
     }
 
     /** Returns this interface and its masters in ascending order, such as eth0, bond0, br0. */
@@ -75,7 +75,7 @@ public record InterfaceState(
         return master != 0;
     }
 
-    public boolean isCalled(String wanted) {
+    public boolean hasName(String wanted) {
         return name.equals(wanted) || otherNames.contains(wanted);
     }
 

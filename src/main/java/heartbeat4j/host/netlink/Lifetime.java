@@ -19,8 +19,8 @@ import java.util.Optional;
  * and up to 1.44 s and 1.00 s after another one. So all addresses should be refreshed within 20 ms;
  * a hundred take less.
  *
- * <p>The kernel does not guarantee {@link #gone}: since Linux 6.14 it does not wake an idle CPU to
- * expire IPv4 addresses. A node that takes over an address therefore also probes for it.
+ * <p>The kernel does not guarantee {@link #expiredAfter}: since Linux 6.14 it does not wake an idle
+ * CPU to expire IPv4 addresses. A node that takes over an address therefore also probes for it.
  *
  * @param validSeconds the time until the address is removed
  * @param preferredSeconds the time until it is deprecated as a source for new connections
@@ -48,27 +48,27 @@ public record Lifetime(long validSeconds, long preferredSeconds) {
     }
 
     /** Rounds the duration down to whole seconds; empty if less than one is left. */
-    public static Optional<Lifetime> until(Duration left) {
+    public static Optional<Lifetime> ofRemaining(Duration left) {
         long seconds = Math.min(left.toSeconds(), AddressLease.SECONDS_MAX);
         return seconds < 1 ? Optional.empty() : Optional.of(ofSeconds((int) seconds));
     }
 
-    Lifetime unpreferred() {
+    Lifetime asDeprecated() {
         return new Lifetime(validSeconds, 0);
     }
 
-    public boolean forever() {
+    public boolean isForever() {
         return validSeconds == INFINITE;
     }
 
     /** Returns when the address counts as expired, from the heartbeat before its last refresh. */
-    public Duration gone() {
-        check(!forever(), "a permanent address does not expire");
+    public Duration expiredAfter() {
+        check(!isForever(), "a permanent address does not expire");
         return AddressLease.expiredAfter(validSeconds);
     }
 
     @Override
     public String toString() {
-        return forever() ? "forever" : validSeconds + " s";
+        return isForever() ? "forever" : validSeconds + " s";
     }
 }

@@ -38,7 +38,7 @@ public final class Netlink implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 18;
 
     /** Keeps refreshes and deletions from seeing the intermediate states of {@link #putLast}. */
-    private static final Object PLACES = new Object();
+    private static final Object ADDRESS_LOCK = new Object();
 
     private static final int ERROR_FIXED_BYTES = 4 + NetlinkMessage.HEADER_BYTES;
     private static final int ERROR_TEXT = 1;
@@ -67,8 +67,8 @@ public final class Netlink implements AutoCloseable {
      * Returns the main table's routes to these addresses and one route for each gateway, however
      * large the table is.
      */
-    public NetlinkAnswer<List<Route>> routes(Collection<InetAddress> about) {
-        return list(RouteMessage.list(), () -> new RouteFilter(about)::picked);
+    public NetlinkAnswer<List<Route>> routes(Collection<InetAddress> destinations) {
+        return list(RouteMessage.list(), () -> new RouteFilter(destinations)::decodeIfRelevant);
     }
 
     NetlinkAnswer<List<StaticRoute>> staticRoutes() {
@@ -83,7 +83,8 @@ public final class Netlink implements AutoCloseable {
                     errno == EEXIST
                             ? new AddressChange.AlreadyThere()
                             : new AddressChange.Refused(
-                                    "cannot add %s: %s%s".formatted(address, reason, fix(errno)));
+                                    "cannot add %s: %s%s"
+                                            .formatted(address, reason, remedy(errno)));
         };
     }
 
@@ -94,16 +95,16 @@ public final class Netlink implements AutoCloseable {
      * <p>The prefix length must match that of the existing address.
      */
     public AddressChange refresh(InterfaceAddress address) {
-        synchronized (PLACES) {
+        synchronized (ADDRESS_LOCK) {
             return switch (change(AddressMessage.refresh(address))) {
                 case NetlinkAnswer.Success<?> _ -> new AddressChange.Made();
                 // The errno for a missing address varies.
                 case NetlinkAnswer.Refused<?>(int errno, String reason) ->
-                        absent(address)
+                        isAbsent(address)
                                 ? new AddressChange.NotThere()
                                 : new AddressChange.Refused(
                                         "cannot refresh %s: %s%s"
-                                                .formatted(address, reason, fix(errno)));
+                                                .formatted(address, reason, remedy(errno)));
             };
         }
     }
@@ -116,28 +117,28 @@ public final class Netlink implements AutoCloseable {
      * @return the address to use for subsequent refreshes
      */
     public InterfaceAddress detachPrefixRoute(InterfaceAddress address) {
-        if (!address.permanent() || !address.hasNetworkRoute()) {
+        if (!address.isPermanent() || !address.hasNetworkRoute()) {
             return address;
         }
-        boolean shares =
+        boolean routeShared =
                 addresses() instanceof NetlinkAnswer.Success<List<InterfaceAddress>>(var all)
                         && all.stream().anyMatch(address::sharesNetwork);
-        InterfaceAddress apart = address.withoutNetworkRoute().withLifetime(Lifetime.FOREVER);
+        InterfaceAddress detached = address.withoutNetworkRoute().withLifetime(Lifetime.FOREVER);
         // If no other address needs the route, the kernel removes it now, and the next refresh
         // creates one that expires with this address.
-        return refresh(apart) instanceof AddressChange.Made && shares ? apart : address;
+        return refresh(detached) instanceof AddressChange.Made && routeShared ? detached : address;
     }
 
-    private boolean absent(InterfaceAddress address) {
+    private boolean isAbsent(InterfaceAddress address) {
         return switch (addresses()) {
-            case NetlinkAnswer.Success<List<InterfaceAddress>>(List<InterfaceAddress> there) ->
-                    there.stream().noneMatch(address::samePlace);
+            case NetlinkAnswer.Success<List<InterfaceAddress>>(List<InterfaceAddress> existing) ->
+                    existing.stream().noneMatch(address::isSameEntry);
             case NetlinkAnswer.Refused<List<InterfaceAddress>> _ -> false;
         };
     }
 
     public AddressChange delete(InterfaceAddress address) {
-        synchronized (PLACES) {
+        synchronized (ADDRESS_LOCK) {
             return switch (change(AddressMessage.delete(address))) {
                 case NetlinkAnswer.Success<?> _ -> new AddressChange.Made();
                 case NetlinkAnswer.Refused<?>(int errno, String reason) ->
@@ -145,7 +146,7 @@ public final class Netlink implements AutoCloseable {
                                 ? new AddressChange.NotThere()
                                 : new AddressChange.Refused(
                                         "cannot remove %s: %s%s"
-                                                .formatted(address, reason, fix(errno)));
+                                                .formatted(address, reason, remedy(errno)));
             };
         }
     }
@@ -155,15 +156,17 @@ public final class Netlink implements AutoCloseable {
      * while it is removed and added again. An address that has already expired is not restored.
      */
     public AddressChange putLast(InterfaceAddress address) {
-        synchronized (PLACES) {
+        synchronized (ADDRESS_LOCK) {
             if (promoteSecondaries(address.index()) instanceof Outcome.Failed(String reason)) {
                 return new AddressChange.Refused(reason);
             }
-            AddressChange standing = add(address.placeholder());
+            AddressChange placeholderAdded = add(address.placeholder());
             AddressChange removed =
-                    standing instanceof AddressChange.Made ? delete(address) : standing;
+                    placeholderAdded instanceof AddressChange.Made
+                            ? delete(address)
+                            : placeholderAdded;
             AddressChange added = removed instanceof AddressChange.Made ? add(address) : removed;
-            if (standing instanceof AddressChange.Made
+            if (placeholderAdded instanceof AddressChange.Made
                     && !(removed instanceof AddressChange.Made
                             && added instanceof AddressChange.Refused)) {
                 delete(address.placeholder());
@@ -186,15 +189,16 @@ public final class Netlink implements AutoCloseable {
         return outcome("bring the interface up", change(InterfaceMessage.bringUp(index)));
     }
 
-    private static Outcome outcome(String what, NetlinkAnswer<?> answer) {
+    private static Outcome outcome(String operation, NetlinkAnswer<?> answer) {
         return switch (answer) {
             case NetlinkAnswer.Success<?> _ -> new Outcome.Done();
             case NetlinkAnswer.Refused<?>(int errno, String reason) ->
-                    new Outcome.Failed("cannot %s: %s%s".formatted(what, reason, fix(errno)));
+                    new Outcome.Failed(
+                            "cannot %s: %s%s".formatted(operation, reason, remedy(errno)));
         };
     }
 
-    private static String fix(int errno) {
+    private static String remedy(int errno) {
         return switch (errno) {
             case EPERM -> "; start heartbeat as root, or with the capability CAP_NET_ADMIN";
             case ENODEV -> "; the interface no longer exists, see \"ip link\"";
@@ -205,7 +209,9 @@ public final class Netlink implements AutoCloseable {
     // --- requests and replies -------------------------------------------------------------------
 
     NetlinkAnswer<?> change(NetlinkMessage request) {
-        return exchange(request.with(NetlinkMessage.ACKNOWLEDGE, 0), _ -> Optional.empty())
+        return exchange(
+                        request.withFlagsAndSequence(NetlinkMessage.ACKNOWLEDGE, 0),
+                        _ -> Optional.empty())
                 .answer();
     }
 
@@ -242,7 +248,7 @@ public final class Netlink implements AutoCloseable {
         List<T> entries = new ArrayList<>();
         boolean interrupted = false;
         try {
-            socket.send(request.with(NetlinkMessage.REQUEST, sequence));
+            socket.send(request.withFlagsAndSequence(NetlinkMessage.REQUEST, sequence));
             for (int waits = 0; waits < WAITS_MAX; ) {
                 List<NetlinkMessage> messages = socket.receive();
                 waits += messages.isEmpty() ? 1 : 0;
@@ -254,7 +260,7 @@ public final class Netlink implements AutoCloseable {
                     interrupted |= (message.flags() & NetlinkMessage.DUMP_INTERRUPTED) != 0;
                     if (message.type() == NetlinkMessage.ERROR
                             || message.type() == NetlinkMessage.DONE) {
-                        return new Read<>(verdict(message, entries), interrupted);
+                        return new Read<>(toAnswer(message, entries), interrupted);
                     }
                     decoder.apply(message).ifPresent(entries::add);
                     if (entries.size() > ENTRIES_MAX) {
@@ -269,8 +275,8 @@ public final class Netlink implements AutoCloseable {
     }
 
     /** Both NLMSG_DONE and an acknowledgement begin with a negated errno. */
-    private static <T> NetlinkAnswer<List<T>> verdict(NetlinkMessage last, List<T> entries) {
-        int errno = -last.fixed(Integer.BYTES).getInt();
+    private static <T> NetlinkAnswer<List<T>> toAnswer(NetlinkMessage last, List<T> entries) {
+        int errno = -last.fixedPart(Integer.BYTES).getInt();
         if (errno == 0) {
             return new NetlinkAnswer.Success<>(List.copyOf(entries));
         }
@@ -287,8 +293,9 @@ public final class Netlink implements AutoCloseable {
             return "";
         }
         boolean capped = (error.flags() & NetlinkMessage.CAPPED) != 0;
-        int request = error.fixed(ERROR_FIXED_BYTES).getInt(Integer.BYTES);
-        int from = capped ? ERROR_FIXED_BYTES : Integer.BYTES + NetlinkMessage.aligned(request);
+        int request = error.fixedPart(ERROR_FIXED_BYTES).getInt(Integer.BYTES);
+        int from =
+                capped ? ERROR_FIXED_BYTES : Integer.BYTES + NetlinkMessage.alignedLength(request);
         byte[] text = error.attributes(from).getOrDefault(ERROR_TEXT, new byte[0]);
         return NetlinkMessage.text(text);
     }

@@ -56,13 +56,13 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
             byte[] body = new byte[length - HEADER_BYTES];
             rest.position(start + HEADER_BYTES).get(body);
             messages.add(new NetlinkMessage(type, flags, sequence, body));
-            rest.position(Math.min(start + aligned(length), datagram.length));
+            rest.position(Math.min(start + alignedLength(length), datagram.length));
         }
         return messages;
     }
 
     /** Encodes the message; the kernel fills in the sender's port ID. */
-    byte[] encoded() {
+    byte[] encode() {
         byte[] bytes = new byte[HEADER_BYTES + body.length];
         ByteBuffer buffer = wrap(bytes);
         buffer.putInt(bytes.length).putShort((short) type).putShort((short) flags);
@@ -70,12 +70,12 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         return bytes;
     }
 
-    NetlinkMessage with(int moreFlags, int number) {
+    NetlinkMessage withFlagsAndSequence(int moreFlags, int number) {
         return new NetlinkMessage(type, flags | moreFlags, number, body);
     }
 
     /** Returns the fixed structure before the attributes, zero-padded if the kernel sent less. */
-    ByteBuffer fixed(int bytes) {
+    ByteBuffer fixedPart(int bytes) {
         byte[] part = new byte[bytes];
         System.arraycopy(body, 0, part, 0, Math.min(bytes, body.length));
         return wrap(part);
@@ -93,13 +93,13 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
     }
 
     /** The values of all attributes of one type, in their order. */
-    static List<byte[]> all(int type, byte[] bytes) {
+    static List<byte[]> attributesOfType(int type, byte[] bytes) {
         List<byte[]> found = new ArrayList<>();
         read(
                 bytes,
                 0,
-                (of, value) -> {
-                    if (of == type) {
+                (attributeType, value) -> {
+                    if (attributeType == type) {
                         found.add(value);
                     }
                 });
@@ -118,11 +118,11 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
             byte[] value = new byte[length - ATTRIBUTE_HEADER_BYTES];
             rest.get(at + ATTRIBUTE_HEADER_BYTES, value);
             consumer.accept(type, value);
-            at += aligned(length);
+            at += alignedLength(length);
         }
     }
 
-    static int aligned(int length) {
+    static int alignedLength(int length) {
         return (length + 3) & ~3;
     }
 
@@ -158,7 +158,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
             return this;
         }
 
-        Body word(int value) {
+        Body int32(int value) {
             buffer.putInt(value);
             return this;
         }
@@ -180,7 +180,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         }
 
         Body nested(int type, Body inner) {
-            return nested(type, inner.built());
+            return nested(type, inner.toBytes());
         }
 
         Body nested(int type, byte[] attributes) {
@@ -188,18 +188,18 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         }
 
         private Body align() {
-            buffer.position(aligned(buffer.position()));
+            buffer.position(alignedLength(buffer.position()));
             return this;
         }
 
-        byte[] built() {
+        byte[] toBytes() {
             byte[] bytes = new byte[buffer.position()];
             buffer.get(0, bytes);
             return bytes;
         }
 
         NetlinkMessage message(int type, int flags) {
-            return new NetlinkMessage(type, flags, 0, built());
+            return new NetlinkMessage(type, flags, 0, toBytes());
         }
     }
 }

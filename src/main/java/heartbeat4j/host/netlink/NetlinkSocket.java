@@ -41,12 +41,12 @@ final class NetlinkSocket implements AutoCloseable {
     private final Arena arena = Arena.ofShared();
     private final MemorySegment buffer = arena.allocate(RECEIVE_BYTES, Long.BYTES);
     private final MemorySegment sender = arena.allocate(ADDRESS_BYTES, Long.BYTES);
-    private final MemorySegment kernel = arena.allocate(ADDRESS_BYTES, Long.BYTES);
+    private final MemorySegment kernelAddress = arena.allocate(ADDRESS_BYTES, Long.BYTES);
     private final NativeSocket socket;
 
     private NetlinkSocket(NativeSocket socket) {
         this.socket = socket;
-        kernel.set(JAVA_SHORT, 0, (short) AF_NETLINK);
+        kernelAddress.set(JAVA_SHORT, 0, (short) AF_NETLINK);
     }
 
     /**
@@ -54,11 +54,11 @@ final class NetlinkSocket implements AutoCloseable {
      *
      * @param groups the multicast groups to subscribe to
      * @param bufferBytes the receive buffer size; an overflow drops messages and reports ENOBUFS
-     * @param limit the timeout of {@link #receive}
+     * @param timeout the timeout of {@link #receive}
      */
-    static NetlinkSocket open(int groups, int bufferBytes, Duration limit)
+    static NetlinkSocket open(int groups, int bufferBytes, Duration timeout)
             throws NativeCallException {
-        return open(NETLINK_ROUTE, groups, bufferBytes, limit);
+        return open(NETLINK_ROUTE, groups, bufferBytes, timeout);
     }
 
     /**
@@ -66,15 +66,15 @@ final class NetlinkSocket implements AutoCloseable {
      *
      * @param protocol the kernel subsystem
      */
-    static NetlinkSocket open(int protocol, int groups, int bufferBytes, Duration limit)
+    static NetlinkSocket open(int protocol, int groups, int bufferBytes, Duration timeout)
             throws NativeCallException {
         NativeSocket socket = NativeSocket.open(AF_NETLINK, NativeSocket.RAW, protocol);
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment on = arena.allocateFrom(JAVA_INT, 1);
-            trySet(socket, SHORT_ERRORS, on);
-            trySet(socket, ERROR_TEXTS, on);
+            MemorySegment enabled = arena.allocateFrom(JAVA_INT, 1);
+            trySet(socket, SHORT_ERRORS, enabled);
+            trySet(socket, ERROR_TEXTS, enabled);
             setBufferSize(socket, arena.allocateFrom(JAVA_INT, bufferBytes));
-            socket.setReceiveTimeout(limit);
+            socket.setReceiveTimeout(timeout);
             MemorySegment address = arena.allocate(ADDRESS_BYTES, Long.BYTES);
             address.set(JAVA_SHORT, 0, (short) AF_NETLINK);
             address.set(JAVA_INT, GROUPS_AT, groups);
@@ -91,9 +91,9 @@ final class NetlinkSocket implements AutoCloseable {
      *
      * @return false if the kernel does not support the option
      */
-    static boolean trySet(NativeSocket socket, int option, MemorySegment on) {
+    static boolean trySet(NativeSocket socket, int option, MemorySegment enabled) {
         try {
-            socket.set(SOL_NETLINK, option, on);
+            socket.setOption(SOL_NETLINK, option, enabled);
             return true;
         } catch (NativeCallException _) {
             return false;
@@ -104,22 +104,22 @@ final class NetlinkSocket implements AutoCloseable {
             throws NativeCallException {
         try {
             // With CAP_NET_ADMIN the size may exceed net.core.rmem_max.
-            socket.set(NativeSocket.SOL_SOCKET, SO_RCVBUFFORCE, size);
+            socket.setOption(NativeSocket.SOL_SOCKET, SO_RCVBUFFORCE, size);
         } catch (NativeCallException e) {
             if (e.errno() != NativeCallException.EPERM) {
                 throw e;
             }
-            socket.set(NativeSocket.SOL_SOCKET, SO_RCVBUF, size);
+            socket.setOption(NativeSocket.SOL_SOCKET, SO_RCVBUF, size);
         }
     }
 
     void send(NetlinkMessage message) throws NativeCallException {
-        socket.send(message.encoded(), 0, kernel);
+        socket.send(message.encode(), 0, kernelAddress);
     }
 
     /** Whether {@link #receive} would return or throw at once. */
-    boolean readable() throws NativeCallException {
-        return socket.await(Duration.ZERO);
+    boolean isReadable() throws NativeCallException {
+        return socket.awaitReadable(Duration.ZERO);
     }
 
     /** Returns the messages of the next datagram; none on timeout. */

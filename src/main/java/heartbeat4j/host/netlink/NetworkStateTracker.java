@@ -13,37 +13,38 @@ import java.util.TreeMap;
  */
 final class NetworkStateTracker {
     private final Map<Integer, InterfaceState> interfaces = new TreeMap<>();
-    private final Map<Place, InterfaceAddress> addresses = new LinkedHashMap<>();
+    private final Map<AddressEntryKey, InterfaceAddress> addresses = new LinkedHashMap<>();
 
-    private record Place(int index, String address, int prefix) {
-        static Place of(InterfaceAddress address) {
-            return new Place(address.index(), address.address().getHostAddress(), address.prefix());
+    private record AddressEntryKey(int index, String address, int prefix) {
+        static AddressEntryKey of(InterfaceAddress address) {
+            return new AddressEntryKey(
+                    address.index(), address.address().getHostAddress(), address.prefix());
         }
     }
 
     NetworkStateTracker(List<InterfaceState> interfaces, List<InterfaceAddress> addresses) {
         interfaces.forEach(i -> this.interfaces.put(i.index(), i));
-        addresses.forEach(a -> this.addresses.put(Place.of(a), a));
+        addresses.forEach(a -> this.addresses.put(AddressEntryKey.of(a), a));
     }
 
     List<NetworkEvent> update(NetlinkMessage message) {
         return switch (message.type()) {
             case AddressMessage.NEW ->
-                    AddressMessage.decode(message).map(this::present).orElse(List.of());
+                    AddressMessage.decode(message).map(this::recordPresent).orElse(List.of());
             case AddressMessage.DELETE ->
-                    AddressMessage.decode(message).map(this::gone).orElse(List.of());
+                    AddressMessage.decode(message).map(this::recordRemoved).orElse(List.of());
             case InterfaceMessage.NEW ->
-                    InterfaceMessage.decode(message).map(this::present).orElse(List.of());
+                    InterfaceMessage.decode(message).map(this::recordPresent).orElse(List.of());
             case InterfaceMessage.DELETE ->
-                    InterfaceMessage.decode(message).map(this::gone).orElse(List.of());
+                    InterfaceMessage.decode(message).map(this::recordRemoved).orElse(List.of());
             default -> List.of();
         };
     }
 
-    private List<NetworkEvent> present(InterfaceAddress address) {
-        boolean elsewhere = hasOtherwise(address);
-        InterfaceAddress before = addresses.put(Place.of(address), address);
-        if (before == null && elsewhere) {
+    private List<NetworkEvent> recordPresent(InterfaceAddress address) {
+        boolean hasOtherPrefix = existsWithOtherPrefix(address);
+        InterfaceAddress before = addresses.put(AddressEntryKey.of(address), address);
+        if (before == null && hasOtherPrefix) {
             return List.of();
         }
         if (before == null) {
@@ -54,15 +55,15 @@ final class NetworkStateTracker {
                 : List.of(new NetworkEvent.AddressChanged(before, address));
     }
 
-    private List<NetworkEvent> gone(InterfaceAddress address) {
-        InterfaceAddress known = addresses.remove(Place.of(address));
-        return known == null || hasOtherwise(known)
+    private List<NetworkEvent> recordRemoved(InterfaceAddress address) {
+        InterfaceAddress known = addresses.remove(AddressEntryKey.of(address));
+        return known == null || existsWithOtherPrefix(known)
                 ? List.of()
                 : List.of(new NetworkEvent.AddressRemoved(known));
     }
 
     /** An address with several prefix lengths counts as one, and is removed with the last. */
-    private boolean hasOtherwise(InterfaceAddress address) {
+    private boolean existsWithOtherPrefix(InterfaceAddress address) {
         return addresses.values().stream()
                 .anyMatch(
                         other ->
@@ -71,34 +72,34 @@ final class NetworkStateTracker {
                                         && other.prefix() != address.prefix());
     }
 
-    private List<NetworkEvent> present(InterfaceState now) {
-        InterfaceState before = interfaces.put(now.index(), now);
+    private List<NetworkEvent> recordPresent(InterfaceState current) {
+        InterfaceState before = interfaces.put(current.index(), current);
         List<NetworkEvent> events = new ArrayList<>();
         if (before == null) {
-            events.add(new NetworkEvent.InterfaceAdded(now));
+            events.add(new NetworkEvent.InterfaceAdded(current));
         } else {
-            if (before.master() != now.master()) {
-                events.add(new NetworkEvent.MasterChanged(now));
+            if (before.master() != current.master()) {
+                events.add(new NetworkEvent.MasterChanged(current));
             }
-            if (!before.names().equals(now.names())) {
-                events.add(new NetworkEvent.InterfaceRenamed(before, now));
+            if (!before.names().equals(current.names())) {
+                events.add(new NetworkEvent.InterfaceRenamed(before, current));
             }
-            if (!before.mac().equals(now.mac())) {
-                events.add(new NetworkEvent.MacChanged(before, now));
+            if (!before.mac().equals(current.mac())) {
+                events.add(new NetworkEvent.MacChanged(before, current));
             }
         }
-        boolean carried = before != null && before.carrier();
-        boolean set = before != null && before.up() != now.up();
-        if (carried != now.carrier() || set) {
+        boolean hadCarrier = before != null && before.carrier();
+        boolean adminStateChanged = before != null && before.up() != current.up();
+        if (hadCarrier != current.carrier() || adminStateChanged) {
             events.add(
-                    now.carrier()
-                            ? new NetworkEvent.InterfaceUp(now)
-                            : new NetworkEvent.InterfaceDown(now));
+                    current.carrier()
+                            ? new NetworkEvent.InterfaceUp(current)
+                            : new NetworkEvent.InterfaceDown(current));
         }
         return events;
     }
 
-    private List<NetworkEvent> gone(InterfaceState state) {
+    private List<NetworkEvent> recordRemoved(InterfaceState state) {
         Optional<InterfaceState> before = Optional.ofNullable(interfaces.remove(state.index()));
         List<NetworkEvent> events = new ArrayList<>();
         // The kernel normally reports each removal first; any remaining address is gone too.
@@ -106,11 +107,11 @@ final class NetworkStateTracker {
                 .values()
                 .removeIf(
                         address -> {
-                            boolean ends = address.index() == state.index();
-                            if (ends) {
+                            boolean removed = address.index() == state.index();
+                            if (removed) {
                                 events.add(new NetworkEvent.AddressRemoved(address));
                             }
-                            return ends;
+                            return removed;
                         });
         before.ifPresent(known -> events.add(new NetworkEvent.InterfaceRemoved(known)));
         return events;

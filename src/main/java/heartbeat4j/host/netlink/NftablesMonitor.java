@@ -61,7 +61,7 @@ public final class NftablesMonitor implements AutoCloseable {
     /** Does not wait. A transaction is included as soon as its commit has returned. */
     public Transactions poll() throws IOException {
         boolean overflow = false;
-        while (socket.readable()) {
+        while (socket.isReadable()) {
             try {
                 socket.receive().forEach(this::read);
             } catch (NativeCallException e) {

@@ -37,7 +37,7 @@ public final class RouteBackups implements AutoCloseable {
     private static final Comparator<StaticRoute> SUBNETS_FIRST =
             Comparator.comparing(route -> route.gateway().isPresent());
 
-    private final Predicate<InetAddress> virtual;
+    private final Predicate<InetAddress> isVirtualIp;
     private final BiConsumer<Level, String> log;
 
     /** Routes of the main table, as last seen without a virtual source address. */
@@ -48,15 +48,18 @@ public final class RouteBackups implements AutoCloseable {
 
     private volatile boolean closed;
 
-    private RouteBackups(Predicate<InetAddress> virtual, BiConsumer<Level, String> log) {
-        this.virtual = virtual;
+    private RouteBackups(Predicate<InetAddress> isVirtualIp, BiConsumer<Level, String> log) {
+        this.isVirtualIp = isVirtualIp;
         this.log = log;
     }
 
-    /** Starts a thread that follows the routing table, and calls both arguments. */
+    /**
+     * Starts a thread that monitors the routing table. The predicate and the log are called on that
+     * thread.
+     */
     public static RouteBackups start(
-            Predicate<InetAddress> virtual, BiConsumer<Level, String> log) {
-        RouteBackups backups = new RouteBackups(virtual, log);
+            Predicate<InetAddress> isVirtualIp, BiConsumer<Level, String> log) {
+        RouteBackups backups = new RouteBackups(isVirtualIp, log);
         Thread.ofPlatform().name("route backups").daemon().start(backups::run);
         return backups;
     }
@@ -85,7 +88,7 @@ public final class RouteBackups implements AutoCloseable {
             for (StaticRoute route : routes) {
                 if (virtualSource(route).isPresent()) {
                     addresses.stream()
-                            .filter(own -> !virtual.test(own.address()) && route.serves(own))
+                            .filter(own -> !isVirtualIp.test(own.address()) && route.serves(own))
                             .findFirst()
                             .ifPresent(
                                     own ->
@@ -108,7 +111,7 @@ public final class RouteBackups implements AutoCloseable {
                                             .filter(it -> !it.isBackup())
                                             .map(
                                                     it ->
-                                                            routeChanged(
+                                                            onRouteChanged(
                                                                     it,
                                                                     event.type()
                                                                             == StaticRoute.NEW))
@@ -133,7 +136,7 @@ public final class RouteBackups implements AutoCloseable {
         }
     }
 
-    private boolean routeChanged(StaticRoute route, boolean added) {
+    private boolean onRouteChanged(StaticRoute route, boolean added) {
         StaticRoute.Key key = route.key();
         if (virtualSource(route).isPresent()) {
             return added && originals.containsKey(key);
@@ -149,7 +152,7 @@ public final class RouteBackups implements AutoCloseable {
 
     /** An address that a reload has dropped counts as virtual until it is removed. */
     private Optional<InetAddress> virtualSource(StaticRoute route) {
-        return route.source().filter(virtual.or(sources::containsValue));
+        return route.source().filter(isVirtualIp.or(sources::containsValue));
     }
 
     /** Returns false if the routing tables could not be read. */

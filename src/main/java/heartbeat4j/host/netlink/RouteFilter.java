@@ -16,27 +16,27 @@ final class RouteFilter {
     /** More gateways than a host has; further ones are ignored. */
     private static final int ROUTERS_MAX = 1000;
 
-    private final List<byte[]> about;
+    private final List<byte[]> destinations;
     private final Set<Router> routers = new HashSet<>();
 
     private record Router(int index, ByteBuffer address) {}
 
-    RouteFilter(Collection<InetAddress> about) {
-        this.about = about.stream().map(InetAddress::getAddress).toList();
+    RouteFilter(Collection<InetAddress> destinations) {
+        this.destinations = destinations.stream().map(InetAddress::getAddress).toList();
     }
 
-    Optional<Route> picked(NetlinkMessage message) {
+    Optional<Route> decodeIfRelevant(NetlinkMessage message) {
         if (!RouteMessage.isMain(message)) {
             return Optional.empty();
         }
-        RouteMessage.Summary glance = RouteMessage.summary(message);
-        return leadsToOne(glance) || isByNewRouter(glance)
+        RouteMessage.Summary summary = RouteMessage.summary(message);
+        return coversAnyDestination(summary) || addGatewayIfNew(summary)
                 ? RouteMessage.decode(message)
                 : Optional.empty();
     }
 
-    private boolean leadsToOne(RouteMessage.Summary route) {
-        for (byte[] address : about) {
+    private boolean coversAnyDestination(RouteMessage.Summary route) {
+        for (byte[] address : destinations) {
             if (address.length == route.addressBytes() && covers(route, address)) {
                 return true;
             }
@@ -56,7 +56,7 @@ final class RouteFilter {
         return true;
     }
 
-    private boolean isByNewRouter(RouteMessage.Summary route) {
+    private boolean addGatewayIfNew(RouteMessage.Summary route) {
         return route.gateway().hasRemaining()
                 && routers.size() < ROUTERS_MAX
                 && routers.add(new Router(route.index(), route.gateway()));

@@ -21,7 +21,7 @@ final class RouteMessage {
     private static final int MULTIPATH = 9;
     private static final int TIMES = 12;
     private static final int EXPIRES_AT = 8;
-    private static final int TICKS_A_SECOND = 100;
+    private static final int TICKS_PER_SECOND = 100;
     private static final int MAIN_TABLE = 254;
     private static final int UNICAST = 1;
     private static final int LINK_SCOPE = 253;
@@ -34,7 +34,7 @@ final class RouteMessage {
     static NetlinkMessage list() {
         return new NetlinkMessage.Body()
                 .bytes(0, 0, 0, 0, 0, 0, 0, 0)
-                .word(0)
+                .int32(0)
                 .message(GET, NetlinkMessage.DUMP);
     }
 
@@ -90,14 +90,14 @@ final class RouteMessage {
         if (!isMain(message) || index == 0) {
             return Optional.empty();
         }
-        ByteBuffer fixed = message.fixed(FIXED_BYTES);
+        ByteBuffer fixed = message.fixedPart(FIXED_BYTES);
         int family = Byte.toUnsignedInt(fixed.get());
         int prefix = Byte.toUnsignedInt(fixed.get());
         int scope = Byte.toUnsignedInt(fixed.get(6));
-        byte[] everything = new byte[family == AF_INET6 ? V6_BYTES : V4_BYTES];
-        byte[] destination = attributes.getOrDefault(DESTINATION, everything);
+        byte[] defaultDestination = new byte[family == AF_INET6 ? V6_BYTES : V4_BYTES];
+        byte[] destination = attributes.getOrDefault(DESTINATION, defaultDestination);
         Optional<InetAddress> gateway =
-                Optional.ofNullable(attributes.get(GATEWAY)).map(AddressMessage::ip);
+                Optional.ofNullable(attributes.get(GATEWAY)).map(AddressMessage::toInetAddress);
         // IPv6 routes have no scope that shows whether they are on-link.
         boolean direct =
                 family == AF_INET
@@ -105,7 +105,7 @@ final class RouteMessage {
                         : gateway.isEmpty() && !attributes.containsKey(MULTIPATH);
         return Optional.of(
                 new Route(
-                        AddressMessage.ip(destination),
+                        AddressMessage.toInetAddress(destination),
                         prefix,
                         index,
                         gateway,
@@ -118,19 +118,19 @@ final class RouteMessage {
                 times.length < EXPIRES_AT + Integer.BYTES
                         ? 0
                         : NetlinkMessage.wrap(times).getInt(EXPIRES_AT);
-        return ticks == 0 ? OptionalInt.empty() : OptionalInt.of(ticks / TICKS_A_SECOND);
+        return ticks == 0 ? OptionalInt.empty() : OptionalInt.of(ticks / TICKS_PER_SECOND);
     }
 
     /** Returns the interface index, for a multipath route that of the first hop; 0 for none. */
     private static int index(Map<Integer, byte[]> attributes) {
-        byte[] one = attributes.get(INTERFACE);
-        if (one != null) {
-            return (int) NetlinkMessage.unsigned(one);
+        byte[] outputInterface = attributes.get(INTERFACE);
+        if (outputInterface != null) {
+            return (int) NetlinkMessage.unsigned(outputInterface);
         }
-        byte[] several = attributes.getOrDefault(MULTIPATH, new byte[0]);
+        byte[] nextHops = attributes.getOrDefault(MULTIPATH, new byte[0]);
         // In struct rtnexthop, length and flags precede the interface index.
-        return several.length < 2 * Integer.BYTES
+        return nextHops.length < 2 * Integer.BYTES
                 ? 0
-                : NetlinkMessage.wrap(several).getInt(Integer.BYTES);
+                : NetlinkMessage.wrap(nextHops).getInt(Integer.BYTES);
     }
 }

@@ -66,7 +66,8 @@ final class StaticRoute {
     }
 
     Key key() {
-        InetAddress destination = AddressMessage.ip(attributes.getOrDefault(RTA_DST, new byte[4]));
+        InetAddress destination =
+                AddressMessage.toInetAddress(attributes.getOrDefault(RTA_DST, new byte[4]));
         return new Key(destination, message.body()[1], number(RTA_OIF), metric());
     }
 
@@ -75,11 +76,11 @@ final class StaticRoute {
     }
 
     Optional<InetAddress> source() {
-        return Optional.ofNullable(attributes.get(RTA_PREFSRC)).map(AddressMessage::ip);
+        return Optional.ofNullable(attributes.get(RTA_PREFSRC)).map(AddressMessage::toInetAddress);
     }
 
     Optional<InetAddress> gateway() {
-        return Optional.ofNullable(attributes.get(RTA_GATEWAY)).map(AddressMessage::ip);
+        return Optional.ofNullable(attributes.get(RTA_GATEWAY)).map(AddressMessage::toInetAddress);
     }
 
     /**
@@ -118,7 +119,7 @@ final class StaticRoute {
                 new NetlinkMessage.Body()
                         .bytes(AF_INET, header[1], 0, 0, table, header[5], header[6], UNICAST)
                         // The kernel rejects the state flags that it reports, such as linkdown.
-                        .word(flags() & ONLINK)
+                        .int32(flags() & ONLINK)
                         .attribute(RTA_PRIORITY, metric);
         for (int type : List.of(RTA_DST, RTA_OIF, RTA_GATEWAY, RTA_VIA, RTA_PREFSRC, RTA_METRICS)) {
             if (attributes.containsKey(type)) {

@@ -52,13 +52,14 @@ public final class TrackedConnections {
         try (NetlinkSocket socket = open()) {
             socket.send(
                     request(DELETE, mark & mask, mask)
-                            .with(NetlinkMessage.REQUEST | NetlinkMessage.ACKNOWLEDGE, 1));
+                            .withFlagsAndSequence(
+                                    NetlinkMessage.REQUEST | NetlinkMessage.ACKNOWLEDGE, 1));
             List<NetlinkMessage> answer = socket.receive();
             if (answer.isEmpty()) {
                 return new Outcome.Failed(
                         "netlink request timed out after " + WAIT.toSeconds() + " s");
             }
-            int errno = -answer.getFirst().fixed(Integer.BYTES).getInt();
+            int errno = -answer.getFirst().fixedPart(Integer.BYTES).getInt();
             return errno == 0
                     ? new Outcome.Done()
                     : new Outcome.Failed(
@@ -79,9 +80,9 @@ public final class TrackedConnections {
                 request(GET, mark & mask, mask),
                 entry -> {
                     Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
-                    byte[] own = attributes.get(MARK);
-                    if (own != null && !ends(attributes)) {
-                        open.merge(ByteBuffer.wrap(own).getInt(), 1, Integer::sum);
+                    byte[] entryMark = attributes.get(MARK);
+                    if (entryMark != null && !isClosing(attributes)) {
+                        open.merge(ByteBuffer.wrap(entryMark).getInt(), 1, Integer::sum);
                     }
                 });
         return open;
@@ -140,7 +141,8 @@ public final class TrackedConnections {
 
     private static void dump(NetlinkMessage request, EntryConsumer consumer) throws IOException {
         try (NetlinkSocket socket = open()) {
-            socket.send(request.with(NetlinkMessage.REQUEST | NetlinkMessage.DUMP, 1));
+            socket.send(
+                    request.withFlagsAndSequence(NetlinkMessage.REQUEST | NetlinkMessage.DUMP, 1));
             while (true) {
                 List<NetlinkMessage> messages = socket.receive();
                 if (messages.isEmpty()) {
@@ -149,7 +151,7 @@ public final class TrackedConnections {
                 }
                 for (NetlinkMessage message : messages) {
                     if (message.type() == NetlinkMessage.ERROR) {
-                        int errno = -message.fixed(Integer.BYTES).getInt();
+                        int errno = -message.fixedPart(Integer.BYTES).getInt();
                         throw new IOException(NativeCalls.errorText(errno));
                     }
                     if (message.type() == NetlinkMessage.DONE) {
@@ -162,7 +164,7 @@ public final class TrackedConnections {
     }
 
     /** Returns whether a TCP connection is closing, from its first FIN on. */
-    private static boolean ends(Map<Integer, byte[]> attributes) {
+    private static boolean isClosing(Map<Integer, byte[]> attributes) {
         byte[] protocol = attributes.getOrDefault(PROTOCOL, new byte[0]);
         byte[] tcp = NetlinkMessage.attributes(protocol, 0).getOrDefault(TCP, new byte[0]);
         byte[] state = NetlinkMessage.attributes(tcp, 0).getOrDefault(STATE, new byte[0]);

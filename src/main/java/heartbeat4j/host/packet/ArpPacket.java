@@ -22,37 +22,38 @@ public record ArpPacket(
     private static final int IPV4_BYTES = 4;
     private static final short ETHERNET = 1;
     private static final short IPV4 = 0x0800;
-    private static final MacAddress NOBODY = new MacAddress(0);
-    private static final InetAddress UNSPECIFIED = AddressMessage.ip(new byte[IPV4_BYTES]);
+    private static final MacAddress ZERO_MAC = new MacAddress(0);
+    private static final InetAddress UNSPECIFIED =
+            AddressMessage.toInetAddress(new byte[IPV4_BYTES]);
 
     /** Builds an ARP probe, which has no sender address and so updates no neighbour cache. */
-    public static ArpPacket probe(MacAddress own, InetAddress address) {
-        return new ArpPacket(REQUEST, own, UNSPECIFIED, NOBODY, address);
+    public static ArpPacket probe(MacAddress ownMac, InetAddress address) {
+        return new ArpPacket(REQUEST, ownMac, UNSPECIFIED, ZERO_MAC, address);
     }
 
     /** Builds an ordinary ARP request. */
-    public static ArpPacket request(MacAddress own, InetAddress from, InetAddress address) {
-        return new ArpPacket(REQUEST, own, from, NOBODY, address);
+    public static ArpPacket request(MacAddress ownMac, InetAddress from, InetAddress address) {
+        return new ArpPacket(REQUEST, ownMac, from, ZERO_MAC, address);
     }
 
     /** Builds a gratuitous ARP request as in RFC 5227, which nearly every host accepts. */
-    public static ArpPacket announcement(MacAddress own, InetAddress address) {
-        return new ArpPacket(REQUEST, own, address, MacAddress.BROADCAST, address);
+    public static ArpPacket announcement(MacAddress ownMac, InetAddress address) {
+        return new ArpPacket(REQUEST, ownMac, address, MacAddress.BROADCAST, address);
     }
 
     /** Builds a gratuitous ARP reply; some routers accept only this form. */
-    public static ArpPacket gratuitousReply(MacAddress own, InetAddress address) {
-        return new ArpPacket(REPLY, own, address, own, address);
+    public static ArpPacket gratuitousReply(MacAddress ownMac, InetAddress address) {
+        return new ArpPacket(REPLY, ownMac, address, ownMac, address);
     }
 
     /** Returns whether this is an ARP probe from a host that is about to use the address. */
-    public boolean probesFor(InetAddress address) {
+    public boolean isProbeFor(InetAddress address) {
         return operation == REQUEST
                 && senderAddress.equals(UNSPECIFIED)
                 && targetAddress.equals(address);
     }
 
-    public byte[] encoded() {
+    public byte[] encode() {
         ByteBuffer buffer = ByteBuffer.allocate(BYTES);
         buffer.putShort(ETHERNET).putShort(IPV4);
         buffer.put((byte) MacAddress.BYTES).put((byte) IPV4_BYTES).putShort((short) operation);
@@ -72,18 +73,23 @@ public record ArpPacket(
         }
         int operation = Short.toUnsignedInt(buffer.getShort());
         return Optional.of(
-                new ArpPacket(operation, mac(buffer), ip(buffer), mac(buffer), ip(buffer)));
+                new ArpPacket(
+                        operation,
+                        readMac(buffer),
+                        readIp(buffer),
+                        readMac(buffer),
+                        readIp(buffer)));
     }
 
-    private static MacAddress mac(ByteBuffer buffer) {
+    private static MacAddress readMac(ByteBuffer buffer) {
         byte[] bytes = new byte[MacAddress.BYTES];
         buffer.get(bytes);
         return MacAddress.of(bytes);
     }
 
-    private static InetAddress ip(ByteBuffer buffer) {
+    private static InetAddress readIp(ByteBuffer buffer) {
         byte[] bytes = new byte[IPV4_BYTES];
         buffer.get(bytes);
-        return AddressMessage.ip(bytes);
+        return AddressMessage.toInetAddress(bytes);
     }
 }

@@ -16,33 +16,33 @@ public final class EchoClient {
     private EchoClient() {}
 
     public static void main(String[] address) throws IOException {
-        InetAddress asked = InetAddress.getByName(address[0]);
+        InetAddress target = InetAddress.getByName(address[0]);
         // All requests are identical, so that a late reply still matches.
         EchoRequest request = EchoRequest.of(false, ProcessHandle.current().pid(), 0);
         try (IcmpSocket socket = IcmpSocket.open(false)) {
             for (long next = System.nanoTime(); ; next += INTERVAL.toNanos()) {
-                ask(socket, asked, request);
+                sendRequest(socket, target, request);
                 for (long left = next + INTERVAL.toNanos() - System.nanoTime();
                         left > 0;
                         left = next + INTERVAL.toNanos() - System.nanoTime()) {
                     socket.receive(Duration.ofNanos(left))
-                            .filter(answer -> request.answeredBy(answer.message()))
+                            .filter(reply -> request.isAnsweredBy(reply.message()))
                             .ifPresent(EchoClient::print);
                 }
             }
         }
     }
 
-    private static void ask(IcmpSocket socket, InetAddress asked, EchoRequest request) {
+    private static void sendRequest(IcmpSocket socket, InetAddress target, EchoRequest request) {
         try {
-            socket.send(asked, request.message());
+            socket.send(target, request.message());
         } catch (IOException _) {
             // "No route to host" is expected while no node has the address.
         }
     }
 
-    private static void print(IcmpSocket.Received answer) {
+    private static void print(IcmpSocket.Received reply) {
         long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-        System.out.println(micros + " " + answer.timeToLive());
+        System.out.println(micros + " " + reply.timeToLive());
     }
 }

@@ -30,7 +30,7 @@ public record EchoRequest(boolean v6, byte[] message) {
         return new EchoRequest(v6, message.array());
     }
 
-    public boolean answeredBy(byte[] reply) {
+    public boolean isAnsweredBy(byte[] reply) {
         return reply.length == BYTES
                 && reply[0] == (byte) (v6 ? REPLY_V6 : REPLY)
                 && Arrays.equals(message, NUMBERS_AT, BYTES, reply, NUMBERS_AT, BYTES);

@@ -84,7 +84,7 @@ public final class FrameSocket implements AutoCloseable {
     private final int protocol;
 
     /** Keeps the multicast memberships alive while it is open. */
-    private Optional<DatagramChannel> member = Optional.empty();
+    private Optional<DatagramChannel> membershipChannel = Optional.empty();
 
     /**
      * A packet without its Ethernet header.
@@ -106,20 +106,20 @@ public final class FrameSocket implements AutoCloseable {
      * @param protocol {@link ArpPacket#PROTOCOL} or {@link NeighbourPacket#PROTOCOL}
      * @throws IOException with cause and fix
      */
-    public static FrameSocket open(InterfaceState on, int protocol) throws IOException {
+    public static FrameSocket open(InterfaceState iface, int protocol) throws IOException {
         try {
             // Protocol 0: nothing is received before the filter is in place.
             NativeSocket socket = NativeSocket.open(AF_PACKET, NativeSocket.DATAGRAM, 0);
-            FrameSocket frames = new FrameSocket(socket, on.index(), protocol);
+            FrameSocket frames = new FrameSocket(socket, iface.index(), protocol);
             try {
-                frames.listen();
+                frames.bind();
                 return frames;
             } catch (NativeCallException e) {
                 frames.close();
                 throw e;
             }
         } catch (NativeCallException e) {
-            throw new IOException(explained(on, e), e);
+            throw new IOException(describeOpenFailure(iface, e), e);
         }
     }
 
@@ -128,15 +128,15 @@ public final class FrameSocket implements AutoCloseable {
      *
      * @throws IOException with cause and remedy if it may not
      */
-    public static void mayOpen() throws IOException {
+    public static void checkPermission() throws IOException {
         try {
             NativeSocket.open(AF_PACKET, NativeSocket.DATAGRAM, 0).close();
         } catch (NativeCallException e) {
-            throw new IOException(explained("any interface", e), e);
+            throw new IOException(describeOpenFailure("any interface", e), e);
         }
     }
 
-    private static String explained(Object on, NativeCallException e) {
+    private static String describeOpenFailure(Object iface, NativeCallException e) {
         String fix =
                 switch (e.errno()) {
                     case NativeCallException.EPERM ->
@@ -144,10 +144,10 @@ public final class FrameSocket implements AutoCloseable {
                     case NativeCallException.ENODEV -> "; see \"ip link\"";
                     default -> "";
                 };
-        return "cannot open a packet socket on " + on + ": " + e.getMessage() + fix;
+        return "cannot open a packet socket on " + iface + ": " + e.getMessage() + fix;
     }
 
-    private void listen() throws NativeCallException {
+    private void bind() throws NativeCallException {
         if (protocol == NeighbourPacket.PROTOCOL) {
             PacketFilter.attach(socket, NEIGHBOUR_MESSAGES);
         }
@@ -172,10 +172,10 @@ public final class FrameSocket implements AutoCloseable {
      */
     public void join(InetAddress group) {
         try {
-            if (member.isEmpty()) {
-                member = Optional.of(DatagramChannel.open(StandardProtocolFamily.INET6));
+            if (membershipChannel.isEmpty()) {
+                membershipChannel = Optional.of(DatagramChannel.open(StandardProtocolFamily.INET6));
             }
-            member.get().join(group, NetworkInterface.getByIndex(index));
+            membershipChannel.get().join(group, NetworkInterface.getByIndex(index));
         } catch (IOException _) {
             // Most switches flood the traffic anyway.
         }
@@ -189,8 +189,8 @@ public final class FrameSocket implements AutoCloseable {
     }
 
     /** Waits for the next packet; returns empty on timeout. */
-    public Optional<Frame> receive(Duration limit) throws IOException {
-        if (!socket.await(limit.isNegative() ? Duration.ZERO : limit)) {
+    public Optional<Frame> receive(Duration timeout) throws IOException {
+        if (!socket.awaitReadable(timeout.isNegative() ? Duration.ZERO : timeout)) {
             return Optional.empty();
         }
         OptionalInt length = socket.receive(buffer, sender);
@@ -205,8 +205,8 @@ public final class FrameSocket implements AutoCloseable {
     @Override
     public void close() {
         try {
-            if (member.isPresent()) {
-                member.get().close();
+            if (membershipChannel.isPresent()) {
+                membershipChannel.get().close();
             }
         } catch (IOException _) {
             // The channel is closed even on failure.

@@ -46,7 +46,7 @@ public final class IcmpSocket implements AutoCloseable {
     private static final Duration WAIT = Duration.ofSeconds(1);
 
     /** The kernel treats a timeout of zero as infinite. */
-    private static final Duration LIMIT_MIN = Duration.ofMillis(1);
+    private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
 
     /**
      * An ICMP message without its IP header.
@@ -77,10 +77,10 @@ public final class IcmpSocket implements AutoCloseable {
      *
      * @param index the interface that scopes link-local IPv6 addresses
      */
-    public static IcmpSocket openAt(InetAddress own, int index) throws IOException {
-        IcmpSocket opened = open(own instanceof Inet6Address, index);
+    public static IcmpSocket openAt(InetAddress localAddress, int index) throws IOException {
+        IcmpSocket opened = open(localAddress instanceof Inet6Address, index);
         try (Arena arena = Arena.ofConfined()) {
-            opened.socket.bind(opened.address(arena, own));
+            opened.socket.bind(opened.address(arena, localAddress));
             return opened;
         } catch (NativeCallException e) {
             opened.close();
@@ -96,7 +96,7 @@ public final class IcmpSocket implements AutoCloseable {
                         v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
         try {
             socket.setReceiveTimeout(WAIT);
-            onlyReplies(socket, v6);
+            filterEchoReplies(socket, v6);
             return new IcmpSocket(socket, v6, index);
         } catch (IOException e) {
             socket.close();
@@ -104,7 +104,7 @@ public final class IcmpSocket implements AutoCloseable {
         }
     }
 
-    private static void onlyReplies(NativeSocket socket, boolean v6) throws IOException {
+    private static void filterEchoReplies(NativeSocket socket, boolean v6) throws IOException {
         int words = v6 ? 8 : 1;
         int type = v6 ? ECHO_REPLY_V6 : ECHO_REPLY;
         try (Arena arena = Arena.ofConfined()) {
@@ -113,7 +113,7 @@ public final class IcmpSocket implements AutoCloseable {
                 // A set bit blocks that message type.
                 filter.setAtIndex(JAVA_INT, i, i == type / 32 ? ~(1 << type % 32) : -1);
             }
-            socket.set(v6 ? IPPROTO_ICMPV6 : SOL_RAW, FILTER, filter);
+            socket.setOption(v6 ? IPPROTO_ICMPV6 : SOL_RAW, FILTER, filter);
         }
     }
 
@@ -128,7 +128,7 @@ public final class IcmpSocket implements AutoCloseable {
         MemorySegment address = arena.allocate(v6 ? ADDRESS_V6_BYTES : ADDRESS_BYTES, 8);
         address.set(JAVA_SHORT, 0, v6 ? AF_INET6 : AF_INET);
         byte[] bytes = host.getAddress();
-        MemorySegment.copy(bytes, 0, address, JAVA_BYTE, addressAt(), bytes.length);
+        MemorySegment.copy(bytes, 0, address, JAVA_BYTE, addressOffset(), bytes.length);
         if (v6 && host.isLinkLocalAddress()) {
             address.set(JAVA_INT, SCOPE_AT, index);
         }
@@ -136,8 +136,8 @@ public final class IcmpSocket implements AutoCloseable {
     }
 
     /** Sets the timeout, to at least a millisecond, and calls {@link #receive()}. */
-    public Optional<Received> receive(Duration limit) throws IOException {
-        socket.setReceiveTimeout(limit.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : limit);
+    public Optional<Received> receive(Duration timeout) throws IOException {
+        socket.setReceiveTimeout(timeout.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : timeout);
         return receive();
     }
 
@@ -151,22 +151,22 @@ public final class IcmpSocket implements AutoCloseable {
                 return Optional.empty();
             }
             byte[] packet = bytes.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE);
-            byte[] from = address.asSlice(addressAt(), v6 ? 16 : 4).toArray(JAVA_BYTE);
+            byte[] from = address.asSlice(addressOffset(), v6 ? 16 : 4).toArray(JAVA_BYTE);
             InetAddress sender = InetAddress.getByAddress(from);
             return Optional.of(
                     v6 || packet.length <= TIME_TO_LIVE_AT
                             ? new Received(sender, 0, packet)
                             : new Received(
-                                    sender, packet[TIME_TO_LIVE_AT] & 0xff, withoutIp(packet)));
+                                    sender, packet[TIME_TO_LIVE_AT] & 0xff, stripIpHeader(packet)));
         }
     }
 
-    private int addressAt() {
+    private int addressOffset() {
         return v6 ? ADDRESS_V6_AT : ADDRESS_AT;
     }
 
     /** Strips the IP header, which a raw IPv4 socket delivers too. */
-    private static byte[] withoutIp(byte[] packet) {
+    private static byte[] stripIpHeader(byte[] packet) {
         int header = packet.length == 0 ? 0 : (packet[0] & 15) * 4;
         return Arrays.copyOfRange(packet, Math.min(header, packet.length), packet.length);
     }

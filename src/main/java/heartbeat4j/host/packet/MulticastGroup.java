@@ -37,7 +37,7 @@ public final class MulticastGroup {
         ByteBuffer request = ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
         request.put(address).putInt(bytes - Integer.BYTES, interfaceIndex);
         try (Arena arena = Arena.ofConfined()) {
-            NativeSocket.set(
+            NativeSocket.setOption(
                     descriptor,
                     v4 ? IPPROTO_IP : IPPROTO_IPV6,
                     v4 ? IP_ADD_MEMBERSHIP : IPV6_JOIN_GROUP,

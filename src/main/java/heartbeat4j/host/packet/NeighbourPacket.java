@@ -46,9 +46,11 @@ public record NeighbourPacket(
     /** A router would decrement it, so this value proves that the sender is on-link. */
     private static final int HOP_LIMIT = 255;
 
-    private static final InetAddress UNSPECIFIED = AddressMessage.ip(new byte[IPV6_BYTES]);
+    private static final InetAddress UNSPECIFIED =
+            AddressMessage.toInetAddress(new byte[IPV6_BYTES]);
     private static final InetAddress ALL_NODES =
-            AddressMessage.ip(HexFormat.of().parseHex("ff020000000000000000000000000001"));
+            AddressMessage.toInetAddress(
+                    HexFormat.of().parseHex("ff020000000000000000000000000001"));
     private static final byte[] SOLICITED_PREFIX =
             HexFormat.of().parseHex("ff0200000000000000000001ff");
 
@@ -59,17 +61,18 @@ public record NeighbourPacket(
     }
 
     /** Builds an ordinary neighbour solicitation. */
-    public static NeighbourPacket request(MacAddress own, InetAddress from, InetAddress address) {
+    public static NeighbourPacket request(
+            MacAddress ownMac, InetAddress from, InetAddress address) {
         return new NeighbourPacket(
-                SOLICITATION, from, solicitedNode(address), address, 0, Optional.of(own));
+                SOLICITATION, from, solicitedNode(address), address, 0, Optional.of(ownMac));
     }
 
     /** Builds an unsolicited advertisement to all nodes that overrides their cache entries. */
     public static NeighbourPacket announcement(
-            MacAddress own, InetAddress address, boolean router) {
+            MacAddress ownMac, InetAddress address, boolean router) {
         int flags = router ? ROUTER | OVERRIDE : OVERRIDE;
         return new NeighbourPacket(
-                ADVERTISEMENT, address, ALL_NODES, address, flags, Optional.of(own));
+                ADVERTISEMENT, address, ALL_NODES, address, flags, Optional.of(ownMac));
     }
 
     /** Returns the solicited-node multicast group, which every owner of the address joins. */
@@ -78,26 +81,26 @@ public record NeighbourPacket(
         System.arraycopy(SOLICITED_PREFIX, 0, group, 0, SOLICITED_PREFIX.length);
         int end = SOLICITED_PREFIX.length;
         System.arraycopy(address.getAddress(), end, group, end, IPV6_BYTES - end);
-        return AddressMessage.ip(group);
+        return AddressMessage.toInetAddress(group);
     }
 
     /** Returns the multicast MAC address of the destination group. */
-    public MacAddress group() {
+    public MacAddress destinationMac() {
         byte[] group = destination.getAddress();
         return MacAddress.of(new byte[] {0x33, 0x33, group[12], group[13], group[14], group[15]});
     }
 
     /** Returns whether this is a probe from a host that is about to use the address. */
-    public boolean probesFor(InetAddress address) {
+    public boolean isProbeFor(InetAddress address) {
         return type == SOLICITATION && source.equals(UNSPECIFIED) && target.equals(address);
     }
 
     /** Returns whether this is an advertisement for the address. */
-    public boolean claims(InetAddress address) {
+    public boolean isAdvertisementFor(InetAddress address) {
         return type == ADVERTISEMENT && target.equals(address);
     }
 
-    public byte[] encoded() {
+    public byte[] encode() {
         byte[] message = message();
         ByteBuffer packet = ByteBuffer.allocate(HEADER_BYTES + message.length);
         packet.putInt(VERSION << 28).putShort((short) message.length);
@@ -182,6 +185,6 @@ public record NeighbourPacket(
     private static InetAddress ip(byte[] bytes, int at) {
         byte[] address = new byte[IPV6_BYTES];
         System.arraycopy(bytes, at, address, 0, IPV6_BYTES);
-        return AddressMessage.ip(address);
+        return AddressMessage.toInetAddress(address);
     }
 }

@@ -36,7 +36,7 @@ final class PacketFilter {
 
     static void attach(NativeSocket socket, int[][] code) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
-            socket.set(NativeSocket.SOL_SOCKET, SO_ATTACH_FILTER, program(arena, code));
+            socket.setOption(NativeSocket.SOL_SOCKET, SO_ATTACH_FILTER, program(arena, code));
         }
     }
 

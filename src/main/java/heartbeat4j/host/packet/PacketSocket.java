@@ -51,31 +51,31 @@ public final class PacketSocket implements AutoCloseable {
      * @throws IOException with cause and remedy
      */
     public static PacketSocket open(int interfaceIndex, int port) throws IOException {
-        NativeSocket socket = opened();
+        NativeSocket socket = openSocket();
         try {
-            arrange(socket, interfaceIndex, port);
+            configure(socket, interfaceIndex, port);
             return new PacketSocket(socket);
         } catch (NativeCallException e) {
             socket.close();
-            throw refused("listen on the interface", e);
+            throw failure("listen on the interface", e);
         }
     }
 
-    private static NativeSocket opened() throws IOException {
+    private static NativeSocket openSocket() throws IOException {
         try {
             // Protocol 0: nothing is received before the filter is in place.
             return NativeSocket.open(AF_PACKET, NativeSocket.DATAGRAM, 0);
         } catch (NativeCallException e) {
-            throw refused("open a packet socket", e);
+            throw failure("open a packet socket", e);
         }
     }
 
-    private static void arrange(NativeSocket socket, int interfaceIndex, int port)
+    private static void configure(NativeSocket socket, int interfaceIndex, int port)
             throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             PacketFilter.attach(socket, UdpFilter.instructions(port));
             MemorySegment bufferBytes = arena.allocateFrom(JAVA_INT, BUFFER_BYTES);
-            socket.set(NativeSocket.SOL_SOCKET, SO_RCVBUF, bufferBytes);
+            socket.setOption(NativeSocket.SOL_SOCKET, SO_RCVBUF, bufferBytes);
             socket.setReceiveTimeout(WAIT);
             MemorySegment address = arena.allocate(ADDRESS_BYTES, 4);
             address.set(JAVA_SHORT, 0, (short) AF_PACKET);
@@ -85,12 +85,12 @@ public final class PacketSocket implements AutoCloseable {
         }
     }
 
-    private static IOException refused(String what, NativeCallException cause) {
+    private static IOException failure(String operation, NativeCallException cause) {
         String fix =
                 cause.errno() == NativeCallException.EPERM
                         ? "; start it as root, or with the capability CAP_NET_RAW"
                         : "";
-        return new IOException("cannot " + what + ": " + cause.getMessage() + fix, cause);
+        return new IOException("cannot " + operation + ": " + cause.getMessage() + fix, cause);
     }
 
     /**

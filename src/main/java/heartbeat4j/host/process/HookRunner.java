@@ -27,9 +27,9 @@ public final class HookRunner {
     private final Path directory;
     private final Path harc;
     private final ScriptRunner runner;
-    private final Duration limit;
+    private final Duration timeout;
     private final Consumer<Report> reports;
-    private final BlockingQueue<Call> waiting;
+    private final BlockingQueue<Call> queue;
     // Negative, so that the IDs do not collide with those of resource jobs.
     private long lastJob;
 
@@ -37,7 +37,7 @@ public final class HookRunner {
             String type,
             Path script,
             Map<String, String> environment,
-            CompletableFuture<ScriptResult> ended) {}
+            CompletableFuture<ScriptResult> completion) {}
 
     /** The result of one hook run, for the log. */
     public record Report(String type, Path script, ScriptResult result) {}
@@ -45,7 +45,7 @@ public final class HookRunner {
     /** The result of a request to run a hook. */
     public sealed interface Answer {
         /** The script will run; the stage completes when it has ended. */
-        record Queued(Path script, CompletionStage<ScriptResult> ended) implements Answer {}
+        record Queued(Path script, CompletionStage<ScriptResult> completion) implements Answer {}
 
         /** rc.d has no entry of that name; the usual case. */
         record NoHandler() implements Answer {}
@@ -63,32 +63,32 @@ public final class HookRunner {
      *
      * @param directory usually /etc/ha.d/rc.d
      * @param harc usually /etc/ha.d/harc; it need not exist
-     * @param limit the timeout of each run
+     * @param timeout the timeout of each run
      * @param reports called after each run, on the hook thread
      */
     public HookRunner(
             Path directory,
             Path harc,
             ScriptRunner runner,
-            Duration limit,
+            Duration timeout,
             Consumer<Report> reports) {
-        this(directory, harc, runner, limit, reports, WAITING_MAX);
+        this(directory, harc, runner, timeout, reports, WAITING_MAX);
     }
 
     HookRunner(
             Path directory,
             Path harc,
             ScriptRunner runner,
-            Duration limit,
+            Duration timeout,
             Consumer<Report> reports,
             int waitingMax) {
         this.directory = directory;
         this.harc = harc;
         this.runner = runner;
-        this.limit = limit;
+        this.timeout = timeout;
         this.reports = reports;
-        this.waiting = new ArrayBlockingQueue<>(waitingMax);
-        Thread.ofPlatform().daemon().name("rc.d").start(this::runForEver);
+        this.queue = new ArrayBlockingQueue<>(waitingMax);
+        Thread.ofPlatform().daemon().name("rc.d").start(this::runQueuedHooks);
     }
 
     /** Queues a run of {@code rc.d/type}, with the type in lower case, if that script exists. */
@@ -105,23 +105,23 @@ public final class HookRunner {
         if (!Files.isRegularFile(script) || !Files.isExecutable(script)) {
             return new Answer.Refused(script + " is not executable; run: chmod +x " + script);
         }
-        CompletableFuture<ScriptResult> ended = new CompletableFuture<>();
-        if (!waiting.offer(new Call(name, script, Map.copyOf(environment), ended))) {
+        CompletableFuture<ScriptResult> completion = new CompletableFuture<>();
+        if (!queue.offer(new Call(name, script, Map.copyOf(environment), completion))) {
             return new Answer.Refused(
                     script
                             + " not run: "
-                            + waiting.size()
+                            + queue.size()
                             + " hooks are already queued; check "
                             + directory
                             + " for a slow script");
         }
-        return new Answer.Queued(script, ended.minimalCompletionStage());
+        return new Answer.Queued(script, completion.minimalCompletionStage());
     }
 
-    private void runForEver() {
+    private void runQueuedHooks() {
         try {
             while (true) {
-                run(waiting.take());
+                run(queue.take());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -136,10 +136,10 @@ public final class HookRunner {
                 Files.isExecutable(harc) ? harc : call.script(),
                 List.of(call.type()),
                 call.environment(),
-                limit,
-                call.ended()::complete);
+                timeout,
+                call.completion()::complete);
         try {
-            reports.accept(new Report(call.type(), call.script(), call.ended().get()));
+            reports.accept(new Report(call.type(), call.script(), call.completion().get()));
         } catch (ExecutionException e) {
             throw new IllegalStateException("a result is never exceptional", e);
         }

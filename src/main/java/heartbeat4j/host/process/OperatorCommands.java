@@ -51,12 +51,15 @@ public final class OperatorCommands implements AutoCloseable {
      * Runs a command until it exits or is killed at its timeout. Interrupting the waiting thread
      * also kills it.
      *
-     * @param further additional arguments, passed unchanged
+     * @param extraArguments additional arguments, passed unchanged
      * @param environment the complete environment; output is also appended to its HA_DEBUGLOG
      * @throws InterruptedException also if this runner is closed
      */
     public ScriptResult run(
-            Command command, List<String> further, Map<String, String> environment, Duration limit)
+            Command command,
+            List<String> extraArguments,
+            Map<String, String> environment,
+            Duration timeout)
             throws InterruptedException {
         JobId job = new JobId(lastJob.incrementAndGet());
         CompletableFuture<ScriptResult> result = new CompletableFuture<>();
@@ -69,9 +72,9 @@ public final class OperatorCommands implements AutoCloseable {
                     job,
                     command.user(),
                     command.line(),
-                    further,
+                    extraArguments,
                     environment,
-                    limit,
+                    timeout,
                     result::complete);
         }
         try {
@@ -85,8 +88,8 @@ public final class OperatorCommands implements AutoCloseable {
     }
 
     /** Returns the commands that a previous daemon left running. */
-    public List<ScriptRunner.Ended> endedAtStart() {
-        return runner.endedAtStart();
+    public List<ScriptRunner.ReapedOrphan> reapedOrphans() {
+        return runner.reapedOrphans();
     }
 
     /** Kills all running commands; their results are delivered as usual. */
@@ -103,7 +106,7 @@ public final class OperatorCommands implements AutoCloseable {
         runner.killAll();
         long start = System.nanoTime();
         try {
-            while (runner.jobs() > 0 && System.nanoTime() - start < CLOSE_MAX.toNanos()) {
+            while (runner.jobCount() > 0 && System.nanoTime() - start < CLOSE_MAX.toNanos()) {
                 Thread.sleep(POLL);
             }
         } catch (InterruptedException e) {
@@ -120,9 +123,12 @@ public final class OperatorCommands implements AutoCloseable {
         if (result.timedOut()) {
             return ScriptText.truncate(result.errorLine(), DESCRIPTION_MAX);
         }
-        String said = result.errorLine().isEmpty() ? result.outputLine() : result.errorLine();
-        String how = result.succeeded() ? "" : "exit code " + result.exitCode();
+        String lastLine = result.errorLine().isEmpty() ? result.outputLine() : result.errorLine();
+        String exitDescription = result.succeeded() ? "" : "exit code " + result.exitCode();
         return ScriptText.truncate(
-                how + (how.isEmpty() || said.isEmpty() ? "" : ": ") + said, DESCRIPTION_MAX);
+                exitDescription
+                        + (exitDescription.isEmpty() || lastLine.isEmpty() ? "" : ": ")
+                        + lastLine,
+                DESCRIPTION_MAX);
     }
 }

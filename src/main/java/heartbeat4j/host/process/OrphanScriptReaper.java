@@ -25,35 +25,36 @@ final class OrphanScriptReaper {
      *
      * @param unkillable records each start that survives SIGKILL
      */
-    static List<ScriptRunner.Ended> end(
-            Path folder, Duration grace, UnkillableCommands unkillable) {
+    static List<ScriptRunner.ReapedOrphan> reap(
+            Path directory, Duration grace, UnkillableCommands unkillable) {
         Map<RunRecord, List<Long>> running = new LinkedHashMap<>();
-        for (Path file : records(folder)) {
+        for (Path file : listRecords(directory)) {
             RunRecord.read(file)
-                    .filter(RunRecord::scriptRuns)
+                    .filter(RunRecord::isScriptRunning)
                     .ifPresent(run -> running.put(run, groupsOf(run)));
         }
-        List<Long> survivors = end(running.values().stream().flatMap(List::stream).toList(), grace);
-        List<Path> obsolete = new ArrayList<>(records(folder));
-        List<ScriptRunner.Ended> ended = new ArrayList<>();
+        List<Long> survivors =
+                terminate(running.values().stream().flatMap(List::stream).toList(), grace);
+        List<Path> obsolete = new ArrayList<>(listRecords(directory));
+        List<ScriptRunner.ReapedOrphan> orphans = new ArrayList<>();
         running.forEach(
                 (run, groups) -> {
                     List<Long> alive = groups.stream().filter(survivors::contains).toList();
                     if (run.isStart() && !alive.isEmpty()) {
-                        unkillable.remember(RunRecord.withoutVerb(run.script()), alive);
+                        unkillable.recordSurvivors(RunRecord.withoutVerb(run.script()), alive);
                         obsolete.remove(run.file());
                     }
-                    ended.add(
-                            new ScriptRunner.Ended(
-                                    run.abbreviated(), run.group(), alive.isEmpty()));
+                    orphans.add(
+                            new ScriptRunner.ReapedOrphan(
+                                    run.abbreviatedScript(), run.group(), alive.isEmpty()));
                 });
         // Delete the records last, so that the next daemon can resume if this one is killed too.
         obsolete.forEach(RunRecord::delete);
-        return ended;
+        return orphans;
     }
 
     /** Returns the groups that survive. */
-    private static List<Long> end(List<Long> groups, Duration grace) {
+    private static List<Long> terminate(List<Long> groups, Duration grace) {
         for (long group : groups) {
             boolean unused = Libc.signalGroup(group, Libc.SIGTERM);
         }
@@ -68,15 +69,15 @@ final class OrphanScriptReaper {
     private static List<Long> groupsOf(RunRecord run) {
         List<Long> groups = new ArrayList<>(List.of(run.group()));
         if (run.isStart()) {
-            groups.addAll(ProcessGroup.groupsBelow(run.group()));
+            groups.addAll(ProcessGroup.descendantGroups(run.group()));
         }
         return groups;
     }
 
-    private static List<Path> records(Path folder) {
+    private static List<Path> listRecords(Path directory) {
         List<Path> files = new ArrayList<>();
         try (DirectoryStream<Path> found =
-                Files.newDirectoryStream(folder, "*" + RunRecord.SUFFIX)) {
+                Files.newDirectoryStream(directory, "*" + RunRecord.SUFFIX)) {
             found.forEach(files::add);
         } catch (IOException | DirectoryIteratorException e) {
             // The directory does not exist yet, so nothing was running.

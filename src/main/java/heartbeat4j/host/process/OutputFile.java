@@ -73,17 +73,17 @@ final class OutputFile {
             copied += skipped;
             bytesWritten += skipped;
             // Avoid the allocation: hundreds of scripts are polled, and most have no new output.
-            int room = (int) Math.min(COPY_BYTES, channel.size() - copied);
-            if (room <= 0) {
+            int bufferBytes = (int) Math.min(COPY_BYTES, channel.size() - copied);
+            if (bufferBytes <= 0) {
                 return;
             }
-            ByteBuffer buffer = ByteBuffer.allocate(room);
+            ByteBuffer buffer = ByteBuffer.allocate(bufferBytes);
             for (long taken = 0; taken < FILE_BYTES_MAX; ) {
                 int count = channel.read(buffer.clear(), copied);
                 if (count <= 0) {
                     break;
                 }
-                take(Arrays.copyOf(buffer.array(), count));
+                recordOutput(Arrays.copyOf(buffer.array(), count));
                 copied += count;
                 taken += count;
             }
@@ -106,22 +106,22 @@ final class OutputFile {
         }
     }
 
-    private void take(byte[] news) {
-        bytesWritten += news.length;
-        debugLog.ifPresent(log -> append(log, news));
-        byte[] both = Arrays.copyOf(tail, tail.length + news.length);
-        System.arraycopy(news, 0, both, tail.length, news.length);
+    private void recordOutput(byte[] newBytes) {
+        bytesWritten += newBytes.length;
+        debugLog.ifPresent(log -> append(log, newBytes));
+        byte[] both = Arrays.copyOf(tail, tail.length + newBytes.length);
+        System.arraycopy(newBytes, 0, both, tail.length, newBytes.length);
         tail = Arrays.copyOfRange(both, Math.max(0, both.length - TAIL_BYTES_MAX), both.length);
     }
 
-    private static void append(Path log, byte[] news) {
+    private static void append(Path log, byte[] newBytes) {
         try (FileChannel channel =
                 FileChannel.open(
                         log,
                         Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rw-r-----")))) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(decodePlainText(news));
+            ByteBuffer bytes = StandardCharsets.UTF_8.encode(decodePlainText(newBytes));
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
@@ -148,17 +148,17 @@ final class OutputFile {
             // The lines that border on the gap are incomplete.
             List<String> first = lines(head);
             List<String> last = lines(tail);
-            return ends(
+            return headAndTail(
                     first.size() > 1 ? first.subList(0, first.size() - 1) : first,
                     last.size() > 1 ? last.subList(1, last.size()) : last);
         }
         byte[] whole = Arrays.copyOf(head, (int) beforeTail + tail.length);
         System.arraycopy(tail, 0, whole, (int) beforeTail, tail.length);
         List<String> all = lines(whole);
-        return all.size() <= 2 * END_LINES_MAX ? all : ends(all, all);
+        return all.size() <= 2 * END_LINES_MAX ? all : headAndTail(all, all);
     }
 
-    private static List<String> ends(List<String> first, List<String> last) {
+    private static List<String> headAndTail(List<String> first, List<String> last) {
         List<String> lines =
                 new ArrayList<>(first.subList(0, Math.min(first.size(), END_LINES_MAX)));
         lines.add(OMISSION);
@@ -179,7 +179,7 @@ final class OutputFile {
     }
 
     /** Copies and then truncates the file, for a service that still writes to it. */
-    void empty() {
+    void copyAndTruncate() {
         copyNewOutput();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(0);

@@ -25,7 +25,7 @@ final class OutputFileCleaner {
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(20);
 
     private final Path directory;
-    private final BlockingQueue<OutputFile> arrived = new ArrayBlockingQueue<>(FILES_MAX);
+    private final BlockingQueue<OutputFile> newFiles = new ArrayBlockingQueue<>(FILES_MAX);
 
     /** The path must be absolute and match the one that /proc reports. */
     OutputFileCleaner(Path directory) {
@@ -34,17 +34,17 @@ final class OutputFileCleaner {
 
     /** Starts the cleaner, which also adopts the files of previous daemons. */
     void start() {
-        adopt();
-        Thread.ofPlatform().daemon().name("script output").start(this::sweepForEver);
+        adoptExistingFiles();
+        Thread.ofPlatform().daemon().name("script output").start(this::sweepPeriodically);
     }
 
     void add(OutputFile file) {
-        if (!arrived.offer(file)) {
+        if (!newFiles.offer(file)) {
             file.delete();
         }
     }
 
-    private void adopt() {
+    private void adoptExistingFiles() {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{out,err}")) {
             for (Path file : files) {
                 add(new OutputFile(file, Optional.empty()));
@@ -55,15 +55,15 @@ final class OutputFileCleaner {
         }
     }
 
-    private void sweepForEver() {
+    private void sweepPeriodically() {
         List<OutputFile> kept = new ArrayList<>();
         try {
             while (true) {
                 if (kept.isEmpty()) {
-                    kept.add(arrived.take());
+                    kept.add(newFiles.take());
                 }
                 Thread.sleep(SWEEP_INTERVAL);
-                arrived.drainTo(kept, FILES_MAX - Math.min(FILES_MAX, kept.size()));
+                newFiles.drainTo(kept, FILES_MAX - Math.min(FILES_MAX, kept.size()));
                 kept = sweep(kept);
             }
         } catch (InterruptedException e) {
@@ -73,50 +73,50 @@ final class OutputFileCleaner {
 
     /** Cleans up once; returns the files that are still open. */
     List<OutputFile> sweep(List<OutputFile> files) {
-        Set<Path> held = heldFiles();
+        Set<Path> open = openFiles();
         List<OutputFile> kept = new ArrayList<>();
         for (OutputFile output : files) {
-            if (tend(output, held.contains(output.file()))) {
+            if (cleanUp(output, open.contains(output.file()))) {
                 kept.add(output);
             }
         }
         return kept;
     }
 
-    private static boolean tend(OutputFile output, boolean held) {
+    private static boolean cleanUp(OutputFile output, boolean open) {
         try {
-            if (held) {
-                output.empty();
+            if (open) {
+                output.copyAndTruncate();
             } else {
                 output.copyNewOutput();
                 output.delete();
             }
-            return held;
+            return open;
         } catch (UncheckedIOException e) {
             // The directory was removed, so the file needs no more cleanup.
             return false;
         }
     }
 
-    private Set<Path> heldFiles() {
-        Set<Path> held = new HashSet<>();
+    private Set<Path> openFiles() {
+        Set<Path> open = new HashSet<>();
         try (DirectoryStream<Path> processes =
                 Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : processes) {
-                addHeldBy(process, directory, held);
+                addFilesOpenedBy(process, directory, open);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("/proc is not mounted", e);
         }
-        return held;
+        return open;
     }
 
-    private static void addHeldBy(Path process, Path directory, Set<Path> held) {
+    private static void addFilesOpenedBy(Path process, Path directory, Set<Path> open) {
         try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
             for (Path descriptor : descriptors) {
                 Path target = Files.readSymbolicLink(descriptor);
                 if (target.startsWith(directory)) {
-                    held.add(target);
+                    open.add(target);
                 }
             }
         } catch (IOException | java.nio.file.DirectoryIteratorException e) {

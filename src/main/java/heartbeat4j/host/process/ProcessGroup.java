@@ -34,27 +34,28 @@ final class ProcessGroup {
      */
     // The group ID cannot have been reused yet: the kernel cycles through all other pids first,
     // which takes longer than the grace period.
-    static boolean end(Process leader, Duration grace) throws InterruptedException {
+    static boolean terminate(Process leader, Duration grace) throws InterruptedException {
         long group = leader.pid();
         // Until the leader has called setsid, its group does not exist.
-        boolean early = !Libc.signalGroup(group, Libc.SIGTERM) && leader.isAlive();
-        if (early) {
+        boolean beforeSetsid = !Libc.signalGroup(group, Libc.SIGTERM) && leader.isAlive();
+        if (beforeSetsid) {
             leader.destroyForcibly();
         }
-        if (!gone(leader, grace)) {
+        if (!awaitExit(leader, grace)) {
             boolean unused = Libc.signalGroup(group, Libc.SIGKILL);
         }
-        return gone(leader, AFTER_KILL_MAX);
+        return awaitExit(leader, AFTER_KILL_MAX);
     }
 
     /**
-     * Like {@link #end}, but also kills the descendants that have left the group.
+     * Like {@link #terminate}, but also kills the descendants that have left the group.
      *
      * @return the groups that survive SIGKILL
      */
-    static List<Long> endWithChildren(Process leader, Duration grace) throws InterruptedException {
-        List<Long> others = groupsBelow(leader.pid());
-        boolean gone = end(leader, grace);
+    static List<Long> terminateWithDescendants(Process leader, Duration grace)
+            throws InterruptedException {
+        List<Long> others = descendantGroups(leader.pid());
+        boolean gone = terminate(leader, grace);
         List<Long> survivors = new ArrayList<>(gone ? List.of() : List.of(leader.pid()));
         survivors.addAll(kill(others));
         return survivors;
@@ -64,7 +65,7 @@ final class ProcessGroup {
      * Returns the other process groups of the leader's descendants, as under timeout(1), su or
      * sudo. Call this before the leader exits, because its children are then reparented.
      */
-    static List<Long> groupsBelow(long leader) {
+    static List<Long> descendantGroups(long leader) {
         long ownGroup =
                 RunRecord.ProcessStat.of(ProcessHandle.current().pid())
                         .map(RunRecord.ProcessStat::group)
@@ -87,25 +88,26 @@ final class ProcessGroup {
     }
 
     /** Returns the groups that are still alive after the timeout. */
-    static List<Long> await(List<Long> groups, Duration limit) throws InterruptedException {
+    static List<Long> await(List<Long> groups, Duration timeout) throws InterruptedException {
         List<Long> alive = new ArrayList<>(groups);
         BooleanSupplier allGone =
                 () -> {
                     alive.removeIf(group -> !isAlive(group));
                     return alive.isEmpty();
                 };
-        return poll(allGone, limit) ? List.of() : alive;
+        return poll(allGone, timeout) ? List.of() : alive;
     }
 
-    private static boolean gone(Process leader, Duration limit) throws InterruptedException {
-        return poll(() -> !leader.isAlive() && !isAlive(leader.pid()), limit);
+    private static boolean awaitExit(Process leader, Duration timeout) throws InterruptedException {
+        return poll(() -> !leader.isAlive() && !isAlive(leader.pid()), timeout);
     }
 
     /** Returns false on timeout. */
-    private static boolean poll(BooleanSupplier done, Duration limit) throws InterruptedException {
+    private static boolean poll(BooleanSupplier done, Duration timeout)
+            throws InterruptedException {
         long start = System.nanoTime();
         while (!done.getAsBoolean()) {
-            if (System.nanoTime() - start >= limit.toNanos()) {
+            if (System.nanoTime() - start >= timeout.toNanos()) {
                 return false;
             }
             Thread.sleep(POLL);

@@ -34,7 +34,7 @@ public final class ProcessLauncher {
      *     a new host
      * @return as {@link #run}
      */
-    static int shell(
+    static int runShell(
             Path setsid,
             String line,
             List<String> arguments,
@@ -45,8 +45,9 @@ public final class ProcessLauncher {
         CommandLine command = new CommandLine(setsid.toString());
         command.addArguments(new String[] {"/bin/sh", "-c", RESET_OOM_SCORE + line, "sh"}, false);
         command.addArguments(arguments.toArray(String[]::new), false);
-        boolean there = Files.isDirectory(workingDirectory);
-        return run(command, there ? workingDirectory : Path.of("/"), environment, process);
+        boolean directoryExists = Files.isDirectory(workingDirectory);
+        return run(
+                command, directoryExists ? workingDirectory : Path.of("/"), environment, process);
     }
 
     /**
@@ -66,7 +67,7 @@ public final class ProcessLauncher {
                         .get();
         // Every exit code is a result here, not an exception.
         executor.setExitValues(null);
-        executor.setProcessDestroyer(new Remember(process));
+        executor.setProcessDestroyer(new ProcessPublisher(process));
         return executor.execute(command, environment) & 0xff;
     }
 
@@ -89,7 +90,8 @@ public final class ProcessLauncher {
     }
 
     /** Publishes the process as soon as it exists. */
-    private record Remember(CompletableFuture<Process> process) implements ProcessDestroyer {
+    private record ProcessPublisher(CompletableFuture<Process> process)
+            implements ProcessDestroyer {
         @Override
         public boolean add(Process started) {
             return process.complete(started);

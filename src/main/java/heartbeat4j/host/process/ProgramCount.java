@@ -19,7 +19,7 @@ public final class ProgramCount {
 
     private final String name;
     private final String shortName;
-    private List<Long> found = List.of();
+    private List<Long> cachedPids = List.of();
 
     /**
      * Creates a counter for one program.
@@ -33,14 +33,14 @@ public final class ProgramCount {
 
     /** Counts the live processes; the result may be too low once it reaches {@code enough}. */
     public int count(int enough) throws IOException {
-        found = found.stream().filter(this::matches).toList();
-        if (found.size() < enough) {
-            found = all();
+        cachedPids = cachedPids.stream().filter(this::matches).toList();
+        if (cachedPids.size() < enough) {
+            cachedPids = scanProcesses();
         }
-        return found.size();
+        return cachedPids.size();
     }
 
-    private List<Long> all() throws IOException {
+    private List<Long> scanProcesses() throws IOException {
         List<Long> matching = new ArrayList<>();
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
             for (Path process : processes) {
@@ -58,23 +58,23 @@ public final class ProgramCount {
     private boolean matches(long process) {
         return ProcessStat.of(process)
                 .filter(stat -> !stat.dead())
-                .filter(stat -> stat.name().equals(shortName) && isWhole(process))
+                .filter(stat -> stat.name().equals(shortName) && matchesFullName(process))
                 .isPresent();
     }
 
     /** The kernel truncates long names, so these are compared with the executable and arguments. */
-    private boolean isWhole(long process) {
+    private boolean matchesFullName(long process) {
         if (name.length() <= ProcessStat.NAME_MAX) {
             return true;
         }
-        Path folder = PROC.resolve(Long.toString(process));
+        Path directory = PROC.resolve(Long.toString(process));
         try {
-            if (Files.readSymbolicLink(folder.resolve("exe")).endsWith(name)) {
+            if (Files.readSymbolicLink(directory.resolve("exe")).endsWith(name)) {
                 return true;
             }
             // A script's name is among the arguments of its interpreter.
-            for (String word : Files.readString(folder.resolve("cmdline")).split("\0")) {
-                if (word.equals(name) || word.endsWith("/" + name)) {
+            for (String argument : Files.readString(directory.resolve("cmdline")).split("\0")) {
+                if (argument.equals(name) || argument.endsWith("/" + name)) {
                     return true;
                 }
             }

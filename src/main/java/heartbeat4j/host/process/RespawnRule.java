@@ -5,19 +5,19 @@ import java.time.Duration;
 /** Decides what happens when the program of a respawn or failfast directive exits. */
 final class RespawnRule {
     /** An exit within this time after the start counts as a quick exit. */
-    static final Duration QUICK = Duration.ofSeconds(30);
+    static final Duration QUICK_EXIT_TIME = Duration.ofSeconds(30);
 
     /** After more consecutive quick exits than this, the program is not restarted. */
-    static final int QUICK_MAX = 10;
+    static final int QUICK_EXITS_MAX = 10;
 
     /** The delay before a restart, from the second consecutive quick exit on. */
-    static final Duration PAUSE = Duration.ofSeconds(1);
+    static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
     /** The exit code by which a program asks not to be restarted. */
-    static final int NOT_NEEDED = 100;
+    static final int NO_RESTART_EXIT_CODE = 100;
 
     private final boolean failfast;
-    private int quickEnds;
+    private int quickExits;
 
     RespawnRule(boolean failfast) {
         this.failfast = failfast;
@@ -40,19 +40,19 @@ final class RespawnRule {
      *
      * @param code 128 and above means killed by a signal
      */
-    Verdict ended(int code, Duration lived) {
+    Verdict onExit(int code, Duration uptime) {
         if (failfast && code != 0) {
             return new Verdict.Reboot();
         }
-        if (code == NOT_NEEDED) {
+        if (code == NO_RESTART_EXIT_CODE) {
             return new Verdict.Done();
         }
-        quickEnds = lived.compareTo(QUICK) < 0 ? quickEnds + 1 : 0;
-        if (quickEnds > QUICK_MAX) {
+        quickExits = uptime.compareTo(QUICK_EXIT_TIME) < 0 ? quickExits + 1 : 0;
+        if (quickExits > QUICK_EXITS_MAX) {
             return new Verdict.GiveUp(
                     "respawning too fast: it exited %d times in a row within %d s of its start"
-                            .formatted(quickEnds, QUICK.toSeconds()));
+                            .formatted(quickExits, QUICK_EXIT_TIME.toSeconds()));
         }
-        return new Verdict.Restart(quickEnds > 1 ? PAUSE : Duration.ZERO);
+        return new Verdict.Restart(quickExits > 1 ? RESTART_DELAY : Duration.ZERO);
     }
 }

@@ -44,12 +44,12 @@ final class RespawnedProgram {
     private static final String DOPD_PROLOGUE =
             "export HA_RUN_DIR=\"$d\"; mkdir -m 750 \"$d/dopd\"; chown -h \"$u:\" \"$d/dopd\"; ";
 
-    private sealed interface Wake {
-        record Exited(int code) implements Wake {}
+    private sealed interface SupervisorEvent {
+        record Exited(int code) implements SupervisorEvent {}
 
-        record NotStarted(String reason) implements Wake {}
+        record NotStarted(String reason) implements SupervisorEvent {}
 
-        record EndWanted() implements Wake {}
+        record StopRequested() implements SupervisorEvent {}
     }
 
     private final RespawnedPrograms.Line line;
@@ -57,10 +57,10 @@ final class RespawnedProgram {
     private final Path record;
     private final Map<String, String> environment;
     private final RespawnRule rule;
-    private final AtomicBoolean endWanted = new AtomicBoolean();
+    private final AtomicBoolean stopRequested = new AtomicBoolean();
     // Holds all possible events: one exit and one stop request.
-    private final BlockingQueue<Wake> wakes = new ArrayBlockingQueue<>(2);
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final BlockingQueue<SupervisorEvent> events = new ArrayBlockingQueue<>(2);
+    private final CountDownLatch finished = new CountDownLatch(1);
     private final AtomicReference<RespawnedPrograms.State> state =
             new AtomicReference<>(new RespawnedPrograms.State.Waiting(""));
     private CompletableFuture<Process> process = new CompletableFuture<>();
@@ -88,43 +88,46 @@ final class RespawnedProgram {
     }
 
     /** Returns whether the program is running or will be restarted. */
-    boolean kept() {
-        return over.getCount() > 0;
+    boolean isSupervised() {
+        return finished.getCount() > 0;
     }
 
     /** Returns when the program is running or has failed to start. */
     void start() throws InterruptedException {
-        CountDownLatch first = new CountDownLatch(1);
-        Thread.ofPlatform().daemon().name("respawn " + line.command()).start(() -> keep(first));
-        boolean unused = first.await(START_MAX.toSeconds(), TimeUnit.SECONDS);
+        CountDownLatch firstAttempt = new CountDownLatch(1);
+        Thread.ofPlatform()
+                .daemon()
+                .name("respawn " + line.command())
+                .start(() -> supervise(firstAttempt));
+        boolean unused = firstAttempt.await(START_MAX.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private void keep(CountDownLatch first) {
+    private void supervise(CountDownLatch firstAttempt) {
         try {
-            boolean again = true;
-            while (again) {
-                begin();
-                first.countDown();
-                again = restartsAfter(wakes.take());
+            boolean restart = true;
+            while (restart) {
+                launch();
+                firstAttempt.countDown();
+                restart = handleEvent(events.take());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            first.countDown();
+            firstAttempt.countDown();
             RunRecord.delete(record);
-            over.countDown();
+            finished.countDown();
         }
     }
 
-    private void begin() throws InterruptedException {
-        CompletableFuture<Process> begun = new CompletableFuture<>();
-        process = begun;
+    private void launch() throws InterruptedException {
+        CompletableFuture<Process> started = new CompletableFuture<>();
+        process = started;
         startedAt = System.nanoTime();
-        Thread.ofPlatform().daemon().start(() -> execute(begun));
+        Thread.ofPlatform().daemon().start(() -> execute(started));
         try {
-            long pid = begun.get(START_MAX.toSeconds(), TimeUnit.SECONDS).pid();
+            long pid = started.get(START_MAX.toSeconds(), TimeUnit.SECONDS).pid();
             state.set(new RespawnedPrograms.State.Running(pid, restarts));
-            context.say(
+            context.log(
                     Notice.Level.INFO,
                     "Starting \"%s\" as user %s (pid %d)"
                             .formatted(line.command(), line.user(), pid));
@@ -133,110 +136,115 @@ final class RespawnedProgram {
         }
     }
 
-    private void execute(CompletableFuture<Process> begun) {
+    private void execute(CompletableFuture<Process> started) {
         String prologue = DOPD.matcher(line.command()).find() ? PROLOGUE + DOPD_PROLOGUE : PROLOGUE;
-        String run = record.getParent().getParent().toString();
+        String runDirectory = record.getParent().getParent().toString();
         try {
             int code =
-                    ProcessLauncher.shell(
+                    ProcessLauncher.runShell(
                             context.setsid(),
-                            prologue + UserCommand.shell(line.user()),
-                            List.of(record.toString(), line.user(), line.command(), run),
+                            prologue + UserCommand.shellCode(line.user()),
+                            List.of(record.toString(), line.user(), line.command(), runDirectory),
                             context.workingDirectory(),
                             environment,
-                            begun);
-            wakes.add(new Wake.Exited(code));
+                            started);
+            events.add(new SupervisorEvent.Exited(code));
         } catch (IOException e) {
-            begun.completeExceptionally(e);
-            wakes.add(new Wake.NotStarted(e.getMessage()));
+            started.completeExceptionally(e);
+            events.add(new SupervisorEvent.NotStarted(e.getMessage()));
         }
     }
 
     /** Returns true when the program is to be started again now. */
-    private boolean restartsAfter(Wake wake) throws InterruptedException {
-        return switch (wake) {
-            case Wake.EndWanted _ -> ended();
-            case Wake.Exited(int code) -> exited(code, how(code));
-            case Wake.NotStarted(String reason) -> exited(1, "could not be started: " + reason);
+    private boolean handleEvent(SupervisorEvent event) throws InterruptedException {
+        return switch (event) {
+            case SupervisorEvent.StopRequested _ -> terminate();
+            case SupervisorEvent.Exited(int code) -> onExit(code, describeExit(code));
+            case SupervisorEvent.NotStarted(String reason) ->
+                    onExit(1, "could not be started: " + reason);
         };
     }
 
-    private static String how(int code) {
+    private static String describeExit(int code) {
         return code > 128 ? "was killed by signal " + (code - 128) : "exited with code " + code;
     }
 
-    private boolean exited(int code, String how) throws InterruptedException {
-        String what = "Program \"%s\" (%s) %s".formatted(line.command(), line.user(), how);
-        if (endWanted.get() || context.shuttingDown()) {
-            context.say(Notice.Level.INFO, what);
-            return over("it " + how + " while being stopped");
+    private boolean onExit(int code, String exitDescription) throws InterruptedException {
+        String description =
+                "Program \"%s\" (%s) %s".formatted(line.command(), line.user(), exitDescription);
+        if (stopRequested.get() || context.isShuttingDown()) {
+            context.log(Notice.Level.INFO, description);
+            return finish("it " + exitDescription + " while being stopped");
         }
-        Duration lived = Duration.ofNanos(System.nanoTime() - startedAt);
-        return switch (rule.ended(code, lived)) {
+        Duration uptime = Duration.ofNanos(System.nanoTime() - startedAt);
+        return switch (rule.onExit(code, uptime)) {
             case RespawnRule.Verdict.Restart(Duration pause) -> {
-                context.say(Notice.Level.WARN, what);
-                context.say(Notice.Level.INFO, "Respawning client \"" + line.command() + "\":");
-                yield pauses(pause, "it " + how);
+                context.log(Notice.Level.WARN, description);
+                context.log(Notice.Level.INFO, "Respawning client \"" + line.command() + "\":");
+                yield awaitRestartDelay(pause, "it " + exitDescription);
             }
             case RespawnRule.Verdict.Done _ -> {
-                context.say(
-                        Notice.Level.INFO, what + ": not restarting it, as requested by that code");
-                yield over("it requested no restart (exit code 100)");
+                context.log(
+                        Notice.Level.INFO,
+                        description + ": not restarting it, as requested by that code");
+                yield finish("it requested no restart (exit code 100)");
             }
             case RespawnRule.Verdict.GiveUp(String reason) -> {
-                context.say(Notice.Level.ERROR, what + "; not restarting it, " + reason);
-                state.set(new RespawnedPrograms.State.GivenUp(reason + "; it " + how));
+                context.log(Notice.Level.ERROR, description + "; not restarting it, " + reason);
+                state.set(new RespawnedPrograms.State.GivenUp(reason + "; it " + exitDescription));
                 yield false;
             }
             case RespawnRule.Verdict.Reboot _ -> {
-                context.say(
+                context.log(
                         Notice.Level.CRIT,
-                        what + "; rebooting because it is configured as failfast");
-                state.set(new RespawnedPrograms.State.GivenUp("it " + how + ": rebooting"));
-                context.reboot(what);
+                        description + "; rebooting because it is configured as failfast");
+                state.set(
+                        new RespawnedPrograms.State.GivenUp(
+                                "it " + exitDescription + ": rebooting"));
+                context.reboot(description);
                 yield false;
             }
         };
     }
 
-    private boolean over(String reason) {
+    private boolean finish(String reason) {
         state.set(new RespawnedPrograms.State.Over(reason));
         return false;
     }
 
     /** Waits before a restart; returns false if a stop is requested meanwhile. */
-    private boolean pauses(Duration pause, String reason) throws InterruptedException {
+    private boolean awaitRestartDelay(Duration pause, String reason) throws InterruptedException {
         restarts++;
         if (pause.isZero()) {
             return true;
         }
         state.set(new RespawnedPrograms.State.Waiting(reason));
-        Wake wake = wakes.poll(pause.toNanos(), TimeUnit.NANOSECONDS);
-        return wake == null || over("heartbeat stopped it");
+        SupervisorEvent event = events.poll(pause.toNanos(), TimeUnit.NANOSECONDS);
+        return event == null || finish("heartbeat stopped it");
     }
 
-    private boolean ended() throws InterruptedException {
-        context.say(Notice.Level.INFO, "killing %s process group".formatted(line.command()));
+    private boolean terminate() throws InterruptedException {
+        context.log(Notice.Level.INFO, "killing %s process group".formatted(line.command()));
         try {
             Process leader = process.get(START_MAX.toSeconds(), TimeUnit.SECONDS);
-            if (!ProcessGroup.end(leader, context.endGrace())) {
-                context.say(
+            if (!ProcessGroup.terminate(leader, context.stopGrace())) {
+                context.log(
                         Notice.Level.ERROR,
                         "\"%s\" (pid %d) survived SIGKILL (check ps for state D, I/O wait)"
                                 .formatted(line.command(), leader.pid()));
             }
         } catch (ExecutionException | TimeoutException e) {
             // It never ran.
-            return over("it could not be started");
+            return finish("it could not be started");
         }
-        return over("heartbeat stopped it");
+        return finish("heartbeat stopped it");
     }
 
     /** Stops the program if it is running, and waits until it has exited. */
     void end() throws InterruptedException {
-        if (kept() && endWanted.compareAndSet(false, true)) {
-            wakes.add(new Wake.EndWanted());
+        if (isSupervised() && stopRequested.compareAndSet(false, true)) {
+            events.add(new SupervisorEvent.StopRequested());
         }
-        over.await();
+        finished.await();
     }
 }

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  */
 public final class RespawnedPrograms implements AutoCloseable {
     /** The time between SIGTERM and SIGKILL. Heartbeat 3.0.6 waits forever. */
-    public static final Duration END_GRACE = Duration.ofSeconds(10);
+    public static final Duration STOP_GRACE = Duration.ofSeconds(10);
 
     /** The total timeout of {@link #close}, however many programs there are. */
     private static final Duration CLOSE_MAX = Duration.ofMinutes(5);
@@ -29,11 +29,11 @@ public final class RespawnedPrograms implements AutoCloseable {
     private final Path directory;
     private final Context context;
     // A single thread preserves the order; its tasks are few and bounded by the lines of ha.cf.
-    private final ExecutorService order =
+    private final ExecutorService executor =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("respawn").factory());
     private final ConcurrentLinkedQueue<RespawnedProgram> programs = new ConcurrentLinkedQueue<>();
-    private final List<ScriptRunner.Ended> leftRunning;
+    private final List<ScriptRunner.ReapedOrphan> reapedOrphans;
     private long lastRecord;
 
     /**
@@ -64,20 +64,20 @@ public final class RespawnedPrograms implements AutoCloseable {
     record Context(
             Path setsid,
             Path workingDirectory,
-            Duration endGrace,
+            Duration stopGrace,
             AtomicBoolean stopping,
             BiConsumer<Notice.Level, String> log,
             Consumer<String> rebooter) {
-        void say(Notice.Level level, String text) {
+        void log(Notice.Level level, String text) {
             log.accept(level, text);
         }
 
-        boolean shuttingDown() {
+        boolean isShuttingDown() {
             return stopping.get();
         }
 
-        void reboot(String why) {
-            rebooter.accept(why);
+        void reboot(String reason) {
+            rebooter.accept(reason);
         }
     }
 
@@ -93,13 +93,13 @@ public final class RespawnedPrograms implements AutoCloseable {
             Path workingDirectory,
             BiConsumer<Notice.Level, String> log,
             Consumer<String> rebooter) {
-        this(directory, workingDirectory, END_GRACE, log, rebooter);
+        this(directory, workingDirectory, STOP_GRACE, log, rebooter);
     }
 
     RespawnedPrograms(
             Path directory,
             Path workingDirectory,
-            Duration endGrace,
+            Duration stopGrace,
             BiConsumer<Notice.Level, String> log,
             Consumer<String> rebooter) {
         this.directory = ScriptRunner.realDirectory(directory.toAbsolutePath());
@@ -107,40 +107,40 @@ public final class RespawnedPrograms implements AutoCloseable {
                 new Context(
                         ScriptRunner.setsid(),
                         workingDirectory,
-                        endGrace,
+                        stopGrace,
                         new AtomicBoolean(),
                         log,
                         rebooter);
-        this.leftRunning =
-                OrphanScriptReaper.end(
+        this.reapedOrphans =
+                OrphanScriptReaper.reap(
                         this.directory, ScriptRunner.KILL_GRACE, new UnkillableCommands());
     }
 
     /** Returns the programs that a previous daemon left running. */
-    public List<ScriptRunner.Ended> endedAtStart() {
-        return leftRunning;
+    public List<ScriptRunner.ReapedOrphan> reapedOrphans() {
+        return reapedOrphans;
     }
 
     /**
      * Sets the programs to keep running, and returns immediately. Those already running continue;
      * those that have exited are started again.
      */
-    public void keep(List<Line> lines, Map<String, String> environment) {
-        order.execute(() -> change(List.copyOf(lines), Map.copyOf(environment)));
+    public void configure(List<Line> lines, Map<String, String> environment) {
+        executor.execute(() -> reconcile(List.copyOf(lines), Map.copyOf(environment)));
     }
 
-    private void change(List<Line> lines, Map<String, String> environment) {
+    private void reconcile(List<Line> lines, Map<String, String> environment) {
         List<Line> missing = new ArrayList<>(lines);
         List<RespawnedProgram> surplus = new ArrayList<>();
         for (RespawnedProgram program : programs) {
-            if (!program.kept() || !missing.remove(program.line())) {
+            if (!program.isSupervised() || !missing.remove(program.line())) {
                 surplus.add(program);
             }
         }
         try {
-            end(surplus);
+            stopAll(surplus);
             for (Line line : missing) {
-                if (!context.shuttingDown()) {
+                if (!context.isShuttingDown()) {
                     start(line, environment);
                 }
             }
@@ -157,8 +157,8 @@ public final class RespawnedPrograms implements AutoCloseable {
     }
 
     /** Stops the programs in reverse order. */
-    private void end(List<RespawnedProgram> ending) throws InterruptedException {
-        for (RespawnedProgram program : ending.reversed()) {
+    private void stopAll(List<RespawnedProgram> toStop) throws InterruptedException {
+        for (RespawnedProgram program : toStop.reversed()) {
             program.end();
             programs.remove(program);
         }
@@ -176,15 +176,15 @@ public final class RespawnedPrograms implements AutoCloseable {
     /** Stops all programs and waits until they have exited. */
     @Override
     public void close() {
-        if (order.isShutdown()) {
+        if (executor.isShutdown()) {
             return;
         }
         beginShutdown();
-        order.execute(() -> change(List.of(), Map.of()));
-        order.shutdown();
+        executor.execute(() -> reconcile(List.of(), Map.of()));
+        executor.shutdown();
         try {
-            if (!order.awaitTermination(CLOSE_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                context.say(Notice.Level.ERROR, "Timed out stopping respawn programs: " + view());
+            if (!executor.awaitTermination(CLOSE_MAX.toSeconds(), TimeUnit.SECONDS)) {
+                context.log(Notice.Level.ERROR, "Timed out stopping respawn programs: " + view());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

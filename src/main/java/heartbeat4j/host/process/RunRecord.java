@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * A file that identifies the process group of a running script. The script's shell writes it first,
  * so the script is recorded for its whole run, however the daemon terminates.
  */
-public record RunRecord(Path file, String boot, long group, long startTicks, String script) {
+public record RunRecord(Path file, String bootId, long group, long startTicks, String script) {
     static final String SUFFIX = ".run";
 
     /**
@@ -43,7 +43,7 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
     }
 
     /** Returns the script and its arguments, truncated for the log. */
-    String abbreviated() {
+    String abbreviatedScript() {
         return script.substring(0, Math.min(script.length(), SCRIPT_MAX));
     }
 
@@ -60,11 +60,11 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
      * Returns whether the script itself, not merely a process that it started, is still running.
      * Boot ID and start time guard against pid reuse.
      */
-    boolean scriptRuns() {
-        return boot.equals(thisBoot())
+    boolean isScriptRunning() {
+        return bootId.equals(currentBootId())
                 && ProcessStat.of(group)
-                        .filter(now -> !now.dead())
-                        .filter(now -> now.group() == group && now.startTicks() == startTicks)
+                        .filter(stat -> !stat.dead())
+                        .filter(stat -> stat.group() == group && stat.startTicks() == startTicks)
                         .isPresent();
     }
 
@@ -77,7 +77,7 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
         }
     }
 
-    private static String thisBoot() {
+    private static String currentBootId() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
         } catch (IOException e) {

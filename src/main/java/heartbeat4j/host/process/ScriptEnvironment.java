@@ -47,15 +47,15 @@ public record ScriptEnvironment(
 
     /** Returns the environment of resource scripts. */
     public Map<String, String> forResources() {
-        Map<String, String> all = prefixed(parameters);
-        all.putAll(fixed());
+        Map<String, String> all = withHaPrefix(parameters);
+        all.putAll(fixedVariables());
         return all;
     }
 
     /** Adds the timeout of one call, which OCF agents read as under Pacemaker. */
-    public Map<String, String> forResource(Duration limit) {
+    public Map<String, String> forResource(Duration timeout) {
         Map<String, String> all = forResources();
-        all.put("OCF_RESKEY_CRM_meta_timeout", Long.toString(limit.toMillis()));
+        all.put("OCF_RESKEY_CRM_meta_timeout", Long.toString(timeout.toMillis()));
         return all;
     }
 
@@ -64,19 +64,20 @@ public record ScriptEnvironment(
      * HA_field}. A field can override a parameter, as in Heartbeat, but not the paths from which
      * scripts run programs.
      *
-     * @param further variables such as HA_OSTATUS and HA_NICEFAILBACK, by their full names; they
-     *     override all others
+     * @param extraVariables variables such as HA_OSTATUS and HA_NICEFAILBACK, by their full names;
+     *     they override all others
      */
-    public Map<String, String> forMessage(Map<String, String> fields, Map<String, String> further) {
-        Map<String, String> all = prefixed(parameters);
-        all.putAll(prefixed(fields));
-        all.putAll(fixed());
+    public Map<String, String> forMessage(
+            Map<String, String> fields, Map<String, String> extraVariables) {
+        Map<String, String> all = withHaPrefix(parameters);
+        all.putAll(withHaPrefix(fields));
+        all.putAll(fixedVariables());
         // Heartbeat adds a trailing slash to its directory for hooks only.
         all.put("HA_DIR", configDirectory + "/");
         all.put("HA_FUNCS", configDirectory + "//shellfuncs");
         all.put("HA_RCDIR", configDirectory + "//rc.d");
         all.put("HA_RESOURCEDIR", configDirectory + "//resource.d");
-        all.putAll(further);
+        all.putAll(extraVariables);
         return all;
     }
 
@@ -87,8 +88,8 @@ public record ScriptEnvironment(
      * @param env the names and values of {@code env} directives
      */
     public Map<String, String> forCommands(Map<String, String> env) {
-        Map<String, String> all = prefixed(env);
-        Map<String, String> fixed = fixed();
+        Map<String, String> all = withHaPrefix(env);
+        Map<String, String> fixed = fixedVariables();
         for (String name : List.of("HA_CURHOST", "HA_DIR", "HA_FUNCS", "PATH", "LC_ALL")) {
             all.put(name, fixed.get(name));
         }
@@ -96,7 +97,7 @@ public record ScriptEnvironment(
     }
 
     // Skips names that are invalid in a shell, and values that contain a NUL.
-    private static Map<String, String> prefixed(Map<String, String> values) {
+    private static Map<String, String> withHaPrefix(Map<String, String> values) {
         Map<String, String> result = new TreeMap<>();
         values.forEach(
                 (name, value) -> {
@@ -108,7 +109,7 @@ public record ScriptEnvironment(
         return result;
     }
 
-    private Map<String, String> fixed() {
+    private Map<String, String> fixedVariables() {
         Map<String, String> fixed = new LinkedHashMap<>();
         fixed.put("HA_CURHOST", currentHost);
         fixed.put("HA_DIR", configDirectory.toString());

@@ -59,12 +59,12 @@ final class ScriptRun {
     // The user must own the files, because a script may reopen its output (>/dev/stderr).
     private static final String HAND_OVER_OUTPUT = "chown \"$u\" \"$o\" \"$e\" || exit 1; ";
 
-    private sealed interface Wake {
-        record Exited(int code) implements Wake {}
+    private sealed interface ScriptRunEvent {
+        record Exited(int code) implements ScriptRunEvent {}
 
-        record NotStarted(String reason) implements Wake {}
+        record NotStarted(String reason) implements ScriptRunEvent {}
 
-        record KillWanted() implements Wake {}
+        record KillRequested() implements ScriptRunEvent {}
     }
 
     /**
@@ -80,7 +80,7 @@ final class ScriptRun {
             String command,
             List<String> arguments,
             Supplier<Map<String, String>> environment,
-            Duration limit) {}
+            Duration timeout) {}
 
     /** The settings that all runs of a runner share. */
     record Settings(
@@ -95,10 +95,10 @@ final class ScriptRun {
     private final OutputFile output;
     private final OutputFile errors;
     private final CompletableFuture<Process> process = new CompletableFuture<>();
-    private final AtomicBoolean killWanted = new AtomicBoolean();
+    private final AtomicBoolean killRequested = new AtomicBoolean();
     private final AtomicBoolean aborted = new AtomicBoolean();
     // Holds all possible events: one exit and one kill request.
-    private final BlockingQueue<Wake> wakes = new ArrayBlockingQueue<>(2);
+    private final BlockingQueue<ScriptRunEvent> events = new ArrayBlockingQueue<>(2);
 
     ScriptRun(Job job, Settings settings, Path record, OutputFile output, OutputFile errors) {
         this.job = job;
@@ -109,8 +109,8 @@ final class ScriptRun {
     }
 
     void kill() {
-        if (killWanted.compareAndSet(false, true)) {
-            wakes.add(new Wake.KillWanted());
+        if (killRequested.compareAndSet(false, true)) {
+            events.add(new ScriptRunEvent.KillRequested());
         }
     }
 
@@ -120,12 +120,12 @@ final class ScriptRun {
     }
 
     /** Lets a queued run be cancelled before it starts. */
-    boolean isKillWanted() {
-        return killWanted.get();
+    boolean isKillRequested() {
+        return killRequested.get();
     }
 
     boolean isStop() {
-        return is(Verb.STOP);
+        return hasVerb(Verb.STOP);
     }
 
     /** Identifies the command or, for a resource script, the resource regardless of the action. */
@@ -136,7 +136,7 @@ final class ScriptRun {
                 : RunRecord.withoutVerb(job.command() + " " + String.join(" ", arguments));
     }
 
-    private boolean is(Verb verb) {
+    private boolean hasVerb(Verb verb) {
         return !job.arguments().isEmpty()
                 && job.arguments().getLast().equals(verb.word())
                 && job.user().isEmpty();
@@ -152,16 +152,17 @@ final class ScriptRun {
      * @param stillRunning called periodically while the script is still running
      */
     ScriptResult perform(Runnable stillRunning) throws InterruptedException {
-        Optional<String> hindrance = settings.unkillable().refusal(subject());
-        if (hindrance.isPresent()) {
-            return neverStarted(hindrance.get());
+        Optional<String> refusal = settings.unkillable().refusal(subject());
+        if (refusal.isPresent()) {
+            return neverStarted(refusal.get());
         }
         try {
             output.create();
             errors.create();
         } catch (IOException e) {
             return neverStarted(
-                    "not run, cannot capture its output: " + DurableFile.explain(output.file(), e));
+                    "not run, cannot capture its output: "
+                            + DurableFile.describeFailure(output.file(), e));
         }
         Thread.ofPlatform().daemon().name("script " + job.id().number()).start(this::execute);
         try {
@@ -174,59 +175,61 @@ final class ScriptRun {
     private void execute() {
         try {
             int code =
-                    ProcessLauncher.shell(
+                    ProcessLauncher.runShell(
                             settings.setsid(),
                             job.user().map(ScriptRun::prologue).orElse(PROLOGUE),
                             arguments(),
                             settings.workingDirectory(),
                             job.environment().get(),
                             process);
-            wakes.add(new Wake.Exited(code));
+            events.add(new ScriptRunEvent.Exited(code));
         } catch (IOException e) {
-            wakes.add(new Wake.NotStarted("cannot run " + job.command() + ": " + e.getMessage()));
+            events.add(
+                    new ScriptRunEvent.NotStarted(
+                            "cannot run " + job.command() + ": " + e.getMessage()));
         }
     }
 
     private static String prologue(String user) {
         return PROLOGUE_OF_USER
                 + (UserCommand.isDaemonUser(user) ? "" : HAND_OVER_OUTPUT)
-                + UserCommand.shell(user);
+                + UserCommand.shellCode(user);
     }
 
     private List<String> arguments() {
-        List<String> words = new ArrayList<>();
-        words.add(record.toString());
-        words.add(output.file().toString());
-        words.add(errors.file().toString());
-        job.user().ifPresent(words::add);
-        words.add(job.command());
-        words.addAll(job.arguments());
-        return words;
+        List<String> arguments = new ArrayList<>();
+        arguments.add(record.toString());
+        arguments.add(output.file().toString());
+        arguments.add(errors.file().toString());
+        job.user().ifPresent(arguments::add);
+        arguments.add(job.command());
+        arguments.addAll(job.arguments());
+        return arguments;
     }
 
     private ScriptResult await(Runnable stillRunning) throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
-            long left = job.limit().toNanos() - (System.nanoTime() - start);
-            Wake wake =
+            long left = job.timeout().toNanos() - (System.nanoTime() - start);
+            ScriptRunEvent event =
                     left <= 0
-                            ? wakes.poll()
-                            : wakes.poll(
+                            ? events.poll()
+                            : events.poll(
                                     Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
             output.copyNewOutput();
             errors.copyNewOutput();
-            if (wake == null && left > 0) {
+            if (event == null && left > 0) {
                 stillRunning.run();
                 continue;
             }
-            return switch (wake) {
+            return switch (event) {
                 case null ->
-                        killed(
+                        killAndReport(
                                 true,
-                                "killed: timed out after " + wholeSecondsOrMillis(job.limit()));
-                case Wake.KillWanted _ -> killed(false, "killed on request");
-                case Wake.Exited exited -> finished(exited.code());
-                case Wake.NotStarted not -> neverStarted(not.reason());
+                                "killed: timed out after " + wholeSecondsOrMillis(job.timeout()));
+                case ScriptRunEvent.KillRequested _ -> killAndReport(false, "killed on request");
+                case ScriptRunEvent.Exited exited -> exitResult(exited.code());
+                case ScriptRunEvent.NotStarted notStarted -> neverStarted(notStarted.reason());
             };
         }
     }
@@ -237,16 +240,16 @@ final class ScriptRun {
                 : duration.toMillis() + " ms";
     }
 
-    private ScriptResult finished(int code) {
-        String complaint = errors.lastLine();
-        if (complaint.isEmpty() && code != 0) {
-            complaint = output.lastLine();
+    private ScriptResult exitResult(int code) {
+        String errorLine = errors.lastLine();
+        if (errorLine.isEmpty() && code != 0) {
+            errorLine = output.lastLine();
         }
         return new ScriptResult(
                 code,
                 false,
                 output.tail(),
-                complaint,
+                errorLine,
                 output.lastLine(),
                 code == 0 ? List.of() : errorOutput());
     }
@@ -254,15 +257,16 @@ final class ScriptRun {
     /** Many init scripts print errors to standard output; for status, that is the result. */
     private List<String> errorOutput() {
         List<String> lines = errors.excerpt();
-        return lines.isEmpty() && !is(Verb.STATUS) ? output.excerpt() : lines;
+        return lines.isEmpty() && !hasVerb(Verb.STATUS) ? output.excerpt() : lines;
     }
 
-    private ScriptResult killed(boolean timedOut, String reason) throws InterruptedException {
+    private ScriptResult killAndReport(boolean timedOut, String reason)
+            throws InterruptedException {
         boolean dead = killGroup();
         output.copyNewOutput();
         errors.copyNewOutput();
         String last = errors.lastLine();
-        String complaint =
+        String errorLine =
                 reason
                         + (dead ? "" : ", but it survived SIGKILL (check ps for state D, I/O wait)")
                         + (last.isEmpty() ? "" : "; last error output: " + last);
@@ -270,7 +274,7 @@ final class ScriptRun {
                 KILLED_EXIT_CODE,
                 timedOut,
                 output.tail(),
-                complaint,
+                errorLine,
                 output.lastLine(),
                 timedOut ? errorOutput() : List.of());
     }
@@ -281,13 +285,13 @@ final class ScriptRun {
             return true;
         }
         Duration grace = aborted.get() ? ABORT_GRACE : settings.killGrace();
-        if (job.user().isEmpty() && !is(Verb.START)) {
-            return ProcessGroup.end(leader.get(), grace);
+        if (job.user().isEmpty() && !hasVerb(Verb.START)) {
+            return ProcessGroup.terminate(leader.get(), grace);
         }
         // A start that survives KILL, such as a mount in disk wait, may still take effect. Until
         // it is gone, no stop or status may report the resource as stopped.
-        List<Long> survivors = ProcessGroup.endWithChildren(leader.get(), grace);
-        settings.unkillable().remember(subject(), survivors);
+        List<Long> survivors = ProcessGroup.terminateWithDescendants(leader.get(), grace);
+        settings.unkillable().recordSurvivors(subject(), survivors);
         return survivors.isEmpty();
     }
 

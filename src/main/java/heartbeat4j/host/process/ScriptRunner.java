@@ -49,8 +49,8 @@ public final class ScriptRunner {
     private final ScriptThrottle stopThrottle;
 
     private final OutputFileCleaner cleaner;
-    private final List<Ended> ended;
-    private final AtomicLong runsBegun = new AtomicLong();
+    private final List<ReapedOrphan> reapedOrphans;
+    private final AtomicLong runsStarted = new AtomicLong();
     private final ConcurrentHashMap<JobId, ScriptRun> runs = new ConcurrentHashMap<>();
 
     /**
@@ -59,7 +59,7 @@ public final class ScriptRunner {
      * @param script the script and its arguments
      * @param gone false if it survived SIGKILL
      */
-    public record Ended(String script, long pid, boolean gone) {}
+    public record ReapedOrphan(String script, long pid, boolean gone) {}
 
     /**
      * Creates a runner for the lifetime of the daemon. It first terminates the scripts that a
@@ -85,7 +85,8 @@ public final class ScriptRunner {
         this.jobsMax = jobsMax;
         this.throttle = new ScriptThrottle(runsMax);
         this.stopThrottle = new ScriptThrottle(runsMax);
-        this.ended = OrphanScriptReaper.end(this.outputDirectory, killGrace, settings.unkillable());
+        this.reapedOrphans =
+                OrphanScriptReaper.reap(this.outputDirectory, killGrace, settings.unkillable());
         this.cleaner = new OutputFileCleaner(this.outputDirectory);
         cleaner.start();
     }
@@ -101,7 +102,7 @@ public final class ScriptRunner {
      * @param arguments ends with the action; the output of "status" is a result and is not logged
      * @param environment the complete environment; output is also appended to its HA_DEBUGLOG.
      *     Evaluated here, and again on another thread when the script starts
-     * @param limit the timeout, counted from the script's start
+     * @param timeout the timeout, counted from the script's start
      * @param whenDone called exactly once, on the job's thread
      */
     public void run(
@@ -109,9 +110,10 @@ public final class ScriptRunner {
             Path script,
             List<String> arguments,
             Supplier<Map<String, String>> environment,
-            Duration limit,
+            Duration timeout,
             Consumer<ScriptResult> whenDone) {
-        boolean answer = !arguments.isEmpty() && arguments.getLast().equals(Verb.STATUS.word());
+        boolean outputIsResult =
+                !arguments.isEmpty() && arguments.getLast().equals(Verb.STATUS.word());
         start(
                 new ScriptRun.Job(
                         id,
@@ -119,8 +121,8 @@ public final class ScriptRunner {
                         script.toString(),
                         List.copyOf(arguments),
                         environment,
-                        limit),
-                answer,
+                        timeout),
+                outputIsResult,
                 whenDone);
     }
 
@@ -130,10 +132,10 @@ public final class ScriptRunner {
             Path script,
             List<String> arguments,
             Map<String, String> environment,
-            Duration limit,
+            Duration timeout,
             Consumer<ScriptResult> whenDone) {
         Map<String, String> fixed = Map.copyOf(environment);
-        run(id, script, arguments, () -> fixed, limit, whenDone);
+        run(id, script, arguments, () -> fixed, timeout, whenDone);
     }
 
     /**
@@ -141,21 +143,26 @@ public final class ScriptRunner {
      * descendants.
      *
      * @param command path and arguments, for {@code sh -c "exec ..."}
-     * @param further additional arguments, passed unchanged
+     * @param extraArguments additional arguments, passed unchanged
      * @param environment as {@link #run}
      */
     void runAs(
             JobId id,
             String user,
             String command,
-            List<String> further,
+            List<String> extraArguments,
             Map<String, String> environment,
-            Duration limit,
+            Duration timeout,
             Consumer<ScriptResult> whenDone) {
         Map<String, String> fixed = Map.copyOf(environment);
         start(
                 new ScriptRun.Job(
-                        id, Optional.of(user), command, List.copyOf(further), () -> fixed, limit),
+                        id,
+                        Optional.of(user),
+                        command,
+                        List.copyOf(extraArguments),
+                        () -> fixed,
+                        timeout),
                 false,
                 whenDone);
     }
@@ -163,20 +170,21 @@ public final class ScriptRunner {
     /**
      * Runs the job on its own thread.
      *
-     * @param answer whether standard output is a result, which is not logged
+     * @param outputIsResult whether standard output is a result, which is not logged
      */
-    private void start(ScriptRun.Job job, boolean answer, Consumer<ScriptResult> whenDone) {
-        check(job.limit().isPositive(), "script time limit %s", job.limit());
+    private void start(ScriptRun.Job job, boolean outputIsResult, Consumer<ScriptResult> whenDone) {
+        check(job.timeout().isPositive(), "script time limit %s", job.timeout());
         JobId id = job.id();
         Optional<Path> log =
                 Optional.ofNullable(job.environment().get().get("HA_DEBUGLOG"))
                         .filter(name -> !name.isEmpty())
                         .map(Path::of);
         // Not the job ID: the cleanup of a job's first run must not delete a rerun's files.
-        String name = filePrefix + "." + runsBegun.incrementAndGet();
+        String name = filePrefix + "." + runsStarted.incrementAndGet();
         OutputFile output =
                 new OutputFile(
-                        outputDirectory.resolve(name + ".out"), answer ? Optional.empty() : log);
+                        outputDirectory.resolve(name + ".out"),
+                        outputIsResult ? Optional.empty() : log);
         OutputFile errors = new OutputFile(outputDirectory.resolve(name + ".err"), log);
         ScriptRun run =
                 new ScriptRun(
@@ -189,31 +197,31 @@ public final class ScriptRunner {
         Thread.ofPlatform()
                 .daemon()
                 .name("job " + id.number())
-                .start(() -> finish(id, result(run, job.command(), output, errors), whenDone));
+                .start(() -> finish(id, execute(run, job.command(), output, errors), whenDone));
     }
 
-    private ScriptResult result(
+    private ScriptResult execute(
             ScriptRun run, String script, OutputFile output, OutputFile errors) {
         if (runs.size() > jobsMax && !run.isStop()) {
             return ScriptRun.neverStarted(
                     "not run: " + jobsMax + " scripts are already running or queued");
         }
         try {
-            Optional<ScriptThrottle.Permit> turn =
-                    (run.isStop() ? stopThrottle : throttle).await(run::isKillWanted);
-            if (turn.isEmpty()) {
+            Optional<ScriptThrottle.Permit> permit =
+                    (run.isStop() ? stopThrottle : throttle).await(run::isKillRequested);
+            if (permit.isEmpty()) {
                 return ScriptRun.neverStarted("killed on request before it was started");
             }
-            try (ScriptThrottle.Permit running = turn.get()) {
+            try (ScriptThrottle.Permit running = permit.get()) {
                 createDirectory(outputDirectory);
-                return run.perform(running::begun);
+                return run.perform(running::endStartPhase);
             } finally {
                 cleaner.add(output);
                 cleaner.add(errors);
             }
         } catch (IOException e) {
             return ScriptRun.neverStarted(
-                    script + " not run: " + DurableFile.explain(outputDirectory, e));
+                    script + " not run: " + DurableFile.describeFailure(outputDirectory, e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ScriptRun.neverStarted("interrupted");
@@ -222,20 +230,20 @@ public final class ScriptRunner {
 
     // Returns the real path, by which /proc names open files (/var/run is a link). If the directory
     // cannot be created, each run reports that.
-    static Path realDirectory(Path folder) {
+    static Path realDirectory(Path directory) {
         try {
-            createDirectory(folder);
-            return folder.toRealPath();
+            createDirectory(directory);
+            return directory.toRealPath();
         } catch (IOException e) {
-            return folder;
+            return directory;
         }
     }
 
     // Also called for each run, because cleanup jobs or operators may remove the directory.
-    private static void createDirectory(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            Files.createDirectories(folder);
-            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+    private static void createDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         }
     }
 
@@ -266,12 +274,12 @@ public final class ScriptRunner {
     }
 
     /** Returns the scripts that a previous daemon left running. */
-    public List<Ended> endedAtStart() {
-        return ended;
+    public List<ReapedOrphan> reapedOrphans() {
+        return reapedOrphans;
     }
 
     /** Returns the number of running and queued jobs. */
-    public int jobs() {
+    public int jobCount() {
         return runs.size();
     }
 }

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 final class ScriptThrottle {
     /** The number of concurrent starts per CPU. */
-    private static final int FOR_EACH_PROCESSOR = 2;
+    private static final int STARTS_PER_CPU = 2;
 
     private final Semaphore running;
     private final Semaphore starting;
@@ -24,25 +24,25 @@ final class ScriptThrottle {
      * @param runsMax the maximum of concurrent scripts, however long they run
      */
     ScriptThrottle(int runsMax) {
-        int atOnce = FOR_EACH_PROCESSOR * Runtime.getRuntime().availableProcessors();
+        int startsMax = STARTS_PER_CPU * Runtime.getRuntime().availableProcessors();
         this.running = new Semaphore(runsMax, true);
-        this.starting = new Semaphore(Math.min(runsMax, atOnce), true);
+        this.starting = new Semaphore(Math.min(runsMax, startsMax), true);
     }
 
     /** One script's permission to run; closed when the script has exited. */
     final class Permit implements AutoCloseable {
-        private final AtomicBoolean begins = new AtomicBoolean(true);
+        private final AtomicBoolean inStartPhase = new AtomicBoolean(true);
 
         /** Ends the script's start phase, so that the next one may start. */
-        void begun() {
-            if (begins.compareAndSet(true, false)) {
+        void endStartPhase() {
+            if (inStartPhase.compareAndSet(true, false)) {
                 starting.release();
             }
         }
 
         @Override
         public void close() {
-            begun();
+            endStartPhase();
             running.release();
         }
     }
@@ -53,21 +53,21 @@ final class ScriptThrottle {
      * @param cancelled polled for cancellation while waiting
      */
     Optional<Permit> await(BooleanSupplier cancelled) throws InterruptedException {
-        if (!acquired(running, cancelled)) {
+        if (!acquire(running, cancelled)) {
             return Optional.empty();
         }
-        boolean begins = false;
+        boolean acquired = false;
         try {
-            begins = acquired(starting, cancelled);
+            acquired = acquire(starting, cancelled);
         } finally {
-            if (!begins) {
+            if (!acquired) {
                 running.release();
             }
         }
-        return begins ? Optional.of(new Permit()) : Optional.empty();
+        return acquired ? Optional.of(new Permit()) : Optional.empty();
     }
 
-    private static boolean acquired(Semaphore permits, BooleanSupplier cancelled)
+    private static boolean acquire(Semaphore permits, BooleanSupplier cancelled)
             throws InterruptedException {
         while (!permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
             if (cancelled.getAsBoolean()) {

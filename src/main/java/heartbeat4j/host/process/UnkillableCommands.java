@@ -12,7 +12,7 @@ final class UnkillableCommands {
     // At most one entry for each resource and each ha.cf command.
     private final Map<String, List<Long>> groups = new ConcurrentHashMap<>();
 
-    void remember(String command, List<Long> survivors) {
+    void recordSurvivors(String command, List<Long> survivors) {
         if (!survivors.isEmpty()) {
             groups.put(command, List.copyOf(survivors));
         }

@@ -10,7 +10,7 @@ final class UserCommand {
      * Returns shell code that execs the command {@code $c} as user {@code $u}, with the additional
      * arguments {@code "$@"}.
      */
-    static String shell(String user) {
+    static String shellCode(String user) {
         return isDaemonUser(user)
                 ? COMMAND + "exec \"$@\""
                 : COMMAND

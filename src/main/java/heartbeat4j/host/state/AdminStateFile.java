@@ -19,10 +19,10 @@ import java.util.stream.Stream;
  * <pre>
  * saved UNIX-SECONDS     the reference for the time left in each row
  * unprobed CHECKSUM      any number
- * history ROW            see {@link SettingHistory#row}
+ * history ROW            see {@link SettingHistory#formatRow}
  * known CHECKSUM         any number
- * ROW                    any number; see {@link AdminSetting#row}
- * follows WORD           after a row; see {@link AdminSetting#resourcesWord}
+ * ROW                    any number; see {@link AdminSetting#formatRow}
+ * follows WORD           after a row; see {@link AdminSetting#formatResources}
  * </pre>
  *
  * Release 4.1.0 reports history, known and follows lines as damaged. The file admin_state therefore
@@ -72,7 +72,7 @@ public final class AdminStateFile {
             Optional<AdminSetting> setting = AdminSetting.parse(line);
             if (setting.isPresent()) {
                 Optional<List<String>> follows =
-                        i + 1 < lines.size() ? follows(lines.get(i + 1)) : Optional.empty();
+                        i + 1 < lines.size() ? parseFollows(lines.get(i + 1)) : Optional.empty();
                 settings.add(setting.get().withResources(follows.orElse(List.of())));
             } else if (line.startsWith("history ") && SettingHistory.parse(value).isPresent()) {
                 history = SettingHistory.parse(value).orElseThrow();
@@ -82,18 +82,19 @@ public final class AdminStateFile {
                 at = Long.parseLong(value);
             } else if (line.matches("unprobed [A-Za-z0-9_-]{1,20}")) {
                 unprobed.add(value);
-            } else if (follows(line).isEmpty()) {
+            } else if (parseFollows(line).isEmpty()) {
                 damaged = true;
                 file.reportDamaged(i, "check the settings in ha status");
             }
         }
-        // With the history, a setting whose line is lost would count as ended.
+        // The history is dropped after damage, because with it a setting whose line was lost would
+        // count as ended.
         return new Saved(
                 new AdminState(settings, unprobed, damaged ? SettingHistory.NONE : history, known),
                 at);
     }
 
-    private static Optional<List<String>> follows(String line) {
+    private static Optional<List<String>> parseFollows(String line) {
         return line.startsWith(FOLLOWS)
                 ? AdminSetting.parseResources(line.substring(FOLLOWS.length()))
                 : Optional.empty();
@@ -115,13 +116,13 @@ public final class AdminStateFile {
         StringBuilder text = new StringBuilder("saved " + last.at() + "\n");
         last.state().unprobed().forEach(id -> text.append("unprobed ").append(id).append('\n'));
         if (!last.state().history().equals(SettingHistory.NONE)) {
-            text.append("history ").append(last.state().history().row()).append('\n');
+            text.append("history ").append(last.state().history().formatRow()).append('\n');
         }
         last.state().known().forEach(sum -> text.append("known ").append(sum).append('\n'));
         for (AdminSetting setting : last.state().settings()) {
-            text.append(setting.row()).append('\n');
+            text.append(setting.formatRow()).append('\n');
             if (!setting.resources().isEmpty()) {
-                text.append(FOLLOWS).append(setting.resourcesWord()).append('\n');
+                text.append(FOLLOWS).append(setting.formatResources()).append('\n');
             }
         }
         String basic = String.join("\n", withoutDetails(text.toString().lines().toList())) + "\n";

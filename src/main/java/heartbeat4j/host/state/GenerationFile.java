@@ -51,16 +51,16 @@ public final class GenerationFile {
 
     /** Allocates the next generation, above one that peers have seen. */
     public Next next(long unixSeconds, Generation floor) {
-        long least = Math.max(floor.number() + 1, afterLostWrite());
+        long minimum = Math.max(floor.number() + 1, minimumAfterLostWrite());
         if (Files.notExists(file)) {
-            return store(Math.max(unixSeconds + 1, least), Optional.empty());
+            return store(Math.max(unixSeconds + 1, minimum), Optional.empty());
         }
         OptionalLong stored = read(file);
         if (stored.isPresent()) {
-            return store(Math.max(stored.getAsLong() + 1, least), Optional.empty());
+            return store(Math.max(stored.getAsLong() + 1, minimum), Optional.empty());
         }
         // Heartbeat restarts at 1, but peers would then reject every packet as a replay.
-        long restart = Math.max(unixSeconds + 1, least);
+        long restart = Math.max(unixSeconds + 1, minimum);
         return store(
                 restart,
                 Optional.of(
@@ -81,14 +81,14 @@ public final class GenerationFile {
             DurableFile.replace(file, line);
             return new Next.Stored(new Generation(number), notice);
         } catch (IOException e) {
-            return new Next.Failed(DurableFile.explain(file, e));
+            return new Next.Failed(DurableFile.describeFailure(file, e));
         }
     }
 
     // A crash before the rename leaves the new number in the temporary file. It was never sent, but
     // skipping it costs nothing, and it is all that is left if the file itself was damaged.
-    private long afterLostWrite() {
-        OptionalLong lost = read(DurableFile.temporary(file));
+    private long minimumAfterLostWrite() {
+        OptionalLong lost = read(DurableFile.temporaryPath(file));
         return lost.isPresent() ? lost.getAsLong() + 1 : 1;
     }
 

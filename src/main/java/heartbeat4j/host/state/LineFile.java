@@ -35,6 +35,6 @@ record LineFile(Path path, Consumer<String> errors) {
     }
 
     void reportFailedWrite(IOException failure) {
-        errors.accept(DurableFile.explain(path, failure));
+        errors.accept(DurableFile.describeFailure(path, failure));
     }
 }

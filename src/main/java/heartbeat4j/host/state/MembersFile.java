@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * Keeps the {@link MemberState} across reboots.
  *
  * <pre>
- * list LIST                                 any number; see {@link MemberList#encoded}
+ * list LIST                                 any number; see {@link MemberList#encode}
  * protection fence_device|self_fence        any number
  * peer NODE ACTIVITY GENERATION GUARDED     any number; GUARDED is 0 or 1
  * omitted_by NODE                           any number
@@ -43,7 +43,7 @@ public final class MembersFile {
     private volatile MemberState state;
 
     /** Set by a write that fails, and cleared by one that succeeds. */
-    private volatile boolean failed;
+    private volatile boolean writeFailed;
 
     private Moment retryAt = Moment.LONG_AGO;
 
@@ -67,8 +67,8 @@ public final class MembersFile {
             String line = lines.get(i);
             String value = line.substring(line.indexOf(' ') + 1);
             Optional<MemberList> list = MemberList.parse(value);
-            Optional<Protection> protection = named(Protection.values(), value);
-            Optional<PeerRecord> peer = peer(value.split(" ", -1));
+            Optional<Protection> protection = parseEnum(Protection.values(), value);
+            Optional<PeerRecord> peer = parsePeer(value.split(" ", -1));
             if (line.startsWith("list ") && list.isPresent()) {
                 lists.add(list.get());
             } else if (line.startsWith("protection ") && protection.isPresent()) {
@@ -85,19 +85,19 @@ public final class MembersFile {
                 lists.stream().distinct().toList(), protections, peers, omittingPeers);
     }
 
-    private static Optional<PeerRecord> peer(String[] words) {
-        if (words.length != 4
-                || !NodeName.isValid(words[0])
-                || !words[2].matches("\\d{1,18}")
-                || !words[3].matches("[01]")) {
+    private static Optional<PeerRecord> parsePeer(String[] fields) {
+        if (fields.length != 4
+                || !NodeName.isValid(fields[0])
+                || !fields[2].matches("\\d{1,18}")
+                || !fields[3].matches("[01]")) {
             return Optional.empty();
         }
-        Generation generation = new Generation(Long.parseLong(words[2]));
-        return named(Activity.values(), words[1])
-                .map(it -> new PeerRecord(it, generation, words[3].equals("1")));
+        Generation generation = new Generation(Long.parseLong(fields[2]));
+        return parseEnum(Activity.values(), fields[1])
+                .map(it -> new PeerRecord(it, generation, fields[3].equals("1")));
     }
 
-    private static <E extends Enum<E>> Optional<E> named(E[] constants, String word) {
+    private static <E extends Enum<E>> Optional<E> parseEnum(E[] constants, String word) {
         return Stream.of(constants).filter(it -> word(it).equals(word)).findFirst();
     }
 
@@ -124,7 +124,7 @@ public final class MembersFile {
 
     /** Repeats a failed write now and then, so that the next daemon does not read stale records. */
     public void retryFailedWrite(Moment now) {
-        if (failed && now.reached(retryAt)) {
+        if (writeFailed && now.hasReached(retryAt)) {
             retryAt = now.plus(RETRY_INTERVAL);
             writer.execute(this::write);
         }
@@ -133,7 +133,7 @@ public final class MembersFile {
     private synchronized void write() {
         MemberState last = state;
         StringBuilder text = new StringBuilder();
-        last.lists().forEach(list -> text.append("list " + list.encoded() + "\n"));
+        last.lists().forEach(list -> text.append("list " + list.encode() + "\n"));
         last.protections().forEach(it -> text.append("protection " + word(it) + "\n"));
         last.peers()
                 .forEach(
@@ -148,12 +148,12 @@ public final class MembersFile {
         last.omittingPeers().forEach(node -> text.append("omitted_by " + node + "\n"));
         try {
             file.replace(text.toString());
-            failed = false;
+            writeFailed = false;
         } catch (IOException e) {
-            if (!failed) {
+            if (!writeFailed) {
                 file.reportFailedWrite(e);
             }
-            failed = true;
+            writeFailed = true;
         }
     }
 }

@@ -65,7 +65,7 @@ public final class PeerGenerationsFile {
         try {
             DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            errors.accept(DurableFile.explain(file, e));
+            errors.accept(DurableFile.describeFailure(file, e));
         }
     }
 }

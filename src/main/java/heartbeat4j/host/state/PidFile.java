@@ -67,7 +67,7 @@ public final class PidFile implements AutoCloseable {
             }
             return new Claim.Failed(file + " keeps being removed by another process");
         } catch (IOException e) {
-            return new Claim.Failed(DurableFile.explain(file, e));
+            return new Claim.Failed(DurableFile.describeFailure(file, e));
         }
     }
 
@@ -75,7 +75,7 @@ public final class PidFile implements AutoCloseable {
      * Returns the pid of a running heartbeat4j or Heartbeat 3 daemon, for status and stop. The
      * daemon itself must not call this: closing the file after reading it would release its lock.
      */
-    public static OptionalLong running(Path file, String mainClass) {
+    public static OptionalLong runningPid(Path file, String mainClass) {
         try {
             return livePid(Files.readString(file, StandardCharsets.ISO_8859_1), mainClass);
         } catch (IOException e) {
@@ -93,7 +93,7 @@ public final class PidFile implements AutoCloseable {
         boolean claimed = false;
         try {
             Optional<FileLock> lock = lock(channel);
-            String text = content(channel);
+            String text = readContent(channel);
             OptionalLong other = livePid(text, mainClass);
             if (other.isPresent()) {
                 return new Claim.AlreadyRunning(other.getAsLong());
@@ -103,10 +103,10 @@ public final class PidFile implements AutoCloseable {
                         file + " is locked by another process that is starting; try again");
             }
             channel.truncate(0);
-            long own = ProcessHandle.current().pid();
+            long ownPid = ProcessHandle.current().pid();
             channel.write(
                     ByteBuffer.wrap(
-                            String.format("%10d%n", own).getBytes(StandardCharsets.US_ASCII)),
+                            String.format("%10d%n", ownPid).getBytes(StandardCharsets.US_ASCII)),
                     0);
             claimed = true;
             return new Claim.Claimed(new PidFile(file, channel));
@@ -117,7 +117,7 @@ public final class PidFile implements AutoCloseable {
         }
     }
 
-    private static String content(FileChannel channel) throws IOException {
+    private static String readContent(FileChannel channel) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX);
         channel.read(bytes, 0);
         return new String(bytes.array(), 0, bytes.position(), StandardCharsets.ISO_8859_1);
@@ -146,8 +146,8 @@ public final class PidFile implements AutoCloseable {
 
     /** Returns whether the process is a heartbeat daemon; false for a zombie. */
     public static boolean isDaemon(long pid, String mainClass) {
-        List<String> words = commandLine(pid);
-        return !words.isEmpty() && isDaemon(words, mainClass);
+        List<String> arguments = commandLine(pid);
+        return !arguments.isEmpty() && isDaemon(arguments, mainClass);
     }
 
     private static List<String> commandLine(long pid) {
@@ -160,7 +160,7 @@ public final class PidFile implements AutoCloseable {
     }
 
     /** Returns whether the process is a Heartbeat 3 daemon rather than heartbeat4j. */
-    public static boolean isForeign(long pid, String mainClass) {
+    public static boolean isHeartbeat3(long pid, String mainClass) {
         return isDaemon(pid, mainClass) && !commandLine(pid).contains(mainClass);
     }
 

@@ -79,7 +79,7 @@ public final class RestartStateFile {
             DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
             return new Outcome.Done();
         } catch (IOException e) {
-            return new Outcome.Failed(DurableFile.explain(file, e));
+            return new Outcome.Failed(DurableFile.describeFailure(file, e));
         }
     }
 
@@ -102,7 +102,7 @@ public final class RestartStateFile {
             return Optional.empty();
         }
         String[] header = lines.getFirst().split(" ", -1);
-        if (!header[0].equals(boot) || !precedes.test(generation(header[1]))) {
+        if (!header[0].equals(boot) || !precedes.test(parseGeneration(header[1]))) {
             return Optional.empty();
         }
         List<AbsentPeer> peers = new ArrayList<>();
@@ -116,7 +116,7 @@ public final class RestartStateFile {
                                 ? Moment.NEVER
                                 : new Moment(Long.parseLong(fields[1])));
             } else if (PEER.matcher(line).matches() && NodeName.isValid(fields[0])) {
-                peers.add(peer(fields));
+                peers.add(parsePeer(fields));
             } else {
                 return Optional.empty();
             }
@@ -125,18 +125,18 @@ public final class RestartStateFile {
         return Optional.of(new RestartState(until, Boolean.parseBoolean(header[3]), peers, moves));
     }
 
-    private static AbsentPeer peer(String[] fields) {
+    private static AbsentPeer parsePeer(String[] fields) {
         return new AbsentPeer(
                 NodeName.of(fields[0]),
                 RestartState.Reason.valueOf(fields[1]),
-                generation(fields[2]),
+                parseGeneration(fields[2]),
                 Long.parseLong(fields[3]),
                 new Moment(Long.parseLong(fields[4])),
                 Duration.ofNanos(Long.parseLong(fields[5])),
-                generation(fields[6]));
+                parseGeneration(fields[6]));
     }
 
-    private static Generation generation(String digits) {
+    private static Generation parseGeneration(String digits) {
         return new Generation(Long.parseLong(digits));
     }
 }

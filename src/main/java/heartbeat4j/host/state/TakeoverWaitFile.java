@@ -33,7 +33,7 @@ public final class TakeoverWaitFile {
             DurableFile.replace(file, (wait.toMillis() + "\n").getBytes(StandardCharsets.US_ASCII));
             return new Outcome.Done();
         } catch (IOException e) {
-            return new Outcome.Failed(DurableFile.explain(file, e));
+            return new Outcome.Failed(DurableFile.describeFailure(file, e));
         }
     }
 }

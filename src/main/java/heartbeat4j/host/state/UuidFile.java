@@ -46,7 +46,7 @@ public final class UuidFile {
             // Longer files are accepted: Heartbeat reads the first 16 bytes and stops.
             if (bytes.length >= NodeUuid.BYTES) {
                 NodeUuid uuid = NodeUuid.of(Arrays.copyOf(bytes, NodeUuid.BYTES));
-                if (uuid.known()) {
+                if (uuid.isKnown()) {
                     return new Identity.Known(uuid, Optional.empty());
                 }
             }
@@ -69,7 +69,7 @@ public final class UuidFile {
             DurableFile.replace(file, bytes);
             return new Identity.Known(NodeUuid.of(bytes), Optional.of(notice));
         } catch (IOException e) {
-            return new Identity.Failed(DurableFile.explain(file, e));
+            return new Identity.Failed(DurableFile.describeFailure(file, e));
         }
     }
 

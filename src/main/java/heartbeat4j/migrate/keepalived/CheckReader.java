@@ -33,7 +33,7 @@ final class CheckReader {
     private final Remarks remarks;
 
     /** The checker's virtualhost statement, which applies to all its URLs. */
-    private Optional<Statement> host = Optional.empty();
+    private Optional<Statement> virtualHost = Optional.empty();
 
     CheckReader(ServerPool.Server server, StatementValues values, Remarks remarks) {
         this.server = server;
@@ -44,22 +44,22 @@ final class CheckReader {
     /** A checker type, with its default for {@code retry} from keepalived.conf(5). */
     private record Kind(String keyword, String checktype, String service, int retry) {}
 
-    private static Optional<Kind> kind(Statement block) {
+    private static Optional<Kind> kindOf(Statement block) {
         return KINDS.stream().filter(k -> k.keyword().equals(block.keyword())).findFirst();
     }
 
     /** Imports the most thorough checker, because ldirectord runs one check per server. */
     void read(List<Statement> checks) {
         checks.stream()
-                .filter(check -> kind(check).isEmpty())
-                .forEach(check -> remarks.unused("real_server", check));
+                .filter(check -> kindOf(check).isEmpty())
+                .forEach(check -> remarks.reportUnhandled("real_server", check));
         Optional<Statement> best =
                 checks.stream()
-                        .filter(check -> kind(check).isPresent())
-                        .min(Comparator.comparing(check -> KINDS.indexOf(kind(check).get())));
+                        .filter(check -> kindOf(check).isPresent())
+                        .min(Comparator.comparing(check -> KINDS.indexOf(kindOf(check).get())));
         for (Statement check : checks) {
-            if (kind(check).isPresent() && check != best.get()) {
-                remarks.leftOut(
+            if (kindOf(check).isPresent() && check != best.get()) {
+                remarks.reportOmitted(
                         check,
                         "%s: only one health check per real server is supported; %s on line %d is"
                                 + " used",
@@ -68,7 +68,7 @@ final class CheckReader {
                         best.get().place().line());
             }
         }
-        best.ifPresent(check -> read(check, kind(check).orElseThrow()));
+        best.ifPresent(check -> read(check, kindOf(check).orElseThrow()));
     }
 
     private void read(Statement check, Kind kind) {
@@ -77,20 +77,20 @@ final class CheckReader {
             set("service", kind.service(), check);
         }
         if (kind.keyword().equals("MISC_CHECK")) {
-            misc(check);
+            readMiscCheck(check);
         }
-        check.inside().forEach(this::detail);
-        retries(check, kind);
+        check.children().forEach(this::readSetting);
+        applyRetryDefaults(check, kind);
         if (kind.keyword().equals("DNS_CHECK")
-                && check.inside().stream().noneMatch(line -> line.keyword().equals("type"))) {
-            connectOnly(check, "keepalived queries SOA records, ldirectord only A records");
+                && check.children().stream().noneMatch(line -> line.keyword().equals("type"))) {
+            fallBackToConnect(check, "keepalived queries SOA records, ldirectord only A records");
         }
         if (!kind.checktype().equals(server.settings.get("checktype").value())) {
             check.markReported();
         }
     }
 
-    private void retries(Statement check, Kind kind) {
+    private void applyRetryDefaults(Statement check, Kind kind) {
         if (!server.settings.containsKey("failurecount")) {
             set("failurecount", "" + (kind.retry() + 1), check);
         }
@@ -101,29 +101,31 @@ final class CheckReader {
         }
     }
 
-    private void set(String word, String value, Statement line) {
-        set(server.settings, word, value, line);
+    private void set(String directive, String value, Statement line) {
+        set(server.settings, directive, value, line);
     }
 
     private static void set(
-            Map<String, Setting> settings, String word, String value, Statement line) {
-        settings.put(word, new Setting(value, line.place(), line.title()));
+            Map<String, Setting> settings, String directive, String value, Statement line) {
+        settings.put(directive, new Setting(value, line.place(), line.title()));
     }
 
     /** Reads a setting that is valid at service, server and checker level; false for any other. */
-    static boolean common(Statement line, Map<String, Setting> settings, StatementValues values) {
+    static boolean readCommonSetting(
+            Statement line, Map<String, Setting> settings, StatementValues values) {
         switch (line.keyword()) {
             case "virtualhost" ->
-                    values.first(line, "a host name")
+                    values.requireFirst(line, "a host name")
                             .ifPresent(word -> set(settings, "virtualhost", word.text(), line));
-            case "delay_loop" -> time(line, settings, "checkinterval", values);
-            case "connect_timeout", "misc_timeout" -> time(line, settings, "checktimeout", values);
+            case "delay_loop" -> readTime(line, settings, "checkinterval", values);
+            case "connect_timeout", "misc_timeout" ->
+                    readTime(line, settings, "checktimeout", values);
             case "retry", "nb_get_retry" ->
                     // keepalived's retry count excludes the first attempt.
-                    values.number(line, 0, 1_000_000)
+                    values.parseNumber(line, 0, 1_000_000)
                             .ifPresent(n -> set(settings, "failurecount", "" + (n + 1), line));
             case "inhibit_on_failure" ->
-                    set(settings, "quiescent", values.flag(line) ? "yes" : "no", line);
+                    set(settings, "quiescent", values.parseFlag(line) ? "yes" : "no", line);
             default -> {
                 return false;
             }
@@ -132,85 +134,89 @@ final class CheckReader {
     }
 
     /** Rounds up, because ldirectord.cf takes whole seconds. */
-    private static void time(
-            Statement line, Map<String, Setting> settings, String word, StatementValues values) {
-        values.seconds(line, SECONDS_MAX)
+    private static void readTime(
+            Statement line,
+            Map<String, Setting> settings,
+            String directive,
+            StatementValues values) {
+        values.parseSecondsAsMillis(line, SECONDS_MAX)
                 .map(millis -> Math.max(1, (millis + 999) / 1000))
-                .ifPresent(seconds -> set(settings, word, "" + seconds, line));
+                .ifPresent(seconds -> set(settings, directive, "" + seconds, line));
     }
 
-    private void misc(Statement check) {
+    private void readMiscCheck(Statement check) {
         boolean dynamic =
-                check.inside().stream().anyMatch(line -> line.keyword().equals("misc_dynamic"));
-        check.inside().stream()
+                check.children().stream().anyMatch(line -> line.keyword().equals("misc_dynamic"));
+        check.children().stream()
                 .filter(line -> line.keyword().equals("misc_path"))
                 .findFirst()
-                .flatMap(line -> CommandConverter.inScript(line, remarks))
+                .flatMap(line -> CommandConverter.convertForScript(line, remarks))
                 .ifPresent(
                         command ->
                                 server.check = Optional.of(new ServerPool.Check(command, dynamic)));
     }
 
-    private void detail(Statement line) {
+    private void readSetting(Statement line) {
         switch (line.keyword()) {
-            case "url" -> url(line);
-            case "host" -> line.inside().forEach(this::detail);
+            case "url" -> readUrl(line);
+            case "host" -> line.children().forEach(this::readSetting);
             case "connect_port" ->
-                    values.number(line, 1, 65_535)
+                    values.parseNumber(line, 1, 65_535)
                             .filter(port -> !server.port.equals(Optional.of("" + port)))
                             .ifPresent(port -> set("checkport", "" + port, line));
             case "misc_path" -> {}
-            case "alpha" -> line.used();
-            case "type" -> type(line);
+            case "alpha" -> line.useAllWords();
+            case "type" -> readDnsType(line);
             case "misc_dynamic" ->
-                    remarks.different(
+                    remarks.reportDifferent(
                             line.place(),
                             "misc_dynamic: exit codes 0, and 2 or higher, count as healthy, but"
                                     + " no longer change the weight");
-            case "name" -> server.request = values.first(line, "a name").map(Word::text);
+            case "name" -> server.request = values.requireFirst(line, "a name").map(Word::text);
             default -> {
-                host = line.keyword().equals("virtualhost") ? Optional.of(line) : host;
-                if (!common(line, server.settings, values)) {
-                    remarks.unused("checker", line);
+                virtualHost =
+                        line.keyword().equals("virtualhost") ? Optional.of(line) : virtualHost;
+                if (!readCommonSetting(line, server.settings, values)) {
+                    remarks.reportUnhandled("checker", line);
                 }
             }
         }
     }
 
     /** ldirectord can query only A records. */
-    private void type(Statement line) {
-        if (!values.first(line, "a type").map(Word::text).equals(Optional.of("A"))) {
-            connectOnly(line, "ldirectord queries only A records");
+    private void readDnsType(Statement line) {
+        if (!values.requireFirst(line, "a type").map(Word::text).equals(Optional.of("A"))) {
+            fallBackToConnect(line, "ldirectord queries only A records");
         }
     }
 
     /** Falls back to a connect check, because a different query could fail healthy servers. */
-    private void connectOnly(Statement line, String reason) {
-        remarks.different(
+    private void fallBackToConnect(Statement line, String reason) {
+        remarks.reportDifferent(
                 line.place(), "%s: %s; a connect check is used instead", line.title(), reason);
         set("checktype", "connect", line);
         server.settings.remove("service");
         server.request = Optional.empty();
     }
 
-    private void url(Statement block) {
+    private void readUrl(Statement block) {
         if (server.request.isPresent()) {
-            remarks.leftOut(
+            remarks.reportOmitted(
                     block, "url: only one URL per health check is supported; the first is used");
             return;
         }
         server.request = Optional.of("/");
-        for (Statement line : block.inside()) {
+        for (Statement line : block.children()) {
             switch (line.keyword()) {
-                case "path" -> server.request = values.first(line, "a path").map(Word::text);
+                case "path" -> server.request = values.requireFirst(line, "a path").map(Word::text);
                 case "virtualhost" -> {
-                    host.ifPresent(
+                    virtualHost.ifPresent(
                             other ->
-                                    remarks.leftOut(
+                                    remarks.reportOmitted(
                                             other.place(),
                                             "%s: overridden by the virtualhost in the url block",
                                             other.title()));
-                    common(line, server.settings, values);
+                    readCommonSetting(line, server.settings, values);
                 }
                 case "status_code" ->
                         set(
@@ -219,7 +225,7 @@ final class CheckReader {
                                         .map(Word::text)
                                         .collect(Collectors.joining(",")),
                                 line);
-                default -> remarks.unused("url", line);
+                default -> remarks.reportUnhandled("url", line);
             }
         }
     }

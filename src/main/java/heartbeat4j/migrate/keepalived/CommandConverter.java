@@ -13,24 +13,24 @@ final class CommandConverter {
     private CommandConverter() {}
 
     /** Converts the first value: a quoted command with its arguments, or a bare path. */
-    static Optional<String> of(Statement line, Remarks remarks) {
-        return line.value(0).flatMap(word -> checked(line, word.text(), remarks));
+    static Optional<String> convertFirstValue(Statement line, Remarks remarks) {
+        return line.value(0).flatMap(word -> convert(line, word.text(), remarks));
     }
 
     /** Converts a command for a shell script, where a number sign is harmless. */
-    static Optional<String> inScript(Statement line, Remarks remarks) {
+    static Optional<String> convertForScript(Statement line, Remarks remarks) {
         Optional<ShellText> text = line.value(0).flatMap(word -> ShellText.of(word.text()));
         if (text.isEmpty()) {
-            remarks.leftOut(line.place(), "%s: unclosed quotation mark", line.title());
+            remarks.reportOmitted(line.place(), "%s: unclosed quotation mark", line.title());
         }
         return text.map(ShellText::line);
     }
 
     /** Converts all values, treating those after an unquoted command as its arguments. */
-    static Optional<String> whole(Statement line, Remarks remarks) {
+    static Optional<String> convertAllValues(Statement line, Remarks remarks) {
         List<Word> words = line.values();
-        if (words.size() > 1 && !words.getFirst().quoted()) {
-            remarks.different(
+        if (words.size() > 1 && !words.getFirst().isQuoted()) {
+            remarks.reportDifferent(
                     line.place(),
                     "%s: keepalived runs %s without its arguments, because the command is not"
                             + " quoted; they are now passed",
@@ -38,13 +38,13 @@ final class CommandConverter {
                     words.getFirst().text());
         }
         String text = words.stream().map(Word::text).collect(Collectors.joining(" "));
-        return checked(line, text, remarks);
+        return convert(line, text, remarks);
     }
 
-    private static Optional<String> checked(Statement line, String text, Remarks remarks) {
+    private static Optional<String> convert(Statement line, String text, Remarks remarks) {
         String command = text.strip().replaceAll("[\r\n]+", " ");
         if (command.contains("#")) {
-            remarks.leftOut(
+            remarks.reportOmitted(
                     line.place(),
                     "%s: \"#\" begins a comment in ha.cf; put the command in a script and use"
                             + " that script in ha.cf",
@@ -53,15 +53,16 @@ final class CommandConverter {
         }
         Optional<ShellText> shell = ShellText.of(command);
         if (shell.isEmpty()) {
-            remarks.leftOut(line.place(), "%s: unclosed quotation mark", line.title());
+            remarks.reportOmitted(line.place(), "%s: unclosed quotation mark", line.title());
             return Optional.empty();
         }
         if (command.matches("(?s)[^/<\\s]+/.*")) {
-            remarks.leftOut(line.place(), "%s: use the absolute path of the program", line.title());
+            remarks.reportOmitted(
+                    line.place(), "%s: use the absolute path of the program", line.title());
             return Optional.empty();
         }
         if (shell.get().shellSyntax()) {
-            remarks.different(
+            remarks.reportDifferent(
                     line.place(),
                     "%s: keepalived runs it without a shell and passes characters like | and > as"
                             + " arguments; a shell now interprets them",

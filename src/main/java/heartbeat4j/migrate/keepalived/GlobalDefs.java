@@ -12,18 +12,20 @@ public final class GlobalDefs {
     public Optional<SourcePosition> mailPlace = Optional.empty();
 
     /** Whether smtp_server is set; keepalived sends no mail without it. */
-    public boolean mailServer;
+    public boolean hasSmtpServer;
 
-    public Optional<Boolean> mail = Optional.empty();
-    public Optional<Boolean> mailOfGroups = Optional.empty();
-    Optional<Boolean> mailOfServers = Optional.empty();
+    public Optional<Boolean> smtpAlert = Optional.empty();
+    public Optional<Boolean> smtpAlertVrrp = Optional.empty();
+    Optional<Boolean> smtpAlertChecker = Optional.empty();
     Optional<String> user = Optional.empty();
     String device = "eth0";
     int version = 2;
     int downAdverts = 3;
 
     /** Mail about real servers is on by default, unlike mail about VRRP instances. */
-    public boolean mailsAboutServers() {
-        return mailServer && !mailTo.isEmpty() && mailOfServers.or(() -> mail).orElse(true);
+    public boolean isCheckerAlertEnabled() {
+        return hasSmtpServer
+                && !mailTo.isEmpty()
+                && smtpAlertChecker.or(() -> smtpAlert).orElse(true);
     }
 }

@@ -35,7 +35,7 @@ public final class KeepalivedConfig {
     }
 
     /** The file name without its directory, so that the output does not depend on the path. */
-    public String shortFile() {
+    public String fileName() {
         return file.substring(file.lastIndexOf('/') + 1);
     }
 }

@@ -27,87 +27,95 @@ public final class KeepalivedConfigReader {
     }
 
     public static KeepalivedConfig read(
-            String node, String file, List<Statement> all, Problems problems, Remarks remarks) {
-        KeepalivedConfig host = new KeepalivedConfig(node, file, all);
+            String node,
+            String file,
+            List<Statement> statements,
+            Problems problems,
+            Remarks remarks) {
+        KeepalivedConfig host = new KeepalivedConfig(node, file, statements);
         KeepalivedConfigReader reader = new KeepalivedConfigReader(host, problems, remarks);
         // global_defs supplies the instances' defaults, wherever it is in the file.
-        all.stream().filter(s -> s.keyword().equals("global_defs")).forEach(reader::globals);
-        all.forEach(reader::top);
+        statements.stream()
+                .filter(s -> s.keyword().equals("global_defs"))
+                .forEach(reader::readGlobalDefs);
+        statements.forEach(reader::readTopLevel);
         return host;
     }
 
-    private void globals(Statement block) {
+    private void readGlobalDefs(Statement block) {
         GlobalDefs globals = host.globals;
-        remarks.repeated(block.inside(), "");
-        for (Statement line : block.inside()) {
+        remarks.reportOverridden(block.children(), "");
+        for (Statement line : block.children()) {
             switch (line.keyword()) {
                 case "notification_email" -> {
-                    line.listed().forEach(word -> globals.mailTo.add(word.text()));
+                    line.listEntries().forEach(word -> globals.mailTo.add(word.text()));
                     globals.mailPlace = Optional.of(line.place());
                 }
                 case "notification_email_from" ->
-                        remarks.leftOut(
+                        remarks.reportOmitted(
                                 line.place(),
                                 "notification_email_from: this host's mail program sets the"
                                         + " sender");
                 case "smtp_alert" -> {
-                    globals.mail = Optional.of(values.flag(line));
-                    if (block.inside().stream()
+                    globals.smtpAlert = Optional.of(values.parseFlag(line));
+                    if (block.children().stream()
                             .anyMatch(other -> other.title().startsWith("smtp_alert_vrrp"))) {
-                        remarks.leftOut(
+                        remarks.reportOmitted(
                                 line,
                                 "smtp_alert: smtp_alert_vrrp overrides it for VRRP instances");
                     }
                 }
                 case "smtp_server" -> {
-                    globals.mailServer = true;
-                    remarks.unused("global_defs", line);
+                    globals.hasSmtpServer = true;
+                    remarks.reportUnhandled("global_defs", line);
                 }
-                case "smtp_alert_checker" -> mailAboutServers(line);
-                case "smtp_alert_vrrp" -> globals.mailOfGroups = Optional.of(values.flag(line));
+                case "smtp_alert_checker" -> readSmtpAlertChecker(line);
+                case "smtp_alert_vrrp" ->
+                        globals.smtpAlertVrrp = Optional.of(values.parseFlag(line));
                 case "script_user" -> {
-                    values.first(line, "a user name");
-                    globals.user = values.user(line, 0, remarks);
+                    values.requireFirst(line, "a user name");
+                    globals.user = values.parseUser(line, 0, remarks);
                 }
                 case "default_interface" ->
-                        values.first(line, "an interface")
+                        values.requireFirst(line, "an interface")
                                 .ifPresent(w -> globals.device = w.text());
                 case "vrrp_version" ->
-                        values.number(line, 2, 3).ifPresent(n -> globals.version = n);
+                        values.parseNumber(line, 2, 3).ifPresent(n -> globals.version = n);
                 case "vrrp_down_timer_adverts" ->
-                        values.number(line, 1, 100).ifPresent(n -> globals.downAdverts = n);
-                default -> remarks.unused("global_defs", line);
+                        values.parseNumber(line, 1, 100).ifPresent(n -> globals.downAdverts = n);
+                default -> remarks.reportUnhandled("global_defs", line);
             }
         }
     }
 
-    private void mailAboutServers(Statement line) {
-        host.globals.mailOfServers = Optional.of(values.flag(line));
-        remarks.different(
+    private void readSmtpAlertChecker(Statement line) {
+        host.globals.smtpAlertChecker = Optional.of(values.parseFlag(line));
+        remarks.reportDifferent(
                 line.place(),
                 "%s: now decides whether ldirectord.cf has an emailalert",
                 line.title());
     }
 
-    private void top(Statement block) {
+    private void readTopLevel(Statement block) {
         switch (block.keyword()) {
             case "global_defs" -> {}
-            case "vrrp_script" -> tracked(block, host.scripts, TrackedItem.Kind.SCRIPT);
+            case "vrrp_script" -> readTrackedItem(block, host.scripts, TrackedItem.Kind.SCRIPT);
             case "vrrp_track_process", "track_process" ->
-                    tracked(block, host.processes, TrackedItem.Kind.PROCESS);
+                    readTrackedItem(block, host.processes, TrackedItem.Kind.PROCESS);
             case "track_file", "vrrp_track_file" ->
-                    tracked(block, host.files, TrackedItem.Kind.FILE);
-            case "vrrp_instance" -> instance(block, host.instances);
-            case "vrrp_sync_group" -> instance(block, host.syncGroups);
+                    readTrackedItem(block, host.files, TrackedItem.Kind.FILE);
+            case "vrrp_instance" -> readInstance(block, host.instances);
+            case "vrrp_sync_group" -> readInstance(block, host.syncGroups);
             case "virtual_server" -> host.virtualServers.add(block);
             case "virtual_server_group" ->
-                    name(block).ifPresent(word -> host.serverGroups.put(word.text(), block));
-            default -> remarks.unused(KnownKeywords.TOP, block);
+                    readBlockName(block)
+                            .ifPresent(word -> host.serverGroups.put(word.text(), block));
+            default -> remarks.reportUnhandled(KnownKeywords.TOP, block);
         }
     }
 
-    private Optional<Word> name(Statement block) {
-        Optional<Word> name = values.first(block, "a name");
+    private Optional<Word> readBlockName(Statement block) {
+        Optional<Word> name = values.requireFirst(block, "a name");
         if (name.isPresent() && !block.hasBlock()) {
             problems.at(block.place())
                     .error(
@@ -118,8 +126,9 @@ public final class KeepalivedConfigReader {
         return name;
     }
 
-    private void tracked(Statement block, Map<String, TrackedItem> into, TrackedItem.Kind kind) {
-        Optional<Word> name = name(block);
+    private void readTrackedItem(
+            Statement block, Map<String, TrackedItem> into, TrackedItem.Kind kind) {
+        Optional<Word> name = readBlockName(block);
         if (name.isPresent()) {
             String text = name.get().text();
             new TrackedItemReader(host.globals, values, problems, remarks)
@@ -130,8 +139,8 @@ public final class KeepalivedConfigReader {
         }
     }
 
-    private void instance(Statement block, List<VrrpInstance> into) {
-        Optional<Word> name = name(block);
+    private void readInstance(Statement block, List<VrrpInstance> into) {
+        Optional<Word> name = readBlockName(block);
         if (name.isEmpty()) {
             return;
         }

@@ -54,7 +54,7 @@ public final class ServerPool {
 
         /** The address in ldirectord.cf syntax. */
         public String address() {
-            return host(host) + port.map(number -> ":" + number).orElse("");
+            return formatHost(host) + port.map(number -> ":" + number).orElse("");
         }
     }
 
@@ -82,7 +82,7 @@ public final class ServerPool {
         this.place = place;
     }
 
-    static String host(IpAddress address) {
+    static String formatHost(IpAddress address) {
         return address.v4() ? address.text() : "[" + address.text() + "]";
     }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** Reads the block of a virtual_server. */
 public final class ServerPoolReader {
-    private static final int PERSISTENT = 360;
+    private static final int PERSISTENT_DEFAULT = 360;
     private static final int PERSISTENT_MAX = 2_678_400;
 
     private static final Map<String, String> FORWARDS =
@@ -41,61 +41,63 @@ public final class ServerPoolReader {
 
     public ServerPool read() {
         // Real servers inherit the service's settings, wherever those are in the block.
-        List<Statement> lines = block.inside();
-        lines.stream().filter(l -> !l.keyword().equals("real_server")).forEach(this::setting);
-        lines.stream().filter(l -> l.keyword().equals("real_server")).forEach(this::server);
+        List<Statement> lines = block.children();
+        lines.stream().filter(l -> !l.keyword().equals("real_server")).forEach(this::readSetting);
+        lines.stream().filter(l -> l.keyword().equals("real_server")).forEach(this::readRealServer);
         for (Setting setting : pool.settings.values()) {
-            boolean counts =
+            boolean effective =
                     pool.servers.isEmpty()
                             || pool.servers.stream()
                                     .anyMatch(s -> s.settings.containsValue(setting));
-            if (!counts) {
-                remarks.leftOut(
+            if (!effective) {
+                remarks.reportOmitted(
                         setting.place(), "%s: every real server overrides it", setting.original());
             }
         }
         return pool;
     }
 
-    private void setting(Statement line) {
+    private void readSetting(Statement line) {
         switch (line.keyword()) {
             case "lvs_sched", "lb_algo" ->
-                    values.first(line, "a scheduler").ifPresent(this::scheduler);
-            case "lvs_method", "lb_kind" -> forward(line).ifPresent(word -> pool.forward = word);
-            case "sorry_server_lvs_method" -> pool.fallbackForward = forward(line);
-            case "weight" -> values.number(line, 0, 65_535).ifPresent(n -> pool.weight = n);
-            case "protocol" -> protocol(line);
-            case "persistence_timeout" -> persistence(line);
-            case "persistence_granularity" -> netmask(line);
+                    values.requireFirst(line, "a scheduler").ifPresent(this::readScheduler);
+            case "lvs_method", "lb_kind" ->
+                    readForwardingMethod(line).ifPresent(word -> pool.forward = word);
+            case "sorry_server_lvs_method" -> pool.fallbackForward = readForwardingMethod(line);
+            case "weight" -> values.parseNumber(line, 0, 65_535).ifPresent(n -> pool.weight = n);
+            case "protocol" -> readProtocol(line);
+            case "persistence_timeout" -> readPersistence(line);
+            case "persistence_granularity" -> readNetmask(line);
             case "sorry_server" ->
                     pool.fallback =
-                            address(line)
-                                    .map(ServerPool::host)
-                                    .map(h -> h + port(line).map(p -> ":" + p).orElse(""));
+                            readAddress(line)
+                                    .map(ServerPool::formatHost)
+                                    .map(h -> h + readPort(line).map(p -> ":" + p).orElse(""));
             case "ops" -> pool.onePacket = true;
-            case "quorum" -> quorum(line, 1);
-            case "hysteresis" -> quorum(line, 0);
+            case "quorum" -> readQuorum(line, 1);
+            case "hysteresis" -> readQuorum(line, 0);
             case "omega" -> pool.quorum.put("omega", "yes");
-            // Always the case: a server gets no traffic before its first successful check.
-            case "alpha" -> line.used();
+            // alpha needs no setting: a server never gets traffic before its first successful
+            // check.
+            case "alpha" -> line.useAllWords();
             case "quorum_up", "quorum_down" ->
-                    CommandConverter.whole(line, remarks)
+                    CommandConverter.convertAllValues(line, remarks)
                             .ifPresent(command -> pool.quorum.put(line.keyword(), command));
             case "sh-port", "sh-fallback", "mh-port", "mh-fallback", "flag-1", "flag-2", "flag-3" ->
                     pool.flags.add(line.keyword());
             default -> {
-                if (!CheckReader.common(line, pool.settings, values)) {
-                    remarks.unused("virtual_server", line);
+                if (!CheckReader.readCommonSetting(line, pool.settings, values)) {
+                    remarks.reportUnhandled("virtual_server", line);
                 }
             }
         }
     }
 
-    private void scheduler(Word name) {
+    private void readScheduler(Word name) {
         if (SCHEDULERS.contains(name.text())) {
             pool.scheduler = name.text();
         } else {
-            remarks.leftOut(
+            remarks.reportOmitted(
                     name.place(),
                     "unknown scheduler %s is ignored, as in keepalived, whose default is wlc%s",
                     ConfigText.quoted(name.text()),
@@ -103,19 +105,19 @@ public final class ServerPoolReader {
         }
     }
 
-    private void quorum(Statement line, int least) {
-        values.number(line, least, 1_000_000)
+    private void readQuorum(Statement line, int min) {
+        values.parseNumber(line, min, 1_000_000)
                 .ifPresent(n -> pool.quorum.put(line.keyword(), "" + n));
     }
 
-    private void protocol(Statement line) {
+    private void readProtocol(Statement line) {
         String protocol =
-                values.first(line, "TCP or UDP")
+                values.requireFirst(line, "TCP or UDP")
                         .map(word -> word.text().toLowerCase(Locale.ROOT))
                         .orElse("");
         pool.protocol = Optional.of(protocol).filter(word -> word.matches("tcp|udp|"));
         if (pool.protocol.isEmpty()) {
-            remarks.leftOut(
+            remarks.reportOmitted(
                     line.place(),
                     "%s: only TCP and UDP are supported; this virtual_server is not imported",
                     line.title());
@@ -123,29 +125,29 @@ public final class ServerPoolReader {
         }
     }
 
-    private void persistence(Statement line) {
-        if (line.size() == 0) {
-            pool.persistent = Optional.of(PERSISTENT);
+    private void readPersistence(Statement line) {
+        if (line.valueCount() == 0) {
+            pool.persistent = Optional.of(PERSISTENT_DEFAULT);
         } else if (line.value(0).orElseThrow().text().matches("0+")) {
-            remarks.leftOut(
+            remarks.reportOmitted(
                     line.place(), "persistence_timeout 0: persistence stays off, as in keepalived");
         } else {
-            pool.persistent = values.number(line, 1, PERSISTENT_MAX);
+            pool.persistent = values.parseNumber(line, 1, PERSISTENT_MAX);
         }
     }
 
-    private void netmask(Statement line) {
+    private void readNetmask(Statement line) {
         pool.netmask =
-                values.first(line, "a netmask")
+                values.requireFirst(line, "a netmask")
                         .map(Word::text)
                         .filter(mask -> mask.matches("\\d+(\\.\\d+){3}|\\d{1,3}"));
         if (pool.netmask.isEmpty()) {
-            remarks.leftOut(line.place(), "%s: invalid netmask", line.title());
+            remarks.reportOmitted(line.place(), "%s: invalid netmask", line.title());
         }
     }
 
-    private Optional<String> forward(Statement line) {
-        Optional<Word> word = values.first(line, "NAT, DR or TUN");
+    private Optional<String> readForwardingMethod(Statement line) {
+        Optional<Word> word = values.requireFirst(line, "NAT, DR or TUN");
         Optional<String> forward = word.map(w -> FORWARDS.get(w.text()));
         if (word.isPresent() && forward.isEmpty()) {
             problems.at(word.get().place())
@@ -153,33 +155,35 @@ public final class ServerPoolReader {
                             "expected NAT, DR or TUN, found %s",
                             ConfigText.quoted(word.get().text()));
         }
-        if (line.size() > 1 && !line.title().endsWith("TUN type ipip")) {
-            remarks.leftOut(line, "%s: only ipip tunnels are supported", line.title());
+        if (line.valueCount() > 1 && !line.title().endsWith("TUN type ipip")) {
+            remarks.reportOmitted(line, "%s: only ipip tunnels are supported", line.title());
         } else {
-            line.used();
+            line.useAllWords();
         }
         return forward;
     }
 
-    private Optional<IpAddress> address(Statement line) {
-        return values.first(line, "an address").flatMap(values::address);
+    private Optional<IpAddress> readAddress(Statement line) {
+        return values.requireFirst(line, "an address").flatMap(values::parseAddress);
     }
 
-    private static Optional<String> port(Statement line) {
+    private static Optional<String> readPort(Statement line) {
         return line.value(1).map(Word::text);
     }
 
-    private void server(Statement line) {
-        Optional<IpAddress> address = address(line);
+    private void readRealServer(Statement line) {
+        Optional<IpAddress> address = readAddress(line);
         if (address.isEmpty()) {
             return;
         }
         ServerPool.Server server =
-                new ServerPool.Server(line.place(), address.get(), port(line), pool);
+                new ServerPool.Server(line.place(), address.get(), readPort(line), pool);
         // Checkers inherit the real server's settings, so read those first.
-        line.inside().stream().filter(l -> !isCheck(l)).forEach(l -> detail(server, l));
+        line.children().stream()
+                .filter(l -> !isCheck(l))
+                .forEach(l -> readServerSetting(server, l));
         new CheckReader(server, values, remarks)
-                .read(line.inside().stream().filter(ServerPoolReader::isCheck).toList());
+                .read(line.children().stream().filter(ServerPoolReader::isCheck).toList());
         pool.servers.add(server);
     }
 
@@ -187,23 +191,24 @@ public final class ServerPoolReader {
         return line.keyword().endsWith("_GET") || line.keyword().endsWith("_CHECK");
     }
 
-    private void detail(ServerPool.Server server, Statement line) {
+    private void readServerSetting(ServerPool.Server server, Statement line) {
         switch (line.keyword()) {
-            case "weight" -> values.number(line, 0, 65_535).ifPresent(n -> server.weight = n);
-            case "lvs_method", "lb_kind" -> forward(line).ifPresent(word -> server.forward = word);
-            case "alpha" -> line.used();
+            case "weight" -> values.parseNumber(line, 0, 65_535).ifPresent(n -> server.weight = n);
+            case "lvs_method", "lb_kind" ->
+                    readForwardingMethod(line).ifPresent(word -> server.forward = word);
+            case "alpha" -> line.useAllWords();
             case "lthreshold" ->
-                    limit(line).ifPresent(n -> server.limits = " l:" + n + server.limits);
-            case "uthreshold" -> limit(line).ifPresent(n -> server.limits += " u:" + n);
+                    readThreshold(line).ifPresent(n -> server.limits = " l:" + n + server.limits);
+            case "uthreshold" -> readThreshold(line).ifPresent(n -> server.limits += " u:" + n);
             default -> {
-                if (!CheckReader.common(line, server.settings, values)) {
-                    remarks.unused("real_server", line);
+                if (!CheckReader.readCommonSetting(line, server.settings, values)) {
+                    remarks.reportUnhandled("real_server", line);
                 }
             }
         }
     }
 
-    private Optional<Integer> limit(Statement line) {
-        return values.number(line, 0, 999_999_999);
+    private Optional<Integer> readThreshold(Statement line) {
+        return values.parseNumber(line, 0, 999_999_999);
     }
 }

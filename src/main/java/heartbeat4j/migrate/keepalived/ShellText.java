@@ -17,16 +17,17 @@ public record ShellText(String line, boolean shellSyntax) {
     private static final String QUOTED = "'[^']*'|\"(?:\\\\.|[^\"\\\\])*\"";
     private static final Pattern PIECE =
             Pattern.compile("(?s)(?:" + QUOTED + "|\\\\.|\\$\\([^()]*\\)|`[^`]*`|[^\\s'\"\\\\])+");
-    private static final Pattern KEPT = Pattern.compile("(?s)" + QUOTED + "|\\\\.|\\$\\([^()]*\\)");
+    private static final Pattern QUOTED_OR_ESCAPED =
+            Pattern.compile("(?s)" + QUOTED + "|\\\\.|\\$\\([^()]*\\)");
 
     /** {@code 2>&1}, {@code >FILE} or {@code &>FILE}; a space may precede the file name. */
     private static final Pattern REDIRECTION =
             Pattern.compile("(?s)(\\d?|&)(>>?|<)(&\\d|&-|[^<>|;&]*)");
 
-    private static final Pattern FOR_SHELL = Pattern.compile("[;|()]|&&|^&$|[<>]");
+    private static final Pattern SHELL_OPERATOR = Pattern.compile("[;|()]|&&|^&$|[<>]");
 
     /** Replaces the characters of a name that would need quoting. */
-    public static String word(String name) {
+    public static String sanitizeName(String name) {
         return name.replaceAll("[^\\w.:+-]", "-");
     }
 
@@ -52,25 +53,25 @@ public record ShellText(String line, boolean shellSyntax) {
         boolean background = pieces.size() > 1 && pieces.getLast().equals("&");
         List<String> kept = background ? pieces.subList(0, pieces.size() - 1) : pieces;
         List<String> words = new ArrayList<>();
-        boolean several = false;
+        boolean compound = false;
         boolean shellSyntax = background;
         for (String text : kept) {
-            String bare = KEPT.matcher(text).replaceAll("");
+            String unquoted = QUOTED_OR_ESCAPED.matcher(text).replaceAll("");
             Matcher redirection = REDIRECTION.matcher(text);
             if (redirection.matches()) {
                 shellSyntax = true;
-                words.addAll(redirected(redirection));
-            } else if (text.contains("://") || !FOR_SHELL.matcher(bare).find()) {
-                words.add(literal(text, bare));
+                words.addAll(rewriteRedirection(redirection));
+            } else if (text.contains("://") || !SHELL_OPERATOR.matcher(unquoted).find()) {
+                words.add(quoteIfNeeded(text, unquoted));
             } else {
                 shellSyntax = true;
-                several = true;
+                compound = true;
                 words.add(text);
             }
         }
-        String line = ordered(words);
+        String line = orderRedirections(words);
         boolean bash = command.contains("/dev/tcp/") || command.contains("/dev/udp/");
-        boolean wrapped = several || line.startsWith("<") || (bash && shellSyntax);
+        boolean wrapped = compound || line.startsWith("<") || (bash && shellSyntax);
         // keepalived itself uses a shell only for commands that begin with "<".
         shellSyntax &= !command.startsWith("<");
         return new ShellText(
@@ -81,7 +82,7 @@ public record ShellText(String line, boolean shellSyntax) {
     }
 
     /** Rewrites {@code &>}, which sh would parse as a background command and a redirection. */
-    private static List<String> redirected(Matcher redirection) {
+    private static List<String> rewriteRedirection(Matcher redirection) {
         if (!redirection.group(1).equals("&")) {
             return List.of(redirection.group());
         }
@@ -90,13 +91,13 @@ public record ShellText(String line, boolean shellSyntax) {
     }
 
     /** For {@code &> FILE}, stdout must be redirected before stderr is joined to it. */
-    private static String ordered(List<String> words) {
+    private static String orderRedirections(List<String> words) {
         return String.join(" ", words).replaceAll("2>&1 (>>?) (\\S+)", "$1$2 2>&1");
     }
 
     /** Quotes an argument if it contains shell metacharacters. */
-    private static String literal(String text, String bare) {
-        return bare.matches("(?s).*[&;|()<>*?#].*") && !text.contains("'")
+    private static String quoteIfNeeded(String text, String unquoted) {
+        return unquoted.matches("(?s).*[&;|()<>*?#].*") && !text.contains("'")
                 ? "'" + text + "'"
                 : text;
     }

@@ -4,12 +4,12 @@ package heartbeat4j.migrate.keepalived;
 public final class TimeFormat {
     private TimeFormat() {}
 
-    public static String shown(long millis) {
+    public static String withUnit(long millis) {
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
     /** Formats seconds without a unit, for directives that Heartbeat 3 also reads. */
-    public static String plain(long millis) {
+    public static String forHeartbeat3(long millis) {
         return millis % 1000 == 0 ? "" + millis / 1000 : millis + "ms";
     }
 }

@@ -23,7 +23,7 @@ final class TrackedItemReader {
     private Optional<String> target = Optional.empty();
     private Optional<String> user;
     private long intervalMillis = 1000;
-    private String others = "";
+    private String extraOptions = "";
     private int fall = 1;
     private int weight;
     private Optional<SourcePosition> weightPlace = Optional.empty();
@@ -40,17 +40,17 @@ final class TrackedItemReader {
     Optional<TrackedItem> read(Statement block, String name, TrackedItem.Kind kind) {
         // keepalived's default weight is 1 for files and 0 otherwise.
         weight = kind == TrackedItem.Kind.FILE ? 1 : 0;
-        String table =
+        String blockType =
                 switch (kind) {
                     case SCRIPT -> "vrrp_script";
                     case PROCESS -> "vrrp_track_process";
                     case FILE -> "track_file";
                     case INTERFACE -> throw new IllegalStateException("interfaces have no block");
                 };
-        block.inside().forEach(line -> line(table, line));
+        block.children().forEach(line -> readSetting(blockType, line));
         if (target.isEmpty()) {
-            if (block.inside().stream().noneMatch(line -> line.title().matches(TARGET))) {
-                remarks.leftOut(
+            if (block.children().stream().noneMatch(line -> line.title().matches(TARGET))) {
+                remarks.reportOmitted(
                         block.place(),
                         "%s: no script, process or file is specified",
                         block.title());
@@ -59,9 +59,13 @@ final class TrackedItemReader {
         }
         String settings =
                 kind == TrackedItem.Kind.SCRIPT
-                        ? " interval=" + TimeFormat.shown(intervalMillis) + " fall=" + fall + others
-                        : others;
-        String account =
+                        ? " interval="
+                                + TimeFormat.withUnit(intervalMillis)
+                                + " fall="
+                                + fall
+                                + extraOptions
+                        : extraOptions;
+        String userOption =
                 kind == TrackedItem.Kind.SCRIPT ? user.map(u -> " user=" + u).orElse("") : "";
         return Optional.of(
                 new TrackedItem(
@@ -70,37 +74,42 @@ final class TrackedItemReader {
                         kind,
                         name,
                         target.get(),
-                        settings + account,
+                        settings + userOption,
                         weight,
                         weightPlace,
                         reverse));
     }
 
-    private void line(String table, Statement line) {
+    private void readSetting(String blockType, Statement line) {
         switch (line.keyword()) {
-            case "script" -> target = CommandConverter.whole(line, remarks);
-            case "process", "file" -> target = values.first(line, "a name").map(Word::text);
+            case "script" -> target = CommandConverter.convertAllValues(line, remarks);
+            case "process", "file" -> target = values.requireFirst(line, "a name").map(Word::text);
             case "interval" ->
-                    values.seconds(line, TIME_MAX)
-                            .ifPresent(time -> intervalMillis = interval(line, time));
+                    values.parseSecondsAsMillis(line, TIME_MAX)
+                            .ifPresent(time -> intervalMillis = validateInterval(line, time));
             case "timeout" ->
-                    values.seconds(line, TIME_MAX)
+                    values.parseSecondsAsMillis(line, TIME_MAX)
                             .filter(time -> time > 0)
-                            .ifPresent(time -> others += " timeout=" + TimeFormat.shown(time));
-            case "rise" -> values.number(line, 1, 1000).ifPresent(n -> others += " rise=" + n);
-            case "fall" -> values.number(line, 1, 1000).ifPresent(n -> fall = n);
+                            .ifPresent(
+                                    time ->
+                                            extraOptions +=
+                                                    " timeout=" + TimeFormat.withUnit(time));
+            case "rise" ->
+                    values.parseNumber(line, 1, 1000).ifPresent(n -> extraOptions += " rise=" + n);
+            case "fall" -> values.parseNumber(line, 1, 1000).ifPresent(n -> fall = n);
             case "quorum" ->
-                    values.number(line, 1, 10_000).ifPresent(n -> others += " quorum=" + n);
+                    values.parseNumber(line, 1, 10_000)
+                            .ifPresent(n -> extraOptions += " quorum=" + n);
             case "user" -> {
-                values.first(line, "a user name");
-                user = values.user(line, 0, remarks);
+                values.requireFirst(line, "a user name");
+                user = values.parseUser(line, 0, remarks);
             }
-            case "weight" -> weight(line);
-            default -> remarks.unused(table, line);
+            case "weight" -> readWeight(line);
+            default -> remarks.reportUnhandled(blockType, line);
         }
     }
 
-    private long interval(Statement line, long millis) {
+    private long validateInterval(Statement line, long millis) {
         if (millis < 100) {
             problems.at(line.place())
                     .error("expected an interval of 0.1 or more, found %s", line.title());
@@ -108,15 +117,15 @@ final class TrackedItemReader {
         return millis;
     }
 
-    private void weight(Statement line) {
-        values.number(line, -WEIGHT_MAX, WEIGHT_MAX).ifPresent(n -> weight = n);
+    private void readWeight(Statement line) {
+        values.parseNumber(line, -WEIGHT_MAX, WEIGHT_MAX).ifPresent(n -> weight = n);
         weightPlace = Optional.of(line.place());
         line.value(1)
                 .ifPresent(
                         word -> {
                             reverse = word.text().equals("reverse");
                             if (!reverse) {
-                                remarks.leftOut(
+                                remarks.reportOmitted(
                                         word.place(),
                                         "%s after the weight has no effect",
                                         ConfigText.quoted(word.text()));

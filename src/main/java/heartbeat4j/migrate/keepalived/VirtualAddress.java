@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * @param place its position in the input
  * @param device the interface to which it is added
- * @param named whether the line names the interface explicitly
+ * @param explicitDevice whether the line names the interface explicitly
  * @param label name of the alias, as {@code eth0:1}; may be absent
  * @param broadcast may be absent
  */
@@ -26,13 +26,13 @@ public record VirtualAddress(
         IpAddress address,
         int prefix,
         String device,
-        boolean named,
+        boolean explicitDevice,
         Optional<String> label,
         Optional<String> broadcast) {
     /** Options with a value that have no effect visible to clients. */
     private static final List<String> WITH_VALUE = List.of("scope", "peer", "preferred_lft");
 
-    private static final List<String> ALONE =
+    private static final List<String> WITHOUT_VALUE =
             List.of("home", "-nodad", "mngtmpaddr", "noprefixroute", "autojoin", "no_track");
 
     /**
@@ -42,11 +42,11 @@ public record VirtualAddress(
      */
     static Optional<VirtualAddress> read(
             Statement line, String defaultDevice, Problems problems, Remarks remarks) {
-        Word first = line.used().getFirst();
+        Word first = line.useAllWords().getFirst();
         String[] parts = first.text().split("/", 2);
         Optional<IpAddress> address = IpAddress.parse(parts[0]);
-        int most = address.isPresent() && address.get().v4() ? 32 : 128;
-        int prefix = parts.length == 1 ? most : prefix(parts[1], most);
+        int prefixMax = address.isPresent() && address.get().v4() ? 32 : 128;
+        int prefix = parts.length == 1 ? prefixMax : parsePrefix(parts[1], prefixMax);
         if (address.isEmpty() || prefix < 0) {
             problems.at(first.place())
                     .error(
@@ -61,8 +61,8 @@ public record VirtualAddress(
         while (rest.hasNext()) {
             Word option = rest.next();
             String name = option.text();
-            boolean alone = ALONE.contains(name) || name.equals("use_vmac");
-            if (!alone && !rest.hasNext()) {
+            boolean isFlag = WITHOUT_VALUE.contains(name) || name.equals("use_vmac");
+            if (!isFlag && !rest.hasNext()) {
                 problems.at(option.place())
                         .error(
                                 "expected dev, label, brd or scope with a value, found %s",
@@ -74,7 +74,7 @@ public record VirtualAddress(
                 case "label" -> label = Optional.of(rest.next().text());
                 case "brd", "broadcast" ->
                         broadcast = IpAddress.parse(rest.next().text()).map(IpAddress::text);
-                default -> other(option, alone, rest, problems, remarks);
+                default -> skipOption(option, isFlag, rest, problems, remarks);
             }
         }
         return Optional.of(
@@ -88,17 +88,17 @@ public record VirtualAddress(
                         broadcast));
     }
 
-    private static int prefix(String text, int most) {
+    private static int parsePrefix(String text, int prefixMax) {
         if (!text.matches("\\d{1,3}")) {
             return -1;
         }
         int prefix = Integer.parseInt(text);
-        return prefix <= most ? prefix : -1;
+        return prefix <= prefixMax ? prefix : -1;
     }
 
-    private static void other(
-            Word option, boolean alone, Iterator<Word> rest, Problems problems, Remarks remarks) {
-        if (!alone && !WITH_VALUE.contains(option.text())) {
+    private static void skipOption(
+            Word option, boolean isFlag, Iterator<Word> rest, Problems problems, Remarks remarks) {
+        if (!isFlag && !WITH_VALUE.contains(option.text())) {
             problems.at(option.place())
                     .error(
                             "expected dev, label, brd or scope, found %s%s",
@@ -108,9 +108,9 @@ public record VirtualAddress(
             rest.forEachRemaining(_ -> {});
             return;
         }
-        String value = alone ? "" : rest.next().text();
+        String value = isFlag ? "" : rest.next().text();
         if (!value.equals("global")) {
-            remarks.leftOut(
+            remarks.reportOmitted(
                     option.place(),
                     "%s: this option of a virtual IP is not supported",
                     option.text());
@@ -118,9 +118,10 @@ public record VirtualAddress(
     }
 
     /** Whether both have the same options; the instances' interface names may differ by host. */
-    public boolean sameForm(VirtualAddress other) {
-        boolean place = device.equals(other.device) || (!named && !other.named);
-        return place
+    public boolean hasSameOptions(VirtualAddress other) {
+        boolean sameDevice =
+                device.equals(other.device) || (!explicitDevice && !other.explicitDevice);
+        return sameDevice
                 && prefix == other.prefix
                 && label.equals(other.label)
                 && broadcast.equals(other.broadcast);
@@ -131,8 +132,8 @@ public record VirtualAddress(
         if (!address.v4()) {
             return "IPv6addr::" + address.text() + "/" + prefix + "/" + device;
         }
-        String place = label.filter(l -> l.startsWith(device + ":")).orElse(device);
+        String deviceOrLabel = label.filter(l -> l.startsWith(device + ":")).orElse(device);
         String end = broadcast.map(b -> "/" + b).orElse("");
-        return address.text() + "/" + prefix + "/" + place + end;
+        return address.text() + "/" + prefix + "/" + deviceOrLabel + end;
     }
 }

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
  * The address and port, or the firewall mark, of a virtual_server.
  *
  * @param title in ldirectord.cf syntax
- * @param forScript as ldirectord passes it to a check command
+ * @param scriptArgument as ldirectord passes it to a check command
  */
-public record VirtualServer(SourcePosition place, String title, String forScript, boolean mark) {
+public record VirtualServer(
+        SourcePosition place, String title, String scriptArgument, boolean mark) {
     /** A larger address range is not imported. */
     private static final int RANGE_MAX = 256;
 
@@ -39,8 +40,8 @@ public record VirtualServer(SourcePosition place, String title, String forScript
                             ConfigText.quoted(name),
                             ConfigText.didYouMean(name, host.serverGroups.keySet()));
         }
-        return group.map(Statement::inside).orElse(List.of()).stream()
-                .flatMap(line -> read(line.used(), line, problems, remarks))
+        return group.map(Statement::children).orElse(List.of()).stream()
+                .flatMap(line -> read(line.useAllWords(), line, problems, remarks))
                 .toList();
     }
 
@@ -57,9 +58,9 @@ public record VirtualServer(SourcePosition place, String title, String forScript
         }
         String port = words.size() > 1 ? words.get(1).text() : "0";
         String first = words.getFirst().text();
-        List<IpAddress> range = range(first);
+        List<IpAddress> range = expandRange(first);
         if (range.isEmpty() && first.matches(".*[-/].*")) {
-            remarks.leftOut(
+            remarks.reportOmitted(
                     line.place(),
                     "%s: this address range is not supported; add one virtual line per address,"
                             + " or use a firewall mark (fwmark)",
@@ -68,7 +69,8 @@ public record VirtualServer(SourcePosition place, String title, String forScript
         }
         List<IpAddress> addresses =
                 range.isEmpty()
-                        ? new StatementValues(problems).address(words.getFirst()).stream().toList()
+                        ? new StatementValues(problems)
+                                .parseAddress(words.getFirst()).stream().toList()
                         : range;
         return addresses.stream().map(address -> of(line.place(), address, port));
     }
@@ -76,11 +78,11 @@ public record VirtualServer(SourcePosition place, String title, String forScript
     private static VirtualServer of(SourcePosition place, IpAddress address, String port) {
         String compressed = address.v4() ? address.text() : "[" + address.compressed() + "]";
         return new VirtualServer(
-                place, ServerPool.host(address) + ":" + port, compressed + ":" + port, false);
+                place, ServerPool.formatHost(address) + ":" + port, compressed + ":" + port, false);
     }
 
     /** Expands {@code 192.0.2.10-20} or {@code 2001:db8::a-f}; empty if invalid or too large. */
-    private static List<IpAddress> range(String text) {
+    private static List<IpAddress> expandRange(String text) {
         String[] ends = text.split("-", 2);
         Optional<IpAddress> first = IpAddress.parse(ends[0]);
         if (ends.length < 2 || first.isEmpty() || !ends[1].matches("[0-9A-Fa-f.:]+")) {

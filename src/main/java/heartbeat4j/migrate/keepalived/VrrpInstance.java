@@ -12,7 +12,7 @@ import java.util.Optional;
 /** A vrrp_instance or vrrp_sync_group of one host; filled during parsing. */
 public final class VrrpInstance {
     /** keepalived's default priority; also assumed for a host whose file is not given. */
-    public static final int PRIORITY = 100;
+    public static final int PRIORITY_DEFAULT = 100;
 
     /** The priority of the VRRP address owner, which weights never lower. */
     public static final int PRIORITY_OWNER = 255;
@@ -34,7 +34,7 @@ public final class VrrpInstance {
     public int identity;
 
     public String device;
-    public int router;
+    public int virtualRouterId;
     public boolean master;
     boolean backup;
     Optional<Integer> priority = Optional.empty();
@@ -49,7 +49,7 @@ public final class VrrpInstance {
     public Optional<SourcePosition> delayPlace = Optional.empty();
     public boolean tracksOwnInterface = true;
     public boolean weighted;
-    public Optional<Boolean> mail = Optional.empty();
+    public Optional<Boolean> smtpAlert = Optional.empty();
 
     VrrpInstance(SourcePosition place, String name, GlobalDefs globals) {
         this.place = place;
@@ -60,13 +60,13 @@ public final class VrrpInstance {
     }
 
     public int effectivePriority() {
-        return priority.orElse(master ? PRIORITY_OWNER : PRIORITY);
+        return priority.orElse(master ? PRIORITY_OWNER : PRIORITY_DEFAULT);
     }
 
     /** Whether this host's file alone suggests that it is the backup. */
     public boolean isBackup() {
         int own = effectivePriority();
-        return !master && (own < PRIORITY || (backup && own == PRIORITY));
+        return !master && (own < PRIORITY_DEFAULT || (backup && own == PRIORITY_DEFAULT));
     }
 
     /** The number of unicast peers, excluding this host's own address if it is listed. */

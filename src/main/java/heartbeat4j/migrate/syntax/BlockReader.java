@@ -25,13 +25,13 @@ public final class BlockReader {
     public static List<Statement> read(List<SourceLine> lines, Problems problems) {
         List<Token> tokens = new ArrayList<>();
         lines.forEach(line -> new Lexer(line, problems).addTo(tokens));
-        return new BlockReader(tokens, problems).all();
+        return new BlockReader(tokens, problems).readAll();
     }
 
-    private List<Statement> all() {
+    private List<Statement> readAll() {
         List<Statement> statements = new ArrayList<>();
         while (next < tokens.size()) {
-            statements.addAll(statements(0));
+            statements.addAll(readStatements(0));
             if (next < tokens.size()) {
                 problems.at(tokens.get(next).place())
                         .error("expected a keyword, found \"}\" although no block is open");
@@ -42,14 +42,14 @@ public final class BlockReader {
     }
 
     /** Reads up to the closing brace, which is not consumed, or to the end of the input. */
-    private List<Statement> statements(int depth) {
+    private List<Statement> readStatements(int depth) {
         List<Statement> statements = new ArrayList<>();
         while (next < tokens.size() && !(tokens.get(next) instanceof Token.Close)) {
             switch (tokens.get(next)) {
-                case Token.Text _ -> statements.add(statement(depth));
+                case Token.Text _ -> statements.add(readStatement(depth));
                 case Token.Open(SourcePosition place) -> {
                     problems.at(place).error("expected a keyword before \"{\"");
-                    block("{", place, depth);
+                    readBlock("{", place, depth);
                 }
                 case Token.End _, Token.Close _ -> next++;
             }
@@ -57,7 +57,7 @@ public final class BlockReader {
         return statements;
     }
 
-    private Statement statement(int depth) {
+    private Statement readStatement(int depth) {
         List<Word> words = new ArrayList<>();
         while (next < tokens.size() && tokens.get(next) instanceof Token.Text(Word word)) {
             words.add(word);
@@ -71,19 +71,19 @@ public final class BlockReader {
         if (after < tokens.size()
                 && tokens.get(after) instanceof Token.Open(SourcePosition place)) {
             next = after;
-            return new Statement(words, Optional.of(block(plain.title(), place, depth)));
+            return new Statement(words, Optional.of(readBlock(plain.title(), place, depth)));
         }
         return plain;
     }
 
-    private List<Statement> block(String title, SourcePosition place, int depth) {
+    private List<Statement> readBlock(String title, SourcePosition place, int depth) {
         next++;
         if (depth == DEPTH_MAX) {
             problems.at(place).error("blocks are nested more than %d levels deep", DEPTH_MAX);
             next = tokens.size();
             return List.of();
         }
-        List<Statement> statements = statements(depth + 1);
+        List<Statement> statements = readStatements(depth + 1);
         if (next < tokens.size()) {
             next++;
         } else {

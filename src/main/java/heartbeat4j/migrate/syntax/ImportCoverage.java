@@ -19,7 +19,7 @@ import java.util.TreeSet;
 public final class ImportCoverage {
     /** The outcome for a word, worst first. */
     public enum Outcome {
-        /** Never read; {@link #close} reports it. */
+        /** Never read; {@link #reportUnused} reports it. */
         OVERLOOKED,
         /** An extra argument that its keyword does not take. */
         SURPLUS,
@@ -34,40 +34,40 @@ public final class ImportCoverage {
     /** By position and text, because the words expanded from one definition share a position. */
     private final Map<SourcePosition, Map<String, Outcome>> words = new HashMap<>();
 
-    private final Set<String> lines = new HashSet<>();
+    private final Set<String> consumedLines = new HashSet<>();
     private final Map<String, SourcePosition> definitions = new LinkedHashMap<>();
     private final Set<String> usedDefinitions = new HashSet<>();
     private final Map<String, SourcePosition> conditions = new LinkedHashMap<>();
-    private final Set<SourcePosition> missing = new TreeSet<>();
+    private final Set<SourcePosition> missingIncludes = new TreeSet<>();
 
     /** Records a line that the preprocessor consumed or rewrote. */
-    void consumed(SourceLine line) {
-        lines.add(key(line.place(0)));
+    void markConsumed(SourceLine line) {
+        consumedLines.add(key(line.place(0)));
     }
 
     /** Records a definition, which is reported if it stays unused. */
-    void defined(String name, SourceLine line) {
-        consumed(line);
+    void recordDefinition(String name, SourceLine line) {
+        markConsumed(line);
         definitions.putIfAbsent(name, line.place(0));
     }
 
-    void usedDefinition(String name) {
+    void markDefinitionUsed(String name) {
         usedDefinitions.add(name);
     }
 
     /** Records an include whose files are missing or unreadable. */
-    void missing(SourceLine line) {
-        missing.add(line.place(0));
+    void recordMissingInclude(SourceLine line) {
+        missingIncludes.add(line.place(0));
     }
 
     /** The positions of includes whose files are missing or unreadable. */
-    public Set<SourcePosition> missing() {
-        return missing;
+    public Set<SourcePosition> missingIncludes() {
+        return missingIncludes;
     }
 
     /** Records a conditional ({@code @ID}) line. */
-    void condition(String host, SourceLine line) {
-        consumed(line);
+    void recordCondition(String host, SourceLine line) {
+        markConsumed(line);
         conditions.putIfAbsent(host, line.place(0));
     }
 
@@ -77,64 +77,65 @@ public final class ImportCoverage {
     }
 
     /** Adds a remark for each unused definition and each word that is not accounted for. */
-    public void close(List<Statement> statements, Remarks remarks) {
+    public void reportUnused(List<Statement> statements, Remarks remarks) {
         definitions.forEach(
                 (name, place) -> {
                     if (!usedDefinitions.contains(name)) {
-                        remarks.leftOut(place, "$%s: this definition is unused", name);
+                        remarks.reportOmitted(place, "$%s: this definition is unused", name);
                     }
                 });
-        Set<String> named = remarks.lines();
-        statements.forEach(statement -> enter(statement, named));
-        statements.forEach(statement -> name(statement, remarks));
+        Set<String> linesWithRemarks = remarks.lines();
+        statements.forEach(statement -> recordOutcomes(statement, linesWithRemarks));
+        statements.forEach(statement -> reportUnusedWords(statement, remarks));
     }
 
     /** A file may be read for several hosts; a word counts as used if any of them uses it. */
-    private void enter(Statement statement, Set<String> named) {
-        boolean read = statement.words().getFirst().used();
+    private void recordOutcomes(Statement statement, Set<String> linesWithRemarks) {
+        boolean read = statement.words().getFirst().isUsed();
         Outcome unused =
-                named.contains(key(statement.place()))
+                linesWithRemarks.contains(key(statement.place()))
                         ? Outcome.NAMED
                         : read ? Outcome.SURPLUS : Outcome.OVERLOOKED;
         for (Word word : statement.words()) {
             words.computeIfAbsent(word.place(), _ -> new HashMap<>())
                     .merge(word.text(), outcome(word, unused), ImportCoverage::better);
         }
-        statement.inside().forEach(line -> enter(line, named));
+        statement.children().forEach(line -> recordOutcomes(line, linesWithRemarks));
     }
 
     private static Outcome outcome(Word word, Outcome unused) {
-        return word.reported() ? Outcome.NAMED : word.used() ? Outcome.USED : unused;
+        return word.isReported() ? Outcome.NAMED : word.isUsed() ? Outcome.USED : unused;
     }
 
     private static Outcome better(Outcome one, Outcome other) {
         return one.compareTo(other) > 0 ? one : other;
     }
 
-    private void name(Statement statement, Remarks remarks) {
-        List<Outcome> fates =
+    private void reportUnusedWords(Statement statement, Remarks remarks) {
+        List<Outcome> outcomes =
                 statement.words().stream().map(w -> words.get(w.place()).get(w.text())).toList();
-        int surplus = fates.indexOf(Outcome.SURPLUS);
-        if (fates.contains(Outcome.OVERLOOKED)) {
-            remarks.leftOut(statement.place(), "%s: not imported", statement.title());
+        int surplus = outcomes.indexOf(Outcome.SURPLUS);
+        if (outcomes.contains(Outcome.OVERLOOKED)) {
+            remarks.reportOmitted(statement.place(), "%s: not imported", statement.title());
         } else if (surplus > 0) {
-            remarks.leftOut(
+            remarks.reportOmitted(
                     statement.place(),
                     "%s: arguments after %s are ignored",
                     statement.title(),
                     ConfigText.quoted(statement.words().get(surplus - 1).text()));
         }
-        statement.inside().forEach(line -> name(line, remarks));
+        statement.children().forEach(line -> reportUnusedWords(line, remarks));
     }
 
     private static String key(SourcePosition place) {
         return place.file() + ":" + place.line();
     }
 
-    /** The outcome for the word at a position; valid after {@link #close}. */
+    /** The outcome for the word at a position; valid after {@link #reportUnused}. */
     public Outcome outcome(SourcePosition place) {
         Map<String, Outcome> found = words.getOrDefault(place, Map.of());
-        Outcome without = lines.contains(key(place)) ? Outcome.STRUCTURE : Outcome.OVERLOOKED;
-        return found.values().stream().min(Comparator.naturalOrder()).orElse(without);
+        Outcome fallback =
+                consumedLines.contains(key(place)) ? Outcome.STRUCTURE : Outcome.OVERLOOKED;
+        return found.values().stream().min(Comparator.naturalOrder()).orElse(fallback);
     }
 }

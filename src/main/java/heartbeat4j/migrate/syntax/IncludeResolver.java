@@ -22,7 +22,7 @@ public interface IncludeResolver {
     /**
      * The files that match a pattern, sorted by name.
      *
-     * @param from the including file; a relative pattern is resolved against its directory
+     * @param includingFile the including file; a relative pattern is resolved against its directory
      */
-    List<Source> matching(String pattern, String from);
+    List<Source> findMatching(String pattern, String includingFile);
 }

@@ -171,24 +171,24 @@ public final class KnownKeywords {
             | set receive= to the regular expression
             """;
 
-    private static final Map<String, Map<String, String>> BLOCKS = blocks();
+    private static final Map<String, Map<String, String>> BLOCKS = parseTable();
 
     private KnownKeywords() {}
 
-    private static Map<String, Map<String, String>> blocks() {
+    private static Map<String, Map<String, String>> parseTable() {
         Map<String, Map<String, String>> blocks = new LinkedHashMap<>();
         for (String row : TABLE.lines().filter(line -> !line.isBlank()).toList()) {
-            String[] sides = row.split(":", 2);
-            String[] names = sides[0].split(" \\+ ");
+            String[] parts = row.split(":", 2);
+            String[] names = parts[0].split(" \\+ ");
             Map<String, String> block =
                     blocks.computeIfAbsent(names[0], _ -> new LinkedHashMap<>());
             if (names.length > 1) {
                 block.putAll(blocks.get(names[1]));
             }
-            String[] entry = sides[1].split("\\|", 2);
+            String[] entry = parts[1].split("\\|", 2);
             String reason = entry.length > 1 ? entry[1].strip() : "";
-            for (String word : entry[0].strip().split("\\s+")) {
-                block.put(word, reason);
+            for (String keyword : entry[0].strip().split("\\s+")) {
+                block.put(keyword, reason);
             }
         }
         return blocks;
@@ -198,39 +198,39 @@ public final class KnownKeywords {
      * Returns why a keyword is not imported: an empty string if it is imported, and no value if
      * keepalived does not accept it in this block.
      */
-    static Optional<String> reason(String block, String word) {
-        return Optional.ofNullable(BLOCKS.get(block).get(word));
+    static Optional<String> reason(String block, String keyword) {
+        return Optional.ofNullable(BLOCKS.get(block).get(keyword));
     }
 
     /** Returns the keywords of all blocks. */
     public static List<String> all() {
         return BLOCKS.values().stream()
-                .flatMap(words -> words.keySet().stream())
+                .flatMap(keywords -> keywords.keySet().stream())
                 .distinct()
                 .toList();
     }
 
     /** Returns the keywords of a block that are imported. */
-    static List<String> imported(String block) {
+    static List<String> importedKeywords(String block) {
         return BLOCKS.get(block).entrySet().stream()
-                .filter(word -> word.getValue().isEmpty())
+                .filter(keyword -> keyword.getValue().isEmpty())
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /** Suggests a similar keyword, or the blocks in which this one is valid. */
-    static String hint(String block, String word) {
-        String meant = ConfigText.didYouMean(word, BLOCKS.get(block).keySet());
-        if (!meant.isEmpty()) {
-            return meant;
+    static String hint(String block, String keyword) {
+        String suggestion = ConfigText.didYouMean(keyword, BLOCKS.get(block).keySet());
+        if (!suggestion.isEmpty()) {
+            return suggestion;
         }
-        List<String> homes = new ArrayList<>();
+        List<String> validBlocks = new ArrayList<>();
         BLOCKS.forEach(
-                (name, words) -> {
-                    if (words.containsKey(word)) {
-                        homes.add(name.equals(TOP) ? "at the top level" : "in " + name);
+                (name, keywords) -> {
+                    if (keywords.containsKey(keyword)) {
+                        validBlocks.add(name.equals(TOP) ? "at the top level" : "in " + name);
                     }
                 });
-        return homes.isEmpty() ? "" : "; it belongs " + String.join(" or ", homes);
+        return validBlocks.isEmpty() ? "" : "; it belongs " + String.join(" or ", validBlocks);
     }
 }

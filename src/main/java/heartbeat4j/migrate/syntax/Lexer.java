@@ -24,7 +24,7 @@ final class Lexer {
     private final SourceLine line;
     private final String text;
     private final Problems problems;
-    private int at;
+    private int position;
 
     Lexer(SourceLine line, Problems problems) {
         this.line = line;
@@ -33,85 +33,85 @@ final class Lexer {
     }
 
     void addTo(List<Token> tokens) {
-        while (at < text.length()) {
-            char c = text.charAt(at);
+        while (position < text.length()) {
+            char c = text.charAt(position);
             if (Character.isWhitespace(c)) {
-                at++;
-            } else if (text.startsWith("{{", at) || text.startsWith("{%", at)) {
-                problems.at(line.place(at))
+                position++;
+            } else if (text.startsWith("{{", position) || text.startsWith("{%", position)) {
+                problems.at(line.place(position))
                         .error(
                                 "expected a value, found the template syntax \"%s\"; import the"
                                         + " rendered file",
-                                text.substring(at, at + 2));
-                at = text.length();
+                                text.substring(position, position + 2));
+                position = text.length();
             } else if (c == '{') {
-                tokens.add(new Token.Open(line.place(at++)));
+                tokens.add(new Token.Open(line.place(position++)));
             } else if (c == '}') {
-                tokens.add(new Token.Close(line.place(at++)));
+                tokens.add(new Token.Close(line.place(position++)));
             } else {
-                tokens.add(new Token.Text(word()));
+                tokens.add(new Token.Text(readWord()));
             }
         }
         tokens.add(new Token.End(line.place(text.length())));
     }
 
     /** Reads one word; quoted parts belong to the word that they adjoin. */
-    private Word word() {
-        SourcePosition place = line.place(at);
+    private Word readWord() {
+        SourcePosition place = line.place(position);
         StringBuilder word = new StringBuilder();
         boolean quoted = false;
-        while (at < text.length() && !ends()) {
-            char c = text.charAt(at);
+        while (position < text.length() && !isAtWordEnd()) {
+            char c = text.charAt(position);
             if (c == '"' || c == '\'') {
                 quoted = true;
-                inQuotes(c, word);
-            } else if (text.startsWith("${", at) && text.indexOf('}', at) > 0) {
-                int end = text.indexOf('}', at) + 1;
-                word.append(text, at, end);
-                at = end;
+                readQuoted(c, word);
+            } else if (text.startsWith("${", position) && text.indexOf('}', position) > 0) {
+                int end = text.indexOf('}', position) + 1;
+                word.append(text, position, end);
+                position = end;
             } else {
-                checkMark();
+                rejectTypographicQuote();
                 word.append(c);
-                at++;
+                position++;
             }
         }
         return new Word(word.toString(), quoted, place);
     }
 
-    private boolean ends() {
-        char c = text.charAt(at);
+    private boolean isAtWordEnd() {
+        char c = text.charAt(position);
         return Character.isWhitespace(c) || c == '{' || c == '}';
     }
 
-    private void checkMark() {
+    private void rejectTypographicQuote() {
         for (String mark : TYPOGRAPHIC) {
-            if (text.startsWith(mark, at)) {
-                problems.at(line.place(at))
+            if (text.startsWith(mark, position)) {
+                problems.at(line.place(position))
                         .error("expected a plain quotation mark (\"), found a typographic one");
             }
         }
     }
 
-    private void inQuotes(char quote, StringBuilder word) {
-        int begin = at++;
-        while (at < text.length() && text.charAt(at) != quote) {
-            char c = text.charAt(at++);
-            if (c == '\\' && at < text.length()) {
-                char escaped = text.charAt(at++);
+    private void readQuoted(char quote, StringBuilder word) {
+        int begin = position++;
+        while (position < text.length() && text.charAt(position) != quote) {
+            char c = text.charAt(position++);
+            if (c == '\\' && position < text.length()) {
+                char escaped = text.charAt(position++);
                 int known = ESCAPES.indexOf(escaped);
                 word.append(known < 0 ? escaped : ESCAPED.charAt(known));
             } else {
                 word.append(c);
             }
         }
-        if (at == text.length()) {
+        if (position == text.length()) {
             problems.at(line.place(begin))
                     .error(
                             "expected a closing %c for the quotation mark here, found the end of"
                                     + " the line",
                             quote);
         } else {
-            at++;
+            position++;
         }
     }
 }

@@ -22,13 +22,13 @@ public final class Preprocessor {
     /** Stops recursive definitions and includes with an error. */
     static final int LINES_MAX = 100_000;
 
-    private static final int REPLACED_MAX = 1000;
+    private static final int EXPANSIONS_MAX = 1000;
     private static final int FILES_MAX = 1000;
 
     private static final Pattern CONDITION = Pattern.compile("\\s*@(\\^?)(\\S*)\\s*");
     private static final Pattern DEFINITION = Pattern.compile("(?s)\\s*\\$([A-Za-z_]\\w*)=(.*)");
     private static final Pattern INCLUDE = Pattern.compile("(?s)\\s*include[rmwba]?\\s+(.*?)\\s*");
-    private static final Pattern USED =
+    private static final Pattern REFERENCE =
             Pattern.compile("\\$(?:\\{([A-Za-z_]\\w*)\\}|([A-Za-z_]\\w*)(?=[\\s,)]|$))");
 
     private final String id;
@@ -37,9 +37,9 @@ public final class Preprocessor {
     private final Problems problems;
     private final Remarks remarks;
     private final Map<String, List<String>> definitions = new HashMap<>();
-    private final Deque<SourceLine> waiting = new ArrayDeque<>();
-    private final List<SourceLine> ready = new ArrayList<>();
-    private int files = 1;
+    private final Deque<SourceLine> pending = new ArrayDeque<>();
+    private final List<SourceLine> output = new ArrayList<>();
+    private int fileCount = 1;
     private boolean conditional;
 
     /**
@@ -64,10 +64,10 @@ public final class Preprocessor {
     }
 
     public List<SourceLine> read(String file, String text) {
-        waiting.addAll(TextNormalizer.lines(file, text));
+        pending.addAll(TextNormalizer.lines(file, text));
         int count = 0;
-        while (!waiting.isEmpty()) {
-            SourceLine line = waiting.removeFirst();
+        while (!pending.isEmpty()) {
+            SourceLine line = pending.removeFirst();
             if (++count > LINES_MAX) {
                 problems.at(line.place(0))
                         .error(
@@ -77,11 +77,11 @@ public final class Preprocessor {
             }
             process(line.changed() ? line : withoutComment(line));
         }
-        return ready;
+        return output;
     }
 
     /** Whether the file has conditional lines, and so describes other nodes too. */
-    public boolean conditional() {
+    public boolean hasConditionalLines() {
         return conditional;
     }
 
@@ -111,68 +111,68 @@ public final class Preprocessor {
         Matcher include = INCLUDE.matcher(line.text());
         if (condition.lookingAt()) {
             conditional = true;
-            coverage.condition(condition.group(2), line);
+            coverage.recordCondition(condition.group(2), line);
             boolean other = !condition.group(2).equals(id);
             if (other == !condition.group(1).isEmpty()) {
-                waiting.addFirst(line.from(condition.end()));
+                pending.addFirst(line.suffixFrom(condition.end()));
             }
         } else if (definition.matches()) {
-            coverage.defined(definition.group(1), line);
+            coverage.recordDefinition(definition.group(1), line);
             define(definition.group(1), definition.group(2));
         } else if (include.matches()) {
             include(line, include.group(1));
-        } else if (Repetition.begins(line.text())) {
-            repeat(line);
-        } else if (!replaced(line)) {
-            SourceLine whole = joined(line);
-            if (whole.changed()) {
-                coverage.consumed(whole);
+        } else if (Repetition.isRepetition(line.text())) {
+            expandRepetition(line);
+        } else if (!tryExpand(line)) {
+            SourceLine joined = joinContinuedLines(line);
+            if (joined.changed()) {
+                coverage.markConsumed(joined);
             }
-            ready.add(whole);
+            output.add(joined);
         }
     }
 
     private void define(String name, String first) {
         List<String> value = new ArrayList<>();
         String text = first.stripTrailing();
-        while (text.endsWith("\\") && !waiting.isEmpty()) {
+        while (text.endsWith("\\") && !pending.isEmpty()) {
             value.add(text.substring(0, text.length() - 1));
-            text = continued();
+            text = readContinuation();
         }
         value.add(text);
         definitions.put(name, value);
     }
 
     /** Returns the next line of a multi-line definition, skipping comment lines. */
-    private String continued() {
-        while (!waiting.isEmpty()) {
-            SourceLine next = waiting.removeFirst();
-            coverage.consumed(next);
+    private String readContinuation() {
+        while (!pending.isEmpty()) {
+            SourceLine next = pending.removeFirst();
+            coverage.markConsumed(next);
             String text = withoutComment(next).text().stripTrailing();
             if (next.text().isBlank()) {
                 return "";
             } else if (!text.isBlank()) {
-                boolean goesOn = next.text().stripTrailing().endsWith("\\");
-                return goesOn && !text.endsWith("\\") ? text + "\\" : text;
+                boolean continues = next.text().stripTrailing().endsWith("\\");
+                return continues && !text.endsWith("\\") ? text + "\\" : text;
             }
         }
         return "";
     }
 
     private void include(SourceLine line, String pattern) {
-        coverage.consumed(line);
+        coverage.markConsumed(line);
         String plain = pattern.replaceAll("^[\"']|[\"']$", "");
-        List<IncludeResolver.Source> found = sources.matching(plain, line.file());
+        List<IncludeResolver.Source> found = sources.findMatching(plain, line.file());
         if (found.isEmpty()) {
-            coverage.missing(line);
-            remarks.leftOut(
+            coverage.recordMissingInclude(line);
+            remarks.reportOmitted(
                     line.place(0),
                     "include %s: file not found, so its settings are not imported; copy it to"
                             + " this host and import again",
-                    ConfigText.visible(plain));
+                    ConfigText.printable(plain));
         }
-        files += found.size();
-        if (files > FILES_MAX) {
+        fileCount += found.size();
+        if (fileCount > FILES_MAX) {
             problems.at(line.place(0))
                     .error("more than %d files; does one include itself?", FILES_MAX);
             return;
@@ -181,23 +181,23 @@ public final class Preprocessor {
             source.problem()
                     .ifPresent(
                             problem -> {
-                                coverage.missing(line);
-                                remarks.leftOut(
+                                coverage.recordMissingInclude(line);
+                                remarks.reportOmitted(
                                         line.place(0),
                                         "include: %s %s, so its settings are not imported",
-                                        ConfigText.visible(source.file()),
+                                        ConfigText.printable(source.file()),
                                         problem);
                             });
             TextNormalizer.lines(source.file(), source.text())
                     .reversed()
-                    .forEach(waiting::addFirst);
+                    .forEach(pending::addFirst);
         }
     }
 
-    private void repeat(SourceLine line) {
-        coverage.consumed(line);
+    private void expandRepetition(SourceLine line) {
+        coverage.markConsumed(line);
         int end = Math.max(0, line.text().indexOf(')'));
-        String numbers = filled(line.file(), line.text().substring(0, end));
+        String numbers = expandSingleLine(line.file(), line.text().substring(0, end));
         Optional<Repetition> repetition = Repetition.parse(numbers + line.text().substring(end));
         if (repetition.isEmpty()) {
             problems.at(line.place(0))
@@ -209,34 +209,34 @@ public final class Preprocessor {
         }
         List<SourceLine> all = new ArrayList<>();
         for (Map<String, String> values : repetition.get().rounds()) {
-            values.forEach((name, value) -> all.add(line.with("$" + name + "=" + value)));
-            all.add(line.with(repetition.get().rest()));
+            values.forEach((name, value) -> all.add(line.withText("$" + name + "=" + value)));
+            all.add(line.withText(repetition.get().rest()));
         }
-        all.reversed().forEach(waiting::addFirst);
+        all.reversed().forEach(pending::addFirst);
     }
 
     /** Expands definitions and queues the result for another pass; false if there are none. */
-    private boolean replaced(SourceLine line) {
+    private boolean tryExpand(SourceLine line) {
         String text = line.text();
-        for (int i = 0; i < REPLACED_MAX; i++) {
-            Optional<Matcher> next = nextKnown(line.file(), text);
+        for (int i = 0; i < EXPANSIONS_MAX; i++) {
+            Optional<Matcher> next = nextDefinedReference(line.file(), text);
             if (next.isEmpty()) {
                 boolean changed = i > 0;
                 if (changed) {
-                    waiting.addFirst(line.with(text));
+                    pending.addFirst(line.withText(text));
                 }
                 return changed;
             }
-            Matcher used = next.get();
-            List<String> value = valueOf(used, line.file()).orElseThrow();
-            String before = text.substring(0, used.start());
-            String after = text.substring(used.end());
+            Matcher reference = next.get();
+            List<String> value = valueOf(reference, line.file()).orElseThrow();
+            String before = text.substring(0, reference.start());
+            String after = text.substring(reference.end());
             if (value.size() > 1) {
-                waiting.addFirst(line.with(value.getLast() + after));
+                pending.addFirst(line.withText(value.getLast() + after));
                 value.subList(1, value.size() - 1)
                         .reversed()
-                        .forEach(part -> waiting.addFirst(line.with(part)));
-                waiting.addFirst(line.with(before + value.getFirst()));
+                        .forEach(part -> pending.addFirst(line.withText(part)));
+                pending.addFirst(line.withText(before + value.getFirst()));
                 return true;
             }
             text = before + value.getFirst() + after;
@@ -246,45 +246,46 @@ public final class Preprocessor {
     }
 
     /** Expands single-line definitions only. */
-    private String filled(String file, String text) {
-        return USED.matcher(text)
+    private String expandSingleLine(String file, String text) {
+        return REFERENCE
+                .matcher(text)
                 .replaceAll(
-                        used ->
+                        reference ->
                                 Matcher.quoteReplacement(
-                                        valueOf(used, file)
+                                        valueOf(reference, file)
                                                 .filter(value -> value.size() == 1)
                                                 .map(List::getFirst)
-                                                .orElse(used.group())));
+                                                .orElse(reference.group())));
     }
 
-    private Optional<Matcher> nextKnown(String file, String text) {
-        Matcher used = USED.matcher(text);
-        while (used.find()) {
-            if (valueOf(used, file).isPresent()) {
-                return Optional.of(used);
+    private Optional<Matcher> nextDefinedReference(String file, String text) {
+        Matcher reference = REFERENCE.matcher(text);
+        while (reference.find()) {
+            if (valueOf(reference, file).isPresent()) {
+                return Optional.of(reference);
             }
         }
         return Optional.empty();
     }
 
-    private Optional<List<String>> valueOf(MatchResult used, String file) {
-        String name = used.group(1) != null ? used.group(1) : used.group(2);
+    private Optional<List<String>> valueOf(MatchResult reference, String file) {
+        String name = reference.group(1) != null ? reference.group(1) : reference.group(2);
         if (name.equals("_PWD")) {
             int slash = file.lastIndexOf('/');
             return Optional.of(List.of(slash < 0 ? "." : file.substring(0, slash)));
         }
-        coverage.usedDefinition(name);
+        coverage.markDefinitionUsed(name);
         return Optional.ofNullable(definitions.get(name));
     }
 
     /** Joins continued lines. keepalived does so only in definitions, but the intent is clear. */
-    private SourceLine joined(SourceLine line) {
-        SourceLine whole = line;
-        while (whole.text().stripTrailing().endsWith("\\") && !waiting.isEmpty()) {
-            String text = whole.text().stripTrailing();
-            String next = withoutComment(waiting.removeFirst()).text();
-            whole = whole.with(text.substring(0, text.length() - 1) + " " + next);
+    private SourceLine joinContinuedLines(SourceLine line) {
+        SourceLine joined = line;
+        while (joined.text().stripTrailing().endsWith("\\") && !pending.isEmpty()) {
+            String text = joined.text().stripTrailing();
+            String next = withoutComment(pending.removeFirst()).text();
+            joined = joined.withText(text.substring(0, text.length() - 1) + " " + next);
         }
-        return whole;
+        return joined;
     }
 }

@@ -20,29 +20,31 @@ public final class Remarks {
     private final TreeSet<Remark> remarks = new TreeSet<>();
 
     @FormatMethod
-    public void different(SourcePosition place, @FormatString String format, Object... values) {
+    public void reportDifferent(
+            SourcePosition place, @FormatString String format, Object... values) {
         remarks.add(new Remark(place, Remark.Kind.DIFFERENT, String.format(format, values)));
     }
 
     @FormatMethod
-    public void leftOut(SourcePosition place, @FormatString String format, Object... values) {
+    public void reportOmitted(SourcePosition place, @FormatString String format, Object... values) {
         remarks.add(new Remark(place, Remark.Kind.LEFT_OUT, String.format(format, values)));
     }
 
     /** Reports a statement, including its block, as not imported. */
     @FormatMethod
-    public void leftOut(Statement statement, @FormatString String format, Object... values) {
+    public void reportOmitted(Statement statement, @FormatString String format, Object... values) {
         statement.markReported();
-        leftOut(statement.place(), format, values);
+        reportOmitted(statement.place(), format, values);
     }
 
     /** Reports settings that are repeated later in the block; keepalived uses the last one. */
-    public void repeated(List<Statement> lines, String others) {
+    public void reportOverridden(List<Statement> lines, String exemptKeywords) {
         Map<String, Statement> last = new HashMap<>();
         for (Statement line : lines.reversed()) {
             Statement later = last.putIfAbsent(line.keyword(), line);
-            if (later != null && !line.hasBlock() && !line.keyword().matches(others)) {
-                leftOut(line, "%s: overridden by line %d", line.title(), later.place().line());
+            if (later != null && !line.hasBlock() && !line.keyword().matches(exemptKeywords)) {
+                reportOmitted(
+                        line, "%s: overridden by line %d", line.title(), later.place().line());
             }
         }
     }
@@ -55,36 +57,36 @@ public final class Remarks {
     }
 
     /** Reports an unhandled statement, with the reason from {@link KnownKeywords} or as unknown. */
-    public void unused(String block, Statement statement) {
+    public void reportUnhandled(String block, Statement statement) {
         statement.markReported();
-        String word = statement.keyword();
-        Optional<String> reason = KnownKeywords.reason(block, word);
+        String keyword = statement.keyword();
+        Optional<String> reason = KnownKeywords.reason(block, keyword);
         if (reason.isEmpty()) {
-            leftOut(
+            reportOmitted(
                     statement.place(),
                     "unknown keyword %s%s",
-                    ConfigText.quoted(word),
-                    KnownKeywords.hint(block, word));
+                    ConfigText.quoted(keyword),
+                    KnownKeywords.hint(block, keyword));
         } else if (!reason.get().isEmpty()) {
-            leftOut(statement.place(), "%s: %s", word, reason.get());
+            reportOmitted(statement.place(), "%s: %s", keyword, reason.get());
         } else {
-            leftOut(
+            reportOmitted(
                     statement.place(),
                     "%s: keepalived does not accept it %s a block in braces",
-                    ConfigText.visible(statement.title()),
+                    ConfigText.printable(statement.title()),
                     statement.hasBlock() ? "with" : "without");
         }
     }
 
     /** Returns the remarks by position; one that several files share is listed once. */
     public List<Remark> sorted() {
-        Map<String, Remark> said = new LinkedHashMap<>();
+        Map<String, Remark> byText = new LinkedHashMap<>();
         for (Remark remark : remarks) {
-            Remark before = said.putIfAbsent(remark.text(), remark);
+            Remark before = byText.putIfAbsent(remark.text(), remark);
             if (before != null && before.place().file().equals(remark.place().file())) {
-                said.put(remark.toString(), remark);
+                byText.put(remark.toString(), remark);
             }
         }
-        return said.values().stream().sorted().toList();
+        return byText.values().stream().sorted().toList();
     }
 }

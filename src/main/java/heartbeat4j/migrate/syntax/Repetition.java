@@ -24,7 +24,7 @@ record Repetition(List<Map<String, String>> rounds, String rest) {
     private static final Pattern ENTRY =
             Pattern.compile("\\s*(?:\\{([^{}]*)\\}|([^,{}]+))\\s*(?:,|$)");
 
-    static boolean begins(String text) {
+    static boolean isRepetition(String text) {
         return text.stripLeading().startsWith("~SEQ") || text.stripLeading().startsWith("~LST");
     }
 
@@ -33,15 +33,15 @@ record Repetition(List<Map<String, String>> rounds, String rest) {
         if (!form.matches()) {
             return Optional.empty();
         }
-        List<List<String>> entries = entries(form.group(2));
+        List<List<String>> entries = parseEntries(form.group(2));
         if (entries.size() < 2) {
             return Optional.empty();
         }
         try {
             List<Map<String, String>> rounds =
                     form.group(1).equals("LST")
-                            ? listed(entries)
-                            : counted(entries, form.group(1).equals("SEQx"));
+                            ? expandList(entries)
+                            : expandSequence(entries, form.group(1).equals("SEQx"));
             return rounds.isEmpty()
                     ? Optional.empty()
                     : Optional.of(new Repetition(rounds, form.group(3)));
@@ -50,7 +50,7 @@ record Repetition(List<Map<String, String>> rounds, String rest) {
         }
     }
 
-    private static List<List<String>> entries(String text) {
+    private static List<List<String>> parseEntries(String text) {
         List<List<String>> entries = new ArrayList<>();
         Matcher entry = ENTRY.matcher(text);
         while (entry.find()) {
@@ -60,7 +60,7 @@ record Repetition(List<Map<String, String>> rounds, String rest) {
         return entries;
     }
 
-    private static List<Map<String, String>> listed(List<List<String>> entries) {
+    private static List<Map<String, String>> expandList(List<List<String>> entries) {
         List<String> names = entries.getFirst();
         List<Map<String, String>> rounds = new ArrayList<>();
         for (List<String> values : entries.subList(1, entries.size())) {
@@ -76,7 +76,8 @@ record Repetition(List<Map<String, String>> rounds, String rest) {
         return rounds;
     }
 
-    private static List<Map<String, String>> counted(List<List<String>> entries, boolean hex) {
+    private static List<Map<String, String>> expandSequence(
+            List<List<String>> entries, boolean hex) {
         String name = entries.getFirst().getFirst();
         int size = entries.size();
         long last = Long.decode(entries.getLast().getFirst());

@@ -14,12 +14,12 @@ public record SourceLine(String file, int number, int column, String text, boole
     }
 
     /** Returns the rest of the line from an index. */
-    SourceLine from(int index) {
+    SourceLine suffixFrom(int index) {
         return new SourceLine(
                 file, number, changed ? column : column + index, text.substring(index), changed);
     }
 
-    SourceLine with(String other) {
+    SourceLine withText(String other) {
         return new SourceLine(file, number, column, other, true);
     }
 }

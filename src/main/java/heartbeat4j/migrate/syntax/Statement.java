@@ -25,7 +25,7 @@ public final class Statement {
     }
 
     public String keyword() {
-        return words.getFirst().use().text();
+        return words.getFirst().markUsed().text();
     }
 
     public SourcePosition place() {
@@ -33,21 +33,23 @@ public final class Statement {
     }
 
     /** How many words follow the keyword. */
-    public int size() {
+    public int valueCount() {
         return words.size() - 1;
     }
 
     public List<Word> values() {
-        return used().subList(1, words.size());
+        return useAllWords().subList(1, words.size());
     }
 
     public Optional<Word> value(int index) {
-        return index < size() ? Optional.of(words.get(index + 1).use()) : Optional.empty();
+        return index < valueCount()
+                ? Optional.of(words.get(index + 1).markUsed())
+                : Optional.empty();
     }
 
     /** Returns all words and marks them as used; for lines without a keyword, as in a list. */
-    public List<Word> used() {
-        words.forEach(Word::use);
+    public List<Word> useAllWords() {
+        words.forEach(Word::markUsed);
         return words;
     }
 
@@ -61,19 +63,19 @@ public final class Statement {
     }
 
     /** Returns the statements in the block; empty if there is no block. */
-    public List<Statement> inside() {
+    public List<Statement> children() {
         return block.orElse(List.of());
     }
 
     /** All words of the block: some blocks are lists, with any number of entries on a line. */
-    public List<Word> listed() {
-        return inside().stream().flatMap(line -> line.used().stream()).toList();
+    public List<Word> listEntries() {
+        return children().stream().flatMap(line -> line.useAllWords().stream()).toList();
     }
 
     /** Marks the statement and its block as covered by a remark. */
     public void markReported() {
         words.forEach(Word::markReported);
-        inside().forEach(Statement::markReported);
+        children().forEach(Statement::markReported);
     }
 
     /** The statement's text, without its block. */

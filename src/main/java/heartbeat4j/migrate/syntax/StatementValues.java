@@ -14,7 +14,7 @@ public final class StatementValues {
     }
 
     /** Returns the first value, or reports that it is missing. */
-    public Optional<Word> first(Statement statement, String expected) {
+    public Optional<Word> requireFirst(Statement statement, String expected) {
         Optional<Word> word = statement.value(0);
         if (word.isEmpty()) {
             problems.at(statement.place())
@@ -25,49 +25,50 @@ public final class StatementValues {
         return word;
     }
 
-    public Optional<Integer> number(Statement statement, int least, int most) {
-        return first(statement, "a number").flatMap(word -> number(word, least, most));
+    public Optional<Integer> parseNumber(Statement statement, int min, int max) {
+        return requireFirst(statement, "a number").flatMap(word -> parseNumber(word, min, max));
     }
 
-    public Optional<Integer> number(Word word, int least, int most) {
+    public Optional<Integer> parseNumber(Word word, int min, int max) {
         if (word.text().matches("[+-]?\\d{1,9}")) {
             int number = Integer.parseInt(word.text());
-            if (least <= number && number <= most) {
+            if (min <= number && number <= max) {
                 return Optional.of(number);
             }
         }
         problems.at(word.place())
                 .error(
                         "expected a number from %d to %d, found %s",
-                        least, most, ConfigText.quoted(word.text()));
+                        min, max, ConfigText.quoted(word.text()));
         return Optional.empty();
     }
 
     /** Seconds, possibly with a fraction, as milliseconds. */
-    public Optional<Long> seconds(Statement statement, double most) {
-        return seconds(statement, 0, most);
+    public Optional<Long> parseSecondsAsMillis(Statement statement, double max) {
+        return parseSecondsAsMillis(statement, 0, max);
     }
 
-    public Optional<Long> seconds(Statement statement, double least, double most) {
-        return first(statement, "a time in seconds").flatMap(word -> seconds(word, least, most));
+    public Optional<Long> parseSecondsAsMillis(Statement statement, double min, double max) {
+        return requireFirst(statement, "a time in seconds")
+                .flatMap(word -> parseSecondsAsMillis(word, min, max));
     }
 
-    private Optional<Long> seconds(Word word, double least, double most) {
+    private Optional<Long> parseSecondsAsMillis(Word word, double min, double max) {
         if (word.text().matches("\\d{1,9}(\\.\\d*)?|\\.\\d+")) {
             double seconds = Double.parseDouble(word.text());
-            if (least <= seconds && seconds <= most) {
+            if (min <= seconds && seconds <= max) {
                 return Optional.of(Math.round(seconds * 1000));
             }
         }
         problems.at(word.place())
                 .error(
                         "expected seconds from %s to %d, found %s",
-                        least == 0 ? "0" : "" + least, (long) most, ConfigText.quoted(word.text()));
+                        min == 0 ? "0" : "" + min, (long) max, ConfigText.quoted(word.text()));
         return Optional.empty();
     }
 
     /** An address without a prefix. */
-    public Optional<IpAddress> address(Word word) {
+    public Optional<IpAddress> parseAddress(Word word) {
         Optional<IpAddress> address = IpAddress.parse(word.text());
         if (address.isEmpty()) {
             problems.at(word.place())
@@ -77,19 +78,19 @@ public final class StatementValues {
     }
 
     /** Parses an address and ignores any prefix length. */
-    public Optional<IpAddress> withoutPrefix(Word word) {
+    public Optional<IpAddress> parseAddressIgnoringPrefix(Word word) {
         String text = ConfigText.untilFirst("/", word.text());
-        return address(new Word(text, word.quoted(), word.place()));
+        return parseAddress(new Word(text, word.isQuoted(), word.place()));
     }
 
     /** Returns a user name. A different group after it is reported as not imported. */
-    public Optional<String> user(Statement line, int index, Remarks remarks) {
+    public Optional<String> parseUser(Statement line, int index, Remarks remarks) {
         Optional<String> user = line.value(index).map(Word::text);
         line.value(index + 1)
                 .filter(group -> !user.equals(Optional.of(group.text())))
                 .ifPresent(
                         group ->
-                                remarks.leftOut(
+                                remarks.reportOmitted(
                                         group.place(),
                                         "group %s: commands run with the groups of their user",
                                         group.text()));
@@ -97,7 +98,7 @@ public final class StatementValues {
     }
 
     /** Parses a boolean; a keyword without a value means true. */
-    public boolean flag(Statement statement) {
+    public boolean parseFlag(Statement statement) {
         Optional<Word> word = statement.value(0);
         String text = word.map(Word::text).orElse("on");
         boolean yes = text.matches("on|true|yes");

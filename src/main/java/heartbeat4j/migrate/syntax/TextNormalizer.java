@@ -15,7 +15,7 @@ public final class TextNormalizer {
     private TextNormalizer() {}
 
     public static List<SourceLine> lines(String file, String bytes) {
-        String text = PlainText.of(bytes).replace(NO_BREAK_SPACE, "  ");
+        String text = PlainText.normalize(bytes).replace(NO_BREAK_SPACE, "  ");
         List<SourceLine> lines = new ArrayList<>();
         String[] all = text.split("\r\n|\n|\r", -1);
         int count = all[all.length - 1].isEmpty() ? all.length - 1 : all.length;

@@ -26,7 +26,7 @@ public final class Word {
         return text;
     }
 
-    public boolean quoted() {
+    public boolean isQuoted() {
         return quoted;
     }
 
@@ -35,7 +35,7 @@ public final class Word {
     }
 
     /** Marks the word as used. */
-    Word use() {
+    Word markUsed() {
         used = true;
         return this;
     }
@@ -45,11 +45,11 @@ public final class Word {
         reported = true;
     }
 
-    boolean used() {
+    boolean isUsed() {
         return used;
     }
 
-    boolean reported() {
+    boolean isReported() {
         return reported;
     }
 

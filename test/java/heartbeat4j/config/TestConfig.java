@@ -10,8 +10,8 @@ import heartbeat4j.diagnostics.Severity;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges short texts on the host of the corpus; what is not said is as in the usual files. */
-public final class Judged {
+/** Validates configuration texts on a fake host, with defaults for the files that a test omits. */
+public final class TestConfig {
     public static final String SECRET = "correct-horse-battery-staple";
     public static final String HA_CF =
             """
@@ -25,17 +25,17 @@ public final class Judged {
     public static final String AUTHKEYS = "auth 1\n1 sha1 " + SECRET + "\n";
     static final String HARESOURCES = "primary 198.51.100.50 httpd\n";
 
-    private Judged() {}
+    private TestConfig() {}
 
-    public static ConfigResult all(String haCf, String authkeys, String haresources) {
-        return files(haCf, authkeys, haresources).check(new FakeSurroundings());
+    public static ConfigResult validate(String haCf, String authkeys, String haresources) {
+        return files(haCf, authkeys, haresources).check(new FakeHostFacts());
     }
 
-    public static ConfigResult all(String haCf, HostFacts host) {
-        return all(haCf, host, HARESOURCES);
+    public static ConfigResult validate(String haCf, HostFacts host) {
+        return validate(haCf, host, HARESOURCES);
     }
 
-    public static ConfigResult all(String haCf, HostFacts host, String haresources) {
+    public static ConfigResult validate(String haCf, HostFacts host, String haresources) {
         return files(haCf, AUTHKEYS, haresources).check(host);
     }
 
@@ -44,38 +44,38 @@ public final class Judged {
     }
 
     public static ConfigResult haCfWith(String lines) {
-        return all(HA_CF + lines, AUTHKEYS, HARESOURCES);
+        return validate(HA_CF + lines, AUTHKEYS, HARESOURCES);
     }
 
     public static ConfigResult authkeys(String text) {
-        return all(HA_CF, text, HARESOURCES);
+        return validate(HA_CF, text, HARESOURCES);
     }
 
     public static ConfigResult haresources(String text) {
-        return all(HA_CF, AUTHKEYS, text);
+        return validate(HA_CF, AUTHKEYS, text);
     }
 
-    public static Configuration accepted(ConfigResult checked) {
+    public static Configuration assertAccepted(ConfigResult result) {
         return assertInstanceOf(
-                        ConfigResult.Accepted.class, checked, () -> checked.problems().toString())
+                        ConfigResult.Accepted.class, result, () -> result.problems().toString())
                 .configuration();
     }
 
     /** The texts of the errors, with file and line. */
-    public static List<String> errors(ConfigResult checked) {
-        return texts(checked, Severity.ERROR);
+    public static List<String> errors(ConfigResult result) {
+        return texts(result, Severity.ERROR);
     }
 
-    public static List<String> warnings(ConfigResult checked) {
-        return texts(checked, Severity.WARNING);
+    public static List<String> warnings(ConfigResult result) {
+        return texts(result, Severity.WARNING);
     }
 
-    public static List<String> notes(ConfigResult checked) {
-        return texts(checked, Severity.NOTE);
+    public static List<String> notes(ConfigResult result) {
+        return texts(result, Severity.NOTE);
     }
 
-    private static List<String> texts(ConfigResult checked, Severity severity) {
-        return checked.problems().stream()
+    private static List<String> texts(ConfigResult result, Severity severity) {
+        return result.problems().stream()
                 .filter(problem -> problem.severity() == severity)
                 .map(Problem::toString)
                 .toList();

@@ -47,24 +47,24 @@ import java.util.stream.Collectors;
  * Hosts that each have a haresources of their own, change it and read it again, in simulated time.
  * Whenever a script starts something that runs on another host, that is an error.
  */
-final class ReloadedHosts {
-    private record Due(long at, long number, Runnable what) {}
+final class ReloadCluster {
+    private record ScheduledTask(long at, long number, Runnable task) {}
 
-    private final PriorityQueue<Due> agenda =
+    private final PriorityQueue<ScheduledTask> tasks =
             new PriorityQueue<>(
                     (a, b) ->
                             a.at != b.at
                                     ? Long.compare(a.at, b.at)
                                     : Long.compare(a.number, b.number));
     private final Map<NodeName, Host> hosts = new LinkedHashMap<>();
-    private final List<String> story = new ArrayList<>();
+    private final List<String> transcript = new ArrayList<>();
     private final Random random;
     private final Failback failback;
     private final Optional<GroupMoves> moves;
     private long now = 1_000_000_000_000L;
-    private long numbers;
+    private long counter;
 
-    ReloadedHosts(
+    ReloadCluster(
             long seed,
             Failback failback,
             Optional<GroupMoves> moves,
@@ -74,7 +74,7 @@ final class ReloadedHosts {
         this.random = new Random(seed);
         this.failback = failback;
         names.forEach(name -> hosts.put(NodeName.of(name), new Host(NodeName.of(name), lines)));
-        hosts.values().forEach(host -> host.begin(PreviousGeneration.NONE));
+        hosts.values().forEach(host -> host.startDaemon(PreviousGeneration.NONE));
     }
 
     Host host(String name) {
@@ -85,60 +85,61 @@ final class ReloadedHosts {
         return List.copyOf(hosts.values());
     }
 
-    /** What was said and done, for people. */
-    String story() {
-        return String.join("\n", story);
+    /** Returns the log of events, for failure messages. */
+    String transcript() {
+        return String.join("\n", transcript);
     }
 
-    /** What scripts have done since the last time this was asked, without status. */
-    List<String> scripts() {
-        List<String> all = story.stream().filter(line -> line.contains(" runs ")).toList();
-        story.clear();
+    /** Returns the start and stop calls since the last call, and clears the transcript. */
+    List<String> drainScriptCalls() {
+        List<String> all = transcript.stream().filter(line -> line.contains(" runs ")).toList();
+        transcript.clear();
         return all.stream().map(line -> line.replaceFirst(".* runs ", "")).toList();
     }
 
     void run(int seconds) {
         long end = now + Duration.ofSeconds(seconds).toNanos();
-        while (!agenda.isEmpty() && agenda.peek().at() <= end) {
-            Due next = agenda.poll();
+        while (!tasks.isEmpty() && tasks.peek().at() <= end) {
+            ScheduledTask next = tasks.poll();
             now = next.at();
-            next.what().run();
+            next.task().run();
         }
         now = end;
     }
 
-    /** Where each resource runs, by what it is. */
-    Map<String, String> places() {
+    /** Maps the identity of each running resource to its host and location. */
+    Map<String, String> resourceLocations() {
         Map<String, String> places = new TreeMap<>();
         for (Host host : hosts.values()) {
             host.running.forEach(
-                    (what, place) -> places.merge(what, host + place, (a, b) -> a + " " + b));
+                    (resource, place) ->
+                            places.merge(resource, host + place, (a, b) -> a + " " + b));
         }
         return places;
     }
 
-    private void in(long nanos, Runnable what) {
-        agenda.add(new Due(now + nanos, ++numbers, what));
+    private void schedule(long nanos, Runnable task) {
+        tasks.add(new ScheduledTask(now + nanos, ++counter, task));
     }
 
-    private long millis(int least, int most) {
-        return Duration.ofMillis(random.nextInt(least, most)).toNanos();
+    private long randomDelayNanos(int minMillis, int maxMillis) {
+        return Duration.ofMillis(random.nextInt(minMillis, maxMillis)).toNanos();
     }
 
-    private void tell(Host host, String what) {
-        story.add("%8.2f %s %s".formatted((now - 1e12) / 1e9, host, what));
+    private void log(Host host, String text) {
+        transcript.add("%8.2f %s %s".formatted((now - 1e12) / 1e9, host, text));
     }
 
     /** A machine, its daemon and what runs there. */
     final class Host {
         private final NodeName name;
         private final Map<String, String> running = new TreeMap<>();
-        private final Map<GroupName, Group> marks = new TreeMap<>();
+        private final Map<GroupName, Group> markers = new TreeMap<>();
         private final Map<Long, Message> sent = new TreeMap<>();
         private List<Group> groups;
         private Optional<Node> node = Optional.empty();
-        private boolean mute;
-        private long life;
+        private boolean omitsConfigDigest;
+        private long generation;
         private long wakePlanned;
 
         private Host(NodeName name, String... lines) {
@@ -146,19 +147,19 @@ final class ReloadedHosts {
             this.groups = parse(lines);
         }
 
-        /** Its heartbeats say nothing of its files, as those of an older program. */
-        void mute() {
-            mute = true;
+        /** Omits the configuration digest from this host's heartbeats, as older releases do. */
+        void omitConfigDigest() {
+            omitsConfigDigest = true;
         }
 
-        /** Its haresources is another from now on; the daemon has not read it yet. */
+        /** Replaces this host's haresources without reloading it. */
         void write(String... lines) {
             groups = parse(lines);
-            tell(this, "has the file " + String.join(" | ", lines));
+            log(this, "has the file " + String.join(" | ", lines));
         }
 
         void reload() {
-            tell(this, "reads it");
+            log(this, "reads it");
             step(new Event.PolicyChanged(policy()));
         }
 
@@ -167,22 +168,22 @@ final class ReloadedHosts {
             reload();
         }
 
-        /** Its daemon leaves everything running to the next one, if it is allowed to. */
+        /** Requests a daemon restart that leaves the resources running; the node may refuse it. */
         void restart() {
             step(new Event.RestartRequested(new RequestId(1), 30));
         }
 
-        void order(Event.OperatorCommand order) {
-            step(new Event.CommandReceived(new RequestId(1), order));
+        void sendCommand(Event.OperatorCommand command) {
+            step(new Event.CommandReceived(new RequestId(1), command));
         }
 
-        boolean lives() {
+        boolean isAlive() {
             return node.isPresent();
         }
 
-        private void begin(PreviousGeneration former) {
-            life = ++numbers;
-            tell(this, "starts with " + marks.values().stream().map(Group::line).toList());
+        private void startDaemon(PreviousGeneration former) {
+            generation = ++counter;
+            log(this, "starts with " + markers.values().stream().map(Group::line).toList());
             sent.clear();
             node =
                     Optional.of(
@@ -190,8 +191,8 @@ final class ReloadedHosts {
                                     new Moment(now),
                                     policy(),
                                     new NodeUuid(name.text().length(), name.text().charAt(0)),
-                                    new Generation(life),
-                                    List.copyOf(marks.values()),
+                                    new Generation(generation),
+                                    List.copyOf(markers.values()),
                                     former));
             step(new Event.TimePassed());
         }
@@ -226,14 +227,14 @@ final class ReloadedHosts {
                 long at = Math.max(now, node.get().wakeAt().nanos());
                 if (at != wakePlanned) {
                     wakePlanned = at;
-                    long ours = life;
-                    in(at - now, () -> wake(ours, at));
+                    long scheduledGeneration = generation;
+                    schedule(at - now, () -> wake(scheduledGeneration, at));
                 }
             }
         }
 
-        private void wake(long ours, long at) {
-            if (ours == life && at == wakePlanned) {
+        private void wake(long scheduledGeneration, long at) {
+            if (scheduledGeneration == generation && at == wakePlanned) {
                 wakePlanned = 0;
                 step(new Event.TimePassed());
             }
@@ -247,36 +248,40 @@ final class ReloadedHosts {
                 }
                 case Action.Resend(long sequence) -> send(sent.get(sequence));
                 case Action.RunScript job -> run(job);
-                case Action.GroupHeld(Group line) -> marks.put(line.name(), line);
-                case Action.GroupReleased(GroupName group) -> marks.remove(group);
-                case Action.Announce(Notice notice) -> tell(this, "says " + notice.line());
+                case Action.GroupHeld(Group line) -> markers.put(line.name(), line);
+                case Action.GroupReleased(GroupName group) -> markers.remove(group);
+                case Action.Announce(Notice notice) -> log(this, "says " + notice.line());
                 case Action.LeaveRunning _ -> {
-                    tell(this, "leaves all running");
+                    log(this, "leaves all running");
                     node = Optional.empty();
-                    life = ++numbers;
-                    in(millis(500, 3000), () -> begin(PreviousGeneration.NONE));
+                    generation = ++counter;
+                    schedule(
+                            randomDelayNanos(500, 3000),
+                            () -> startDaemon(PreviousGeneration.NONE));
                 }
-                case Action.Rejoin(boolean joined, String why) -> {
-                    tell(this, "begins anew: " + why);
-                    PreviousGeneration former = node.orElseThrow().remember(joined);
+                case Action.Rejoin(boolean joined, String reason) -> {
+                    log(this, "begins anew: " + reason);
+                    PreviousGeneration former = node.orElseThrow().asPreviousGeneration(joined);
                     node = Optional.empty();
-                    life = ++numbers;
-                    in(1, () -> begin(former));
+                    generation = ++counter;
+                    schedule(1, () -> startDaemon(former));
                 }
                 default -> {}
             }
         }
 
         private void send(Message message) {
-            Message said = mute ? muted(message) : message;
+            Message outgoing = omitsConfigDigest ? withoutConfigDigest(message) : message;
             for (Host other : hosts.values()) {
                 if (other != this) {
-                    in(millis(1, 40), () -> other.step(new Event.MessageArrived(said, ETH0)));
+                    schedule(
+                            randomDelayNanos(1, 40),
+                            () -> other.step(new Event.MessageArrived(outgoing, ETH0)));
                 }
             }
         }
 
-        private static Message muted(Message message) {
+        private static Message withoutConfigDigest(Message message) {
             return message.body() instanceof Body.Status status
                     ? new Message(
                             message.header(), status.withFiles(ConfigDigest.NONE), message.extra())
@@ -285,14 +290,14 @@ final class ReloadedHosts {
 
         private void run(Action.RunScript job) {
             ResourceKey key = job.resource().key();
-            long ours = life;
+            long scheduledGeneration = generation;
             if (job.verb() != Verb.STATUS) {
-                tell(this, "runs " + name + " " + job.verb().word() + " " + job.resource());
+                log(this, "runs " + name + " " + job.verb().word() + " " + job.resource());
             }
             if (job.verb() == Verb.START) {
                 start(key);
             }
-            in(millis(20, 700), () -> end(job, key, ours));
+            schedule(randomDelayNanos(20, 700), () -> finishScript(job, key, scheduledGeneration));
         }
 
         private void start(ResourceKey key) {
@@ -300,25 +305,25 @@ final class ReloadedHosts {
                 if (other != this && other.running.containsKey(key.what())) {
                     throw new AssertionError(
                             "%s starts %s, which runs on %s%n%s"
-                                    .formatted(name, key.what(), other, story()));
+                                    .formatted(name, key.what(), other, transcript()));
                 }
             }
             if (running.getOrDefault(key.what(), key.place()).equals(key.place())) {
                 running.put(key.what(), key.place());
             } else {
                 throw new AssertionError(
-                        "%s has %s at two places%n%s".formatted(name, key.what(), story()));
+                        "%s has %s at two places%n%s".formatted(name, key.what(), transcript()));
             }
         }
 
-        private void end(Action.RunScript job, ResourceKey key, long ours) {
+        private void finishScript(Action.RunScript job, ResourceKey key, long scheduledGeneration) {
             if (job.verb() == Verb.STOP) {
                 running.remove(key.what(), key.place());
             }
             boolean runs = key.place().equals(running.get(key.what()));
-            String said = job.verb() == Verb.STATUS ? runs ? "running" : "stopped" : "";
-            if (ours == life) {
-                step(new Event.ScriptFinished(job.job(), new ScriptResult(0, false, said, "")));
+            String output = job.verb() == Verb.STATUS ? runs ? "running" : "stopped" : "";
+            if (scheduledGeneration == generation) {
+                step(new Event.ScriptFinished(job.job(), new ScriptResult(0, false, output, "")));
             }
         }
 

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Compares verdicts on single lines of ha.cf with those of Heartbeat 3.0.6. */
-class LinesTest {
+class HaCfLineVerdictsTest {
     private static final Path LINES = Path.of("test/config/lines.txt");
     private static final int DIFFERENCES = 11;
 
@@ -27,11 +27,12 @@ class LinesTest {
 
         for (String[] row : rows) {
             String line = row[2].replace("\\n", "\n");
-            FakeSurroundings host = new FakeSurroundings();
+            FakeHostFacts host = new FakeHostFacts();
             host.files.put("/tmp", HostFacts.FileKind.DIRECTORY);
-            ConfigResult checked = Judged.all(Judged.HA_CF + "initdead 60\n" + line + "\n", host);
-            boolean accepted = checked instanceof ConfigResult.Accepted;
-            assertEquals(row[1].equals("accept"), accepted, () -> line + checked.problems());
+            ConfigResult result =
+                    TestConfig.validate(TestConfig.HA_CF + "initdead 60\n" + line + "\n", host);
+            boolean accepted = result instanceof ConfigResult.Accepted;
+            assertEquals(row[1].equals("accept"), accepted, () -> line + result.problems());
         }
         assertTrue(rows.size() >= 90, "lines are missing: " + rows.size());
         long different = rows.stream().filter(row -> !row[0].equals(row[1])).count();

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** A host with few names, the same on every machine. */
-public record AnyHost() implements HostResolver {
+/** Resolves a fixed set of names, so that tests do not depend on the machine. */
+public record FakeHostResolver() implements HostResolver {
     private static final Map<String, Integer> PORTS =
             Map.of("http", 80, "www", 80, "https", 443, "domain", 53);
 
@@ -32,7 +32,7 @@ public record AnyHost() implements HostResolver {
     }
 
     @Override
-    public boolean has(String file) {
+    public boolean fileExists(String file) {
         return true;
     }
 

@@ -26,17 +26,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Imports the configurations under test/config/sources, which are written in the many ways that
- * people write them, and looks at each word: nothing may be lost in silence.
+ * Imports the configurations under test/config/sources, which use many different styles, and checks
+ * that every token is either used or reported.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
-class NothingIsLostTest {
+class ImportCompletenessTest {
     /**
-     * What says which things belong together, how another word is read, or which of two hosts is
-     * the first: all of that is in the new files without being a word there.
+     * Matches lines that only link blocks, select a version or rank the hosts. They shape the
+     * generated files, but their values do not appear there.
      */
-    private static final String ONLY_A_NAME =
+    private static final String STRUCTURAL_LINE =
             "(?:@\\S+ )?(state|priority|version|vrrp_version|virtual_router_id"
                     + "|vrrp_instance|vrrp_sync_group|vrrp_script|vrrp_track_process|track_process"
                     + "|vrrp_track_file|track_file|virtual_server_group) \\S+.*";
@@ -46,16 +46,16 @@ class NothingIsLostTest {
     }
 
     static Stream<SourceFiles> ofKeepalived() {
-        return sources().stream().filter(source -> !source.ofLdirectord());
+        return sources().stream().filter(source -> !source.isLdirectord());
     }
 
     @ParameterizedTest
     @MethodSource("ofKeepalived")
-    void eachWordIsUsedOrNamedWithItsLine(SourceFiles source) {
+    void eachTokenIsUsedOrReportedWithItsLine(SourceFiles source) {
         ImportCoverage coverage = new ImportCoverage();
 
         ImportResult.Ready ready =
-                assertInstanceOf(ImportResult.Ready.class, source.imported(coverage));
+                assertInstanceOf(ImportResult.Ready.class, source.runImport(coverage));
 
         List<String> lost = new ArrayList<>();
         for (Word word : source.words()) {
@@ -70,14 +70,17 @@ class NothingIsLostTest {
         assertEquals(List.of(), lost);
     }
 
-    /** The books may be wrong; so each value is changed, and somebody has to notice it. */
+    /**
+     * The coverage record could be wrong, so this changes each value and expects a different
+     * result.
+     */
     @ParameterizedTest
     @MethodSource("sources")
-    void eachValueMakesADifferenceOrIsNamed(SourceFiles source) {
+    void eachValueAffectsTheResultOrIsReported(SourceFiles source) {
         ImportCoverage coverage = new ImportCoverage();
         ImportResult.Ready ready =
-                assertInstanceOf(ImportResult.Ready.class, source.imported(coverage));
-        String before = shown(ready);
+                assertInstanceOf(ImportResult.Ready.class, source.runImport(coverage));
+        String before = format(ready);
         List<String> named =
                 ready.remarks().stream()
                         .map(remark -> remark.place().file() + ":" + remark.place().line())
@@ -88,26 +91,31 @@ class NothingIsLostTest {
             String line = word.place().file() + ":" + word.place().line();
             if (!named.contains(line)
                     && coverage.outcome(word.place()) != ImportCoverage.Outcome.NAMED
-                    && !word.line().matches(ONLY_A_NAME)
-                    && word.others().stream()
-                            .allMatch(o -> shown(source, word, o, before).equals(before))) {
+                    && !word.line().matches(STRUCTURAL_LINE)
+                    && word.replacements().stream()
+                            .allMatch(
+                                    o ->
+                                            resultAfterReplacing(source, word, o, before)
+                                                    .equals(before))) {
                 lost.add(word.place() + " " + word.text() + " in: " + word.line());
             }
         }
         assertEquals(List.of(), lost);
     }
 
-    private static String shown(SourceFiles source, Word word, String other, String before) {
+    private static String resultAfterReplacing(
+            SourceFiles source, Word word, String other, String before) {
         boolean number = word.text().matches("-?[\\d.]+");
-        return switch (source.with(word, other).imported(new ImportCoverage())) {
-            case ImportResult.Ready ready -> shown(ready);
-            // A number that is out of its range would be noticed without being used.
-            case ImportResult.Refused(var mistakes) -> number ? before : mistakes.toString();
+        return switch (source.with(word, other).runImport(new ImportCoverage())) {
+            case ImportResult.Ready ready -> format(ready);
+            // A number may be rejected as out of range although it is unused, so that does not
+            // count.
+            case ImportResult.Refused(var errors) -> number ? before : errors.toString();
             case ImportResult.Unusable(var problems) -> problems.toString();
         };
     }
 
-    private static String shown(ImportResult.Ready ready) {
+    private static String format(ImportResult.Ready ready) {
         return ready.remarks().stream().map(Remark::toString).collect(Collectors.joining("\n"))
                 + ready.files();
     }
@@ -116,7 +124,7 @@ class NothingIsLostTest {
     @MethodSource("sources")
     void newFilesPassTheCheck(SourceFiles source) {
         ImportResult.Ready ready =
-                assertInstanceOf(ImportResult.Ready.class, source.imported(new ImportCoverage()));
+                assertInstanceOf(ImportResult.Ready.class, source.runImport(new ImportCoverage()));
 
         if (ready.files().containsKey(ConfigFiles.HA_CF)) {
             ConfigFiles files =
@@ -139,7 +147,7 @@ class NothingIsLostTest {
     }
 
     @Test
-    void sourcesHaveEveryWordThatTheProgramsKnow() {
+    void sourcesContainEveryKnownKeyword() {
         List<String> written =
                 sources().stream()
                         .flatMap(s -> s.words().stream())

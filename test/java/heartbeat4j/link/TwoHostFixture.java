@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** What tests of links between two machines begin and end with. */
-abstract class TwoMachines {
+/** Creates two connected network namespaces before each test, and removes them afterwards. */
+abstract class TwoHostFixture {
     Host alice;
     Host bob;
 
@@ -16,7 +16,7 @@ abstract class TwoMachines {
         assumeTrue(root, "network namespaces need root");
         alice = new Host("alice");
         bob = new Host("bob");
-        Host.cable(alice, "198.51.100.5/24", bob, "198.51.100.6/24", "eth0");
+        Host.connectWithVeth(alice, "198.51.100.5/24", bob, "198.51.100.6/24", "eth0");
     }
 
     @AfterEach

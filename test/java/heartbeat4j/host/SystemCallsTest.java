@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-class MachineTest {
-    @TempDir Path folder;
+class SystemCallsTest {
+    @TempDir Path directory;
 
     @Test
     void bootClockGoesForwardAndAgreesWithTheKernelsUptime() throws Exception {
@@ -39,7 +39,7 @@ class MachineTest {
         double uptime = Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ")[0]);
         Moment after = BootClock.now();
 
-        assertTrue(after.reached(before));
+        assertTrue(after.hasReached(before));
         // The kernel prints hundredths of a second.
         assertTrue(before.nanos() / 1e9 <= uptime + 0.011, before + " " + uptime);
         assertTrue(after.nanos() / 1e9 >= uptime - 0.011, after + " " + uptime);
@@ -68,7 +68,7 @@ class MachineTest {
 
     @Test
     void socketIsBoundToItsInterface() throws Exception {
-        ScriptCall.needs(ScriptCall.hasCommand("ss"), "iproute2");
+        ScriptCall.assumeAvailable(ScriptCall.hasCommand("ss"), "iproute2");
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (DatagramChannel channel = DatagramChannel.open(StandardProtocolFamily.INET)) {
             Libc.bindToDevice(channel, "lo");
@@ -76,20 +76,20 @@ class MachineTest {
             channel.bind(new InetSocketAddress(loopback, 0));
 
             int port = ((InetSocketAddress) channel.getLocalAddress()).getPort();
-            ScriptCall sockets = ScriptCall.run(folder, Map.of(), List.of("ss", "-uan"));
+            ScriptCall sockets = ScriptCall.run(directory, Map.of(), List.of("ss", "-uan"));
             assertTrue(sockets.output().contains("127.0.0.1%lo:" + port), sockets.output());
         }
     }
 
     @Test
     void realtimePriorityOutOfRangeIsAValueNotAnException() {
-        var failed = assertInstanceOf(Outcome.Failed.class, Libc.realtime(1000));
+        var failed = assertInstanceOf(Outcome.Failed.class, Libc.setRealtimePriority(1000));
 
         assertTrue(failed.reason().startsWith("cannot set realtime priority 1000: "));
     }
 
     @Test
-    void signalToEverybodyIsRefused() {
+    void signallingProcessGroupZeroOrOneIsRefused() {
         assertThrows(IllegalArgumentException.class, () -> Libc.signalGroup(1, Libc.SIGTERM));
         assertThrows(IllegalArgumentException.class, () -> Libc.signalGroup(0, Libc.SIGTERM));
     }
@@ -97,15 +97,16 @@ class MachineTest {
     @ParameterizedTest
     @EnumSource(Signals.Name.class)
     void signalCallsBack(Signals.Name name) throws Exception {
-        CountDownLatch came = new CountDownLatch(1);
-        // As the daemon does: these tests too may have been started in the background.
+        CountDownLatch received = new CountDownLatch(1);
+        // A process started in the background inherits ignored signals; reset them as the daemon
+        // does.
         assertEquals(new Outcome.Done(), Signals.resetIgnored());
-        assertEquals(new Outcome.Done(), Signals.handle(name, came::countDown));
+        assertEquals(new Outcome.Done(), Signals.handle(name, received::countDown));
 
         String pid = Long.toString(ProcessHandle.current().pid());
         assertEquals(0, new ProcessBuilder("kill", "-" + name, pid).start().waitFor());
 
-        assertTrue(came.await(60, TimeUnit.SECONDS));
+        assertTrue(received.await(60, TimeUnit.SECONDS));
     }
 
     @Test
@@ -126,8 +127,8 @@ class MachineTest {
     }
 
     @Test
-    void serviceManagerIsTold() throws Exception {
-        Path socket = folder.resolve("notify");
+    void sdNotifySendsTheStateToTheSocket() throws Exception {
+        Path socket = directory.resolve("notify");
         Process receiver =
                 new ProcessBuilder(
                                 "python3",
@@ -157,7 +158,7 @@ class MachineTest {
     @Test
     void absentServiceManagerIsNoFailureAndADeadOneIs() {
         assertEquals(new Outcome.Done(), new SdNotify("").sendState("READY=1"));
-        for (String path : List.of(folder.resolve("none").toString(), "relative", "@none")) {
+        for (String path : List.of(directory.resolve("none").toString(), "relative", "@none")) {
             var failed =
                     assertInstanceOf(Outcome.Failed.class, new SdNotify(path).sendState("READY=1"));
             assertTrue(failed.reason().contains(path), failed.reason());
@@ -165,8 +166,8 @@ class MachineTest {
     }
 
     @Test
-    void loadAverageIsOneLineOrSaidToBeMissing() {
+    void loadAverageIsOneLineOrNotAvailable() {
         assertTrue(LoadAverage.read().matches("[0-9.]+ [0-9.]+ [0-9.]+ \\d+/\\d+ \\d+"));
-        assertEquals("n/a", LoadAverage.read(folder.resolve("none")));
+        assertEquals("n/a", LoadAverage.read(directory.resolve("none")));
     }
 }

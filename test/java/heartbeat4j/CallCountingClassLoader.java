@@ -17,29 +17,30 @@ import java.util.function.IntUnaryOperator;
  * Loads the classes of one package once more, so that each call of one of their methods is counted:
  * the same number on every machine, however busy it is.
  */
-public final class CountedCalls extends ClassLoader {
-    private static final ClassDesc COUNTER = CountedCalls.class.describeConstable().orElseThrow();
+public final class CallCountingClassLoader extends ClassLoader {
+    private static final ClassDesc COUNTER =
+            CallCountingClassLoader.class.describeConstable().orElseThrow();
 
     private static long calls;
 
-    private final String from;
+    private final String packagePrefix;
 
-    /** Those of that package. */
-    public CountedCalls(String packageName) {
-        super(CountedCalls.class.getClassLoader());
-        this.from = packageName + ".";
+    /** Counts calls to the classes of this package and its sub-packages. */
+    public CallCountingClassLoader(String packageName) {
+        super(CallCountingClassLoader.class.getClassLoader());
+        this.packagePrefix = packageName + ".";
     }
 
     /**
-     * Lets one of them work.
+     * Runs a workload of the given size with the instrumented classes.
      *
-     * @param work public, with a public constructor without parameters; returns how many steps of
-     *     it there were
-     * @return the calls for each step
+     * @param workload a public class with a public no-argument constructor; it returns its number
+     *     of steps
+     * @return the average number of calls per step
      */
-    public long perStep(Class<? extends IntUnaryOperator> work, int size) {
+    public long countCallsPerStep(Class<? extends IntUnaryOperator> workload, int size) {
         try {
-            Object counted = loadClass(work.getName()).getDeclaredConstructor().newInstance();
+            Object counted = loadClass(workload.getName()).getDeclaredConstructor().newInstance();
             long before = calls;
             int steps = ((IntUnaryOperator) counted).applyAsInt(size);
             return (calls - before) / steps;
@@ -48,14 +49,14 @@ public final class CountedCalls extends ClassLoader {
         }
     }
 
-    /** By each method of theirs. */
+    /** Counts one call. Every instrumented method invokes this method by name. */
     public static void called() {
         calls++;
     }
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(from)) {
+        if (!name.startsWith(packagePrefix)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {
@@ -80,7 +81,7 @@ public final class CountedCalls extends ClassLoader {
         }
     }
 
-    /** Puts the call of the counter before everything else. */
+    /** Inserts a call to the counter at the start of a method. */
     private static final class CallCounter implements CodeTransform {
         @Override
         public void atStart(CodeBuilder code) {

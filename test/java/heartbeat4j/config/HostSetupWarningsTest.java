@@ -8,36 +8,39 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** What stands beside the files and makes a cluster fail later: other starters, other writers. */
-class NightlyTroubleTest {
+/** Tests the warnings about services that also start at boot and files that others can write. */
+class HostSetupWarningsTest {
     private static final String WANTS = "/etc/systemd/system/multi-user.target.wants";
-    private static final String STARTS =
+    private static final String STARTED_AT_BOOT =
             "haresources:1: warning: \"httpd\" is also started at boot (%s); on every node, run"
                     + " \"systemctl disable httpd\"";
 
-    private final FakeSurroundings host = new FakeSurroundings();
+    private final FakeHostFacts host = new FakeHostFacts();
 
-    private List<String> warnings(String moreOfHaCf) {
-        return Judged.warnings(
-                Judged.all(Judged.HA_CF + moreOfHaCf, host, "primary httpd\nsecondary Delay::1\n"));
+    private List<String> warnings(String extraDirectives) {
+        return TestConfig.warnings(
+                TestConfig.validate(
+                        TestConfig.HA_CF + extraDirectives,
+                        host,
+                        "primary httpd\nsecondary Delay::1\n"));
     }
 
     @Test
-    void serviceThatSystemdStartsIsNamed() {
-        host.texts.put(WANTS + "/httpd.service", "");
-        host.texts.put(WANTS + "/ssh.service", "");
+    void serviceEnabledInSystemdIsReported() {
+        host.fileContents.put(WANTS + "/httpd.service", "");
+        host.fileContents.put(WANTS + "/ssh.service", "");
 
-        assertEquals(List.of(STARTS.formatted(WANTS)), warnings(""));
+        assertEquals(List.of(STARTED_AT_BOOT.formatted(WANTS)), warnings(""));
     }
 
     @Test
-    void serviceOfTheRunlevelsIsNamedUnlessSystemdHasAUnitForIt() {
-        host.texts.put("/etc/rc2.d/S01httpd", "");
-        host.texts.put("/etc/rc2.d/K01Delay", "");
-        assertEquals(List.of(STARTS.formatted("/etc/rc2.d")), warnings(""));
+    void sysvServiceIsReportedUnlessASystemdUnitOverridesIt() {
+        host.fileContents.put("/etc/rc2.d/S01httpd", "");
+        host.fileContents.put("/etc/rc2.d/K01Delay", "");
+        assertEquals(List.of(STARTED_AT_BOOT.formatted("/etc/rc2.d")), warnings(""));
 
         host.files.put("/run/systemd/system", HostFacts.FileKind.DIRECTORY);
-        assertEquals(List.of(STARTS.formatted("/etc/rc2.d")), warnings(""));
+        assertEquals(List.of(STARTED_AT_BOOT.formatted("/etc/rc2.d")), warnings(""));
 
         host.files.put("/lib/systemd/system/httpd.service", HostFacts.FileKind.PLAIN);
         assertEquals(List.of(), warnings(""));
@@ -45,20 +48,19 @@ class NightlyTroubleTest {
 
     @Test
     void maskedServiceDoesNotStart() {
-        host.texts.put(WANTS + "/httpd.service", "");
+        host.fileContents.put(WANTS + "/httpd.service", "");
         host.entries.put(
-                "/etc/systemd/system/httpd.service", FakeSurroundings.link("root", "/dev/null"));
+                "/etc/systemd/system/httpd.service", FakeHostFacts.link("root", "/dev/null"));
 
         assertEquals(List.of(), warnings(""));
     }
 
     @Test
     void filesThatOthersMayWriteAreNamed() {
-        host.entries.put("/etc/ha.d/ha.cf", FakeSurroundings.entry(0100666, "root", "root"));
-        host.entries.put("/etc/ha.d/haresources", FakeSurroundings.entry(0100664, "root", "staff"));
-        host.entries.put(
-                "/etc/ha.d/resource.d/httpd", FakeSurroundings.entry(0100755, "joe", "root"));
-        host.entries.put("/bin/sleep", FakeSurroundings.entry(0100757, "root", "root"));
+        host.entries.put("/etc/ha.d/ha.cf", FakeHostFacts.entry(0100666, "root", "root"));
+        host.entries.put("/etc/ha.d/haresources", FakeHostFacts.entry(0100664, "root", "staff"));
+        host.entries.put("/etc/ha.d/resource.d/httpd", FakeHostFacts.entry(0100755, "joe", "root"));
+        host.entries.put("/bin/sleep", FakeHostFacts.entry(0100757, "root", "root"));
 
         assertEquals(
                 List.of(

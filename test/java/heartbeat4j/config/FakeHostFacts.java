@@ -22,43 +22,43 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The host on which the corpus was judged: eth0 and eth1 with addresses, eth3 without, no name
- * server, no Pacemaker.
+ * Models the host on which the corpus verdicts were recorded. eth0 and eth1 have addresses and eth3
+ * has none; there is no DNS server and no Pacemaker.
  */
-public final class FakeSurroundings implements HostFacts {
+public final class FakeHostFacts implements HostFacts {
     String uname = "primary";
     Optional<String> nodeinfo = Optional.empty();
     public Optional<Entry> authkeys = Optional.of(entry(0100600, "root", "root"));
     public final List<HostAddress> addresses = new ArrayList<>();
 
-    /** Files of the system with their texts; their folders are those that there are. */
-    public final Map<String, String> texts = new TreeMap<>();
+    /** File contents by path. Directory listings are derived from these paths. */
+    public final Map<String, String> fileContents = new TreeMap<>();
 
     public final Map<String, NetworkInterface> interfaces = new TreeMap<>();
     final Map<String, Inet4Address> hosts = new HashMap<>();
     public final Map<String, FileKind> files = new HashMap<>();
 
-    public final Set<Capability> lacking = EnumSet.noneOf(Capability.class);
+    public final Set<Capability> missingCapabilities = EnumSet.noneOf(Capability.class);
 
-    /** By the path of an agent. */
+    /** Agent metadata by the path of the agent. */
     public final Map<String, AgentInterface> metadata = new HashMap<>();
 
-    /** Where who may change what matters. */
+    /** Owner and mode by path, for tests of file permissions. */
     public final Map<String, Entry> entries = new HashMap<>();
 
     private static final String SCRIPTS = "/etc/ha.d/resource.d/";
 
-    private static final Map<String, Integer> NUMBERS =
+    private static final Map<String, Integer> IDS =
             Map.of("root", 0, "staff", 50, "hacluster", 90, "joe", 1000, "nobody", 65534);
 
     public final Set<String> scripts =
             new HashSet<>(List.of("IPaddr", "IPaddr2", "httpd", "Delay"));
 
-    public FakeSurroundings() {
-        add("lo", true, v4("127.0.0.1", Optional.empty()));
-        add("eth0", false, v4("198.51.100.5", Optional.of("198.51.100.255")));
-        add("eth1", false, v4("192.0.2.5", Optional.of("192.0.2.255")));
-        add("eth3", false);
+    public FakeHostFacts() {
+        addInterface("lo", true, v4("127.0.0.1", Optional.empty()));
+        addInterface("eth0", false, v4("198.51.100.5", Optional.of("198.51.100.255")));
+        addInterface("eth1", false, v4("192.0.2.5", Optional.of("192.0.2.255")));
+        addInterface("eth3", false);
         hosts.put("localhost", address("127.0.0.1"));
         files.put("/etc/passwd", FileKind.PLAIN);
         files.put("/etc/ha.d/ha.cf", FileKind.PLAIN);
@@ -81,18 +81,18 @@ public final class FakeSurroundings implements HostFacts {
         files.put("/usr/libexec/heartbeat/dopd", FileKind.EXECUTABLE);
     }
 
-    /** Also tells the addresses of all interfaces, in the order in which they came. */
-    public static FakeSurroundings withAddresses() {
-        FakeSurroundings host = new FakeSurroundings();
-        host.has("lo", "127.0.0.1", 8);
-        host.has("eth0", "198.51.100.5", 24);
-        host.has("eth1", "192.0.2.5", 24);
-        host.has("eth0", "fd00:cf::5", 64);
+    /** Returns a host that also lists its interface addresses, in the order they were added. */
+    public static FakeHostFacts withAddresses() {
+        FakeHostFacts host = new FakeHostFacts();
+        host.addAddress("lo", "127.0.0.1", 8);
+        host.addAddress("eth0", "198.51.100.5", 24);
+        host.addAddress("eth1", "192.0.2.5", 24);
+        host.addAddress("eth0", "fd00:cf::5", 64);
         return host;
     }
 
-    /** The first of its family on the interface is the host's own one. */
-    public void has(String name, String text, int prefix) {
+    /** Adds an address. The first one of each family on an interface counts as the host's own. */
+    public void addAddress(String name, String text, int prefix) {
         InetAddress address = InetAddress.ofLiteral(text);
         boolean first =
                 addresses.stream()
@@ -101,16 +101,18 @@ public final class FakeSurroundings implements HostFacts {
         addresses.add(new HostAddress(name, name.equals("lo"), address, prefix, first));
     }
 
-    void add(String name, boolean loopback, NetworkInterface.V4... addresses) {
+    void addInterface(String name, boolean loopback, NetworkInterface.V4... addresses) {
         interfaces.put(name, new NetworkInterface(name, loopback, List.of(addresses), v6(name)));
     }
 
     private static List<Inet6Address> v6(String name) {
-        return name.equals("eth0") ? List.of(IpParser.v6("fd00:cf::5").orElseThrow()) : List.of();
+        return name.equals("eth0")
+                ? List.of(IpParser.parseV6("fd00:cf::5").orElseThrow())
+                : List.of();
     }
 
     static NetworkInterface.V4 v4(String address, Optional<String> broadcast) {
-        return new NetworkInterface.V4(address(address), broadcast.map(FakeSurroundings::address));
+        return new NetworkInterface.V4(address(address), broadcast.map(FakeHostFacts::address));
     }
 
     static Inet4Address address(String text) {
@@ -147,24 +149,24 @@ public final class FakeSurroundings implements HostFacts {
     }
 
     @Override
-    public FileKind file(String path) {
+    public FileKind fileKind(String path) {
         boolean script =
                 path.startsWith(SCRIPTS) && scripts.contains(path.substring(SCRIPTS.length()));
         return files.getOrDefault(path, script ? FileKind.EXECUTABLE : FileKind.MISSING);
     }
 
-    /** As listed; else folders and files of root that nobody else may change. */
+    /** Returns the configured entry, or by default one owned by root with the usual mode. */
     @Override
     public Optional<Entry> entry(String path) {
         if (entries.containsKey(path)) {
             return Optional.of(entries.get(path));
         }
-        boolean folder =
+        boolean directory =
                 path.equals("/")
                         || entries.keySet().stream().anyMatch(p -> p.startsWith(path + "/"))
                         || files.keySet().stream().anyMatch(p -> p.startsWith(path + "/"));
-        return switch (file(path)) {
-            case MISSING -> folder ? Optional.of(Entry.ROOT_DIRECTORY) : Optional.empty();
+        return switch (fileKind(path)) {
+            case MISSING -> directory ? Optional.of(Entry.ROOT_DIRECTORY) : Optional.empty();
             case DIRECTORY -> Optional.of(Entry.ROOT_DIRECTORY);
             case EXECUTABLE -> Optional.of(entry(0100755, "root", "root"));
             case PLAIN -> Optional.of(entry(0100644, "root", "root"));
@@ -173,16 +175,16 @@ public final class FakeSurroundings implements HostFacts {
     }
 
     public static Entry entry(int mode, String owner, String group) {
-        return new Entry(mode, NUMBERS.get(owner), owner, NUMBERS.get(group), group, "");
+        return new Entry(mode, IDS.get(owner), owner, IDS.get(group), group, "");
     }
 
     public static Entry link(String owner, String target) {
-        return new Entry(0120777, NUMBERS.get(owner), owner, NUMBERS.get(owner), owner, target);
+        return new Entry(0120777, IDS.get(owner), owner, IDS.get(owner), owner, target);
     }
 
     @Override
     public Optional<User> user(String name) {
-        return Optional.ofNullable(NUMBERS.get(name)).map(id -> new User(id, Set.of(id)));
+        return Optional.ofNullable(IDS.get(name)).map(id -> new User(id, Set.of(id)));
     }
 
     @Override
@@ -192,8 +194,8 @@ public final class FakeSurroundings implements HostFacts {
 
     @Override
     public Optional<String> resourceScript(String name) {
-        if (texts.containsKey(SCRIPTS + name)) {
-            return Optional.of(texts.get(SCRIPTS + name));
+        if (fileContents.containsKey(SCRIPTS + name)) {
+            return Optional.of(fileContents.get(SCRIPTS + name));
         }
         String text = "case $1 in start) run;; stop) end;; status) tell;; esac # HA_ADDRESS_LEASE";
         return scripts.contains(name)
@@ -223,7 +225,7 @@ public final class FakeSurroundings implements HostFacts {
 
     @Override
     public boolean lacks(Capability capability) {
-        return lacking.contains(capability);
+        return missingCapabilities.contains(capability);
     }
 
     @Override
@@ -232,16 +234,16 @@ public final class FakeSurroundings implements HostFacts {
     }
 
     @Override
-    public List<String> filesIn(String folder) {
-        return texts.keySet().stream()
-                .filter(path -> path.startsWith(folder + "/"))
-                .map(path -> folder + "/" + path.substring(folder.length() + 1).split("/")[0])
+    public List<String> filesIn(String directory) {
+        return fileContents.keySet().stream()
+                .filter(path -> path.startsWith(directory + "/"))
+                .map(path -> directory + "/" + path.substring(directory.length() + 1).split("/")[0])
                 .distinct()
                 .toList();
     }
 
     @Override
-    public Optional<String> text(String path) {
-        return Optional.ofNullable(texts.get(path));
+    public Optional<String> readText(String path) {
+        return Optional.ofNullable(fileContents.get(path));
     }
 }

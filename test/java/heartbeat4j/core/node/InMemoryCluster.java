@@ -39,27 +39,26 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Whole nodes that hear each other at once, with as many groups as wanted and scripts that take no
- * time.
+ * A cluster of real nodes with any number of groups, in which messages and scripts take no time.
  */
-final class Crowd {
+final class InMemoryCluster {
     private static final CheckName DISK = new CheckName("disk");
 
-    private final List<Side> sides = new ArrayList<>();
-    private final int groups;
-    private final int length;
+    private final List<ClusterHost> hosts = new ArrayList<>();
+    private final int groupCount;
+    private final int resourcesPerGroup;
     private Moment now = START;
     private int steps;
 
     /** A machine with its daemon. */
-    private final class Side {
+    private final class ClusterHost {
         private final NodeName name;
         private final Node node;
-        private final Deque<Event> waiting = new ArrayDeque<>();
+        private final Deque<Event> pendingEvents = new ArrayDeque<>();
         private final TreeSet<String> running = new TreeSet<>();
         private boolean dead;
 
-        Side(int number, Policy policy) {
+        ClusterHost(int number, Policy policy) {
             name = policy.self();
             node =
                     new Node(
@@ -75,19 +74,19 @@ final class Crowd {
             steps++;
             for (Action action : node.step(now, event)) {
                 if (action instanceof Action.Send(Message message)) {
-                    tellOthers(message);
+                    deliverToPeers(message);
                 } else if (action instanceof Action.RunScript run) {
-                    waiting.add(new Event.ScriptFinished(run.job(), result(run)));
+                    pendingEvents.add(new Event.ScriptFinished(run.job(), result(run)));
                 }
             }
         }
 
-        private void tellOthers(Message message) {
-            for (Side other : sides) {
-                boolean meant =
+        private void deliverToPeers(Message message) {
+            for (ClusterHost other : hosts) {
+                boolean addressed =
                         message.header().destination().filter(other.name::equals).isPresent();
-                if (other != this && (meant || message.header().destination().isEmpty())) {
-                    other.waiting.add(new Event.MessageArrived(message, ETH0));
+                if (other != this && (addressed || message.header().destination().isEmpty())) {
+                    other.pendingEvents.add(new Event.MessageArrived(message, ETH0));
                 }
             }
         }
@@ -104,23 +103,19 @@ final class Crowd {
         }
     }
 
-    /**
-     * Nobody has begun yet; each node is the preferred one of as many groups as the others.
-     *
-     * @param length so many resources has each group
-     */
-    Crowd(int groups, int length, NodeName... nodes) {
-        this.groups = groups;
-        this.length = length;
+    /** Creates nodes that have not started yet. The groups prefer the nodes in turn. */
+    InMemoryCluster(int groupCount, int resourcesPerGroup, NodeName... nodes) {
+        this.groupCount = groupCount;
+        this.resourcesPerGroup = resourcesPerGroup;
         for (NodeName self : nodes) {
-            sides.add(new Side(sides.size() + 1, policy(self, List.of(nodes))));
+            hosts.add(new ClusterHost(hosts.size() + 1, policy(self, List.of(nodes))));
         }
     }
 
     private Policy policy(NodeName self, List<NodeName> nodes) {
         List<Group> lines =
-                IntStream.range(0, groups)
-                        .mapToObj(i -> Fixture.group(nodes.get(i % nodes.size()), line(i)))
+                IntStream.range(0, groupCount)
+                        .mapToObj(i -> Fixture.group(nodes.get(i % nodes.size()), resourceNames(i)))
                         .toList();
         List<Monitor> monitors = new ArrayList<>();
         for (Group line : lines) {
@@ -155,70 +150,70 @@ final class Crowd {
                 GroupMoves.ALONE);
     }
 
-    private String[] line(int group) {
-        return IntStream.range(0, length)
+    private String[] resourceNames(int group) {
+        return IntStream.range(0, resourcesPerGroup)
                 .mapToObj(i -> "web::" + group + "-" + i)
                 .toArray(String[]::new);
     }
 
-    Crowd run(Duration time) {
+    InMemoryCluster run(Duration time) {
         Moment end = now.plus(time);
         while (!end.equals(now)) {
-            sides.forEach(this::work);
-            if (sides.stream().allMatch(side -> side.dead || side.waiting.isEmpty())) {
-                now = Moment.earlier(end, next());
+            hosts.forEach(this::processEvents);
+            if (hosts.stream().allMatch(host -> host.dead || host.pendingEvents.isEmpty())) {
+                now = Moment.earlier(end, nextWakeUp());
             }
         }
         return this;
     }
 
-    private void work(Side side) {
-        while (!side.dead && !side.waiting.isEmpty()) {
+    private void processEvents(ClusterHost host) {
+        while (!host.dead && !host.pendingEvents.isEmpty()) {
             List<Event.ScriptFinished> ended = new ArrayList<>();
-            while (side.waiting.peek() instanceof Event.ScriptFinished end) {
+            while (host.pendingEvents.peek() instanceof Event.ScriptFinished end) {
                 ended.add(end);
-                side.waiting.remove();
+                host.pendingEvents.remove();
             }
-            side.step(
+            host.step(
                     ended.size() > 1
                             ? new Event.ScriptsFinished(ended)
-                            : ended.isEmpty() ? side.waiting.remove() : ended.getFirst());
+                            : ended.isEmpty() ? host.pendingEvents.remove() : ended.getFirst());
         }
-        if (!side.dead && now.reached(side.node.wakeAt())) {
-            side.step(new Event.TimePassed());
+        if (!host.dead && now.hasReached(host.node.wakeAt())) {
+            host.step(new Event.TimePassed());
         }
     }
 
-    private Moment next() {
+    private Moment nextWakeUp() {
         Moment next = Moment.NEVER;
-        for (Side side : sides) {
-            next = side.dead ? next : Moment.earlier(next, side.node.wakeAt());
+        for (ClusterHost host : hosts) {
+            next = host.dead ? next : Moment.earlier(next, host.node.wakeAt());
         }
         return Moment.later(now, next);
     }
 
-    /** Its machine loses its power. */
-    Crowd kill(NodeName name) {
-        side(name).dead = true;
+    /** Simulates a power failure of the node. */
+    InMemoryCluster kill(NodeName name) {
+        host(name).dead = true;
         return this;
     }
 
-    /** The check of that node, which concerns all groups, has an answer. */
-    Crowd check(NodeName name, boolean good) {
-        side(name).waiting.add(new Event.CheckFinished(DISK, good, "full"));
+    /** Queues a result for the node's health check, which applies to all groups. */
+    InMemoryCluster reportCheckResult(NodeName name, boolean good) {
+        host(name).pendingEvents.add(new Event.CheckFinished(DISK, good, "full"));
         return this;
     }
 
-    private Side side(NodeName name) {
-        return sides.stream().filter(side -> side.name.equals(name)).findFirst().orElseThrow();
+    private ClusterHost host(NodeName name) {
+        return hosts.stream().filter(host -> host.name.equals(name)).findFirst().orElseThrow();
     }
 
-    /** So many resources run there. */
-    int running(NodeName name) {
-        return side(name).running.size();
+    /** Returns the number of resources that run on the node. */
+    int runningCount(NodeName name) {
+        return host(name).running.size();
     }
 
-    /** Of all nodes so far. */
+    /** Returns the number of steps that all nodes together have taken. */
     int steps() {
         return steps;
     }

@@ -2,10 +2,10 @@ package heartbeat4j.core.voting;
 
 import static heartbeat4j.core.Fixture.ALICE;
 import static heartbeat4j.core.Fixture.ETH0;
-import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_GENERATION;
 import static heartbeat4j.core.Fixture.OUR_UUID;
 import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.THEIRS;
+import static heartbeat4j.core.Fixture.THEIR_GENERATION;
 import static heartbeat4j.core.Fixture.seconds;
 
 import heartbeat4j.core.Fixture;
@@ -41,10 +41,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The parts of alice's rule book, whose peers say what a test tells them to. */
-public final class Chamber {
+/** The components of alice's ownership protocol. The test supplies the reports of her peers. */
+public final class VotingFixture {
     public final Outbox outbox = new Outbox();
-    public final StallDetector pulse = new StallDetector(START);
+    public final StallDetector stallDetector = new StallDetector(START);
     public final Map<GroupName, Candidacy> candidacies = new LinkedHashMap<>();
     public final Transmitter transmitter;
     final Electorate electorate;
@@ -52,26 +52,28 @@ public final class Chamber {
     public final Ranking ranking;
     final Voter voter;
     public Moment now = START;
-    public ConfigDigest files;
+    public ConfigDigest configDigest;
     private final Membership membership;
     private final ConfigConsistency consistency;
     private long sequence;
 
-    public Chamber(Policy policy) {
-        transmitter = new Transmitter(policy, OUR_UUID, OURS, outbox);
+    public VotingFixture(Policy policy) {
+        transmitter = new Transmitter(policy, OUR_UUID, OUR_GENERATION, outbox);
         membership =
                 new Membership(policy, transmitter, outbox, now, Duration.ZERO, new TreeMap<>());
-        consistency = new ConfigConsistency(policy, membership.peers(), OURS);
+        consistency = new ConfigConsistency(policy, membership.peers(), OUR_GENERATION);
         ResourceTable resources = new ResourceTable(policy, List.of(), consistency, outbox);
-        resources.settle(now);
-        resources.finished(now, Fixture.runs(outbox.drain()).stream().map(Fixture::ended).toList());
-        resources.settle(now);
-        files = consistency.report(resources);
+        resources.evaluate(now);
+        resources.onScriptsFinished(
+                now,
+                Fixture.scriptRuns(outbox.drain()).stream().map(Fixture::scriptSucceeded).toList());
+        resources.evaluate(now);
+        configDigest = consistency.report(resources);
         LocalCondition condition =
                 LocalCondition.of(
                         now,
                         policy,
-                        pulse.health(),
+                        stallDetector.health(),
                         membership.peers(),
                         resources,
                         transmitter,
@@ -86,7 +88,7 @@ public final class Chamber {
                         new PhaseTracker(transmitter, resources, outbox),
                         PlacementFactory.STANDARD);
         BundleTable table =
-                new BundleTable(policy, membership.peers(), context.placement(), context);
+                new BundleTable(policy, membership.peers(), context.placementFactory(), context);
         voting = table.voting();
         ranking = table.placementContext().ranking();
         electorate = voting.electorate();
@@ -96,50 +98,53 @@ public final class Chamber {
         candidacies.putAll(table.candidacies().byName());
     }
 
-    public static OwnershipReport.Entry word(GroupName group, Stance stance, NodeName vote) {
+    public static OwnershipReport.Entry entry(GroupName group, Stance stance, NodeName vote) {
         return new OwnershipReport.Entry(group, stance, Optional.of(vote), Optional.empty());
     }
 
-    /** That node answers a heartbeat that alice sends now; it is ready, and patient for 8 s. */
-    public void says(NodeName node, OwnershipReport.Entry... words) {
-        says(node, 0, words);
+    /**
+     * Sends a heartbeat from alice and delivers the node's report, which acknowledges it. The node
+     * is ready and has a vote timeout of 8 s.
+     */
+    public void receiveReport(NodeName node, OwnershipReport.Entry... entries) {
+        receiveReport(node, 0, entries);
     }
 
-    /** The same with so many points against it. */
-    public void says(NodeName node, int points, OwnershipReport.Entry... words) {
-        transmitter.beat(now, Fixture.status(Peer.ACTIVE));
-        List<OwnershipReport.Echo> heard =
-                List.of(new OwnershipReport.Echo(ALICE, OURS, transmitter.lastSent()));
-        HealthReport fitness =
+    /** Delivers such a report from a node that has the given health penalty. */
+    public void receiveReport(NodeName node, int penalty, OwnershipReport.Entry... entries) {
+        transmitter.sendHeartbeat(now, Fixture.status(Peer.ACTIVE));
+        List<OwnershipReport.Echo> echoes =
+                List.of(new OwnershipReport.Echo(ALICE, OUR_GENERATION, transmitter.lastSent()));
+        HealthReport health =
                 new HealthReport(
                         0,
                         Holdings.NONE,
                         Optional.empty(),
-                        new HealthPenalty(points, new TreeMap<>()),
+                        new HealthPenalty(penalty, new TreeMap<>()),
                         HealthReport.HEALTHY.undecided());
         Message message =
                 new Message(
-                        Fixture.header(node, THEIRS, ++sequence, Optional.empty()),
-                        Fixture.status(Peer.ACTIVE).withHealth(fitness).withFiles(files),
+                        Fixture.header(node, THEIR_GENERATION, ++sequence, Optional.empty()),
+                        Fixture.status(Peer.ACTIVE).withHealth(health).withFiles(configDigest),
                         List.of());
-        membership.arrived(now, message, ETH0);
-        consistency.received(peer(node).peer(), message);
+        membership.receive(now, message, ETH0);
+        consistency.onMessage(peer(node).peer(), message);
         peer(node)
                 .applyReport(
                         sequence,
-                        new OwnershipReport(true, true, seconds(8), heard, List.of(words)),
+                        new OwnershipReport(true, true, seconds(8), echoes, List.of(entries)),
                         ALICE,
                         transmitter);
         electorate.updateSelf(true, HealthPenalty.NONE);
     }
 
     public PeerOwnershipState peer(NodeName node) {
-        return electorate.member(node).orElseThrow();
+        return electorate.findPeer(node).orElseThrow();
     }
 
-    /** Who is silent for 5 s is dead. */
-    public void pass(Duration time) {
+    /** Advances time and declares peers dead that have been silent for the deadtime of 5 s. */
+    public void advance(Duration time) {
         now = now.plus(time);
-        membership.evaluate(now, pulse);
+        membership.detectFailures(now, stallDetector);
     }
 }

@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** Catches what a command prints. */
-final class Lines {
+/** Captures the output of a command. */
+final class OutputCapture {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     final PrintStream stream = new PrintStream(bytes, true, StandardCharsets.UTF_8);
 
@@ -13,7 +13,9 @@ final class Lines {
         return bytes.toString(StandardCharsets.UTF_8);
     }
 
-    /** With date, host and pid of log lines cut off. */
+    /**
+     * Returns the output without timestamps and host names, and with each PID replaced by "[pid]".
+     */
     String withoutDates() {
         return text().replaceAll("(?m)^[A-Z][a-z]{2} \\d\\d \\d\\d:\\d\\d:\\d\\d \\S+ ", "")
                 .replaceAll("\\[\\d+\\]", "[pid]");
