@@ -1,6 +1,7 @@
 package heartbeat4j;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.TestInstance;
 
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Checks the layering of the product's packages and the determinism of its core. A change to a
@@ -172,5 +174,32 @@ class ArchitectureTest {
     @Test
     void durationArithmeticAvoidsBigDecimal() {
         ArchitectureRules.noSlowDurationArithmetic().check(product);
+    }
+
+    /** None of these commands can start a resource, move a vote or declare a node off. */
+    @Test
+    void placementGivesTheSafetyCoreOnlyHarmlessCommands() {
+        var safetyCore =
+                resideInAnyPackage("..core.voting", "..core.fencing", "..core.memberchange");
+
+        Set<String> commands =
+                product.that(resideInAPackage("heartbeat4j.core.placement")).stream()
+                        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                        .filter(call -> safetyCore.test(call.getTargetOwner()))
+                        .filter(
+                                call ->
+                                        call.getTarget()
+                                                .getRawReturnType()
+                                                .isEquivalentTo(void.class))
+                        .filter(call -> !call.getName().equals("<init>"))
+                        .map(call -> call.getTargetOwner().getSimpleName() + "." + call.getName())
+                        .collect(Collectors.toSet());
+
+        assertEquals(
+                Set.of(
+                        "Candidacy.release",
+                        "Candidacy.retryFailedStart",
+                        "PeerOwnershipState.clearStartFailure"),
+                commands);
     }
 }
