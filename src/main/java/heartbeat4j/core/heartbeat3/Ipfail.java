@@ -17,6 +17,7 @@ import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.ownership.MoveCommands;
 import heartbeat4j.core.placement.MoveReason;
+import heartbeat4j.core.placement.PingLimits;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Action;
@@ -397,22 +398,31 @@ public final class Ipfail {
     }
 
     /**
+     * Begins to wait for the count of a peer that has appeared; returns the moves that are allowed.
+     */
+    public PingLimits updatePingLimits(Moment moment) {
+        now = moment;
+        if (signedOn
+                && failbackFrom.equals(Moment.NEVER)
+                && onlyPeer.map(Ipfail::isListening).orElse(false)) {
+            awaitPeerCount();
+        }
+        return new PingLimits(mayFailBack(), mayHandOver());
+    }
+
+    /**
      * No failback to a node that reaches fewer ping nodes or has had no time to report its count,
      * nor when the counts are equal only because this node lost ping nodes too.
      */
-    public boolean mayFailBack(Moment moment) {
+    private boolean mayFailBack() {
         boolean fewer = balancedByOwnLoss || peerCount.orElse(ownCount) < ownCount;
-        return mayHandOver(moment) && !(signedOn && balance == PingBalance.SAME && fewer);
+        return mayHandOver() && !(signedOn && balance == PingBalance.SAME && fewer);
     }
 
     /** No group moves to a node that reaches fewer ping nodes, however healthy it is. */
-    public boolean mayHandOver(Moment moment) {
-        now = moment;
+    private boolean mayHandOver() {
         if (!signedOn) {
             return true;
-        }
-        if (failbackFrom.equals(Moment.NEVER) && onlyPeer.map(Ipfail::isListening).orElse(false)) {
-            awaitPeerCount();
         }
         return switch (balance) {
             case WE_REACH_MORE -> false;

@@ -44,7 +44,6 @@ import heartbeat4j.core.ownership.ReportCompactor;
 import heartbeat4j.core.ownership.RestartRules;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.VotingOwnership;
-import heartbeat4j.core.placement.PingLimits;
 import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.BuiltInAddresses;
@@ -333,7 +332,7 @@ public final class Node implements ClusterView {
     /** Derives all decisions again from the current state. */
     private void evaluate(Moment now) {
         resources.regroup(isolation.isolatedGroups(now, policy, ownership.usesLegacyProtocol()));
-        ownership.setPingLimits(new PingLimits(ipfail.mayFailBack(now), ipfail.mayHandOver(now)));
+        ownership.setPingLimits(ipfail.updatePingLimits(now));
         // Before the ownership protocol, which may let a blocked group continue to run.
         stopFailures.evaluate();
         condition.memberChange().evaluate(now, stallDetector.stallFreeSince(), localState());
